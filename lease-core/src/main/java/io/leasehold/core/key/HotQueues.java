@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
  * Keeps the queues of recently used locks in memory, and reads the current keys through them.
  *
  * <p>A queue is loaded by one scan and then follows each change, so no later read walks over the
- * tombstones of earlier holders. Members keep different queues, so every answer must equal the
- * store's (rule S10).
+ * tombstones of earlier holders. A queue that is too long is read from the store. Members keep
+ * different queues, so every answer must equal the store's (rule S10).
  *
  * <p>Apply thread.
  */
 public final class HotQueues implements RangeView {
-  /** From this size, the queues that nobody observes are dropped: some ten thousand locks. */
-  static final long BYTES = 8L << 20;
+  /** From this size, the queues that nobody observes are dropped: some five thousand locks. */
+  static final long BYTES = 4L << 20;
 
   /** Observed queues may take this many times as much. */
-  private static final int OBSERVED_FACTOR = 8;
+  private static final int OBSERVED_FACTOR = 16;
 
-  /** A transaction loads a queue only up to this share of the memory, since it may be any range. */
-  private static final int SHARE_FOR_TRANSACTIONS = 8;
+  /** A queue that nobody observes is loaded only up to this share of the memory. */
+  private static final int UNOBSERVED_SHARE = 4;
 
   /** Names a queue by the first bytes of a key, without copying them. */
   private static final class Prefix {
@@ -70,12 +70,12 @@ public final class HotQueues implements RangeView {
   }
 
   /**
-   * Returns the queue of a prefix that ends with a slash; null if it does not fit into memory.
-   * Observe it before loading another, or it may be dropped.
+   * Returns the queue of a prefix that ends with a slash. Observe it before loading another, or it
+   * may be dropped.
    *
    * @param isNested whether keys with a further slash belong to it
    */
-  public @Nullable KeyQueue of(ByteArray prefix, boolean isNested) {
+  public KeyQueue toObserve(ByteArray prefix, boolean isNested) {
     return load(prefix, isNested, OBSERVED_FACTOR * bytesMax);
   }
 
@@ -90,22 +90,37 @@ public final class HotQueues implements RangeView {
 
   /** Returns whether a key created at a revision holds its lock. */
   public boolean admits(QueueRule rule, long createRevision) {
-    int[] free = {rule.permits()};
+    int free = rule.permits();
     for (ByteArray prefix : rule.rivals()) {
-      KeyQueue queue = of(prefix, rule.isNested());
-      if (queue != null) {
-        free[0] -= queue.countOlder(createRevision, free[0]);
-      } else {
-        scan(
-            prefix,
-            rule.isNested(),
-            one -> one.createRevision() >= createRevision || --free[0] > 0);
-      }
-      if (free[0] == 0) {
+      KeyQueue queue = load(prefix, rule.isNested(), bytesMax / UNOBSERVED_SHARE);
+      free -=
+          queue.hasKeys()
+              ? queue.countOlder(createRevision, free)
+              : countStored(prefix, rule.isNested(), createRevision, free);
+      if (free == 0) {
         return false;
       }
     }
     return true;
+  }
+
+  /** As {@link KeyQueue#countOlder}, for a queue that was too long. */
+  private int countStored(ByteArray prefix, boolean isNested, long createRevision, int most) {
+    int[] older = {0};
+    long[] seenBytes = {0};
+    scan(
+        prefix,
+        isNested,
+        one -> {
+          seenBytes[0] += AnswerBudget.sizeOf(one);
+          return one.createRevision() >= createRevision || ++older[0] < most;
+        });
+    boolean isShort = older[0] < most && seenBytes[0] < bytesMax / UNOBSERVED_SHARE / 2;
+    // Its observers load it again, which must succeed, or they would do so for ever.
+    if (isShort && bytes + bytesMax <= OBSERVED_FACTOR * bytesMax) {
+      drop(new Prefix(prefix, isNested));
+    }
+    return older[0];
   }
 
   /** Loads the queues that a transaction reads by age, as the lock recipes of etcd's clients do. */
@@ -114,7 +129,7 @@ public final class HotQueues implements RangeView {
       if (op instanceof TxnOp.Range read
           && read.query().sortTarget() == RangeQuery.SortTarget.CREATE
           && isQueue(read.query().range())) {
-        var unused = load(read.query().range().first(), true, bytesMax / SHARE_FOR_TRANSACTIONS);
+        var unused = load(read.query().range().first(), true, bytesMax / UNOBSERVED_SHARE);
       }
     }
   }
@@ -126,12 +141,13 @@ public final class HotQueues implements RangeView {
         && range.equals(KeyBounds.prefix(first));
   }
 
-  private @Nullable KeyQueue load(ByteArray prefix, boolean isNested, long most) {
+  private KeyQueue load(ByteArray prefix, boolean isNested, long most) {
     Prefix name = new Prefix(prefix, isNested);
     KeyQueue known = queues.get(name);
-    if (known != null) {
+    if (known != null && (known.hasKeys() || known.refusedBytes() >= most)) {
       return known;
     }
+    drop(name);
     KeyQueue queue = new KeyQueue(prefix);
     scan(
         prefix,
@@ -140,8 +156,8 @@ public final class HotQueues implements RangeView {
           queue.put(one);
           return queue.bytes() <= most;
         });
-    if (queue.bytes() > most || !makeRoom(queue.bytes())) {
-      return null;
+    if (!makeRoom(Math.min(queue.bytes(), most)) || queue.bytes() > most) {
+      queue.forgetKeys(most);
     }
     queues.put(name, queue);
     bytes += queue.bytes();
@@ -225,11 +241,10 @@ public final class HotQueues implements RangeView {
       queue.remove(event.key());
     }
     bytes += queue.bytes();
-    // The long queue of an acquire stays, or each request would load it again.
-    boolean isTooLong =
-        name.isNested && !queue.isObserved() && queue.bytes() > bytesMax / SHARE_FOR_TRANSACTIONS;
+    long most = queue.isObserved() ? OBSERVED_FACTOR * bytesMax : bytesMax / UNOBSERVED_SHARE;
+    boolean isTooLong = bytes > bytesMax && queue.bytes() > most;
     if (isTooLong || (bytes > OBSERVED_FACTOR * bytesMax && !makeRoom(0))) {
-      drop(name);
+      bytes -= queue.isDropped() ? 0 : queue.forgetKeys(most);
     }
   }
 
@@ -237,10 +252,7 @@ public final class HotQueues implements RangeView {
   void deletedAttached(long leaseId) {
     for (KeyQueue queue : queues.values()) {
       bytes -= queue.bytes();
-      queue.keys().stream()
-          .filter(one -> one.leaseId() == leaseId)
-          .toList()
-          .forEach(one -> queue.remove(one.key()));
+      queue.removeAttached(leaseId);
       bytes += queue.bytes();
     }
   }
@@ -275,7 +287,8 @@ public final class HotQueues implements RangeView {
     }
     ByteArray parent = ByteArray.wrap(Arrays.copyOf(key.array(), parentLength(key)));
     KeyQueue direct = queues.get(new Prefix(parent, false));
-    return direct != null ? direct : queues.get(new Prefix(parent, true));
+    KeyQueue queue = direct != null ? direct : queues.get(new Prefix(parent, true));
+    return queue != null && queue.hasKeys() ? queue : null;
   }
 
   @Override

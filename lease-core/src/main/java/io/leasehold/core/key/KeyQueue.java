@@ -10,13 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the current keys under one prefix in memory, by name and by age. {@link HotQueues} keeps it
- * equal to the store.
+ * equal to the store. A queue that is too long holds no keys, and only tells its observers of
+ * deletions.
  *
  * <p>Apply thread, except {@link #forget}.
  */
 public final class KeyQueue {
   /** Longer values stay on disk. */
   private static final int VALUE_BYTES_MAX = 256;
+
+  /** The heap of an empty queue. */
+  private static final int OVERHEAD_BYTES = 400;
 
   private static final Comparator<VersionedKeyValue> BY_AGE =
       Comparator.comparingLong(VersionedKeyValue::createRevision)
@@ -25,16 +29,18 @@ public final class KeyQueue {
   private final TreeMap<ByteArray, VersionedKeyValue> byKey = new TreeMap<>();
   private final TreeSet<VersionedKeyValue> byAge = new TreeSet<>(BY_AGE);
   private final Set<Runnable> observers = new CopyOnWriteArraySet<>();
-  private long bytes;
+  private final int ownBytes;
+  private long keyBytes;
+  private long refusedBytes;
   private boolean hasAllValues = true;
   private boolean isDropped;
 
   KeyQueue(ByteArray prefix) {
-    bytes = 2L * AnswerBudget.KEY_OVERHEAD_BYTES + prefix.length();
+    ownBytes = OVERHEAD_BYTES + prefix.length();
   }
 
   /** Counts the keys that were created before a revision, up to {@code most}. */
-  public int countOlder(long createRevision, int most) {
+  int countOlder(long createRevision, int most) {
     if (byAge.isEmpty() || byAge.last().createRevision() < createRevision) {
       return Math.min(byAge.size(), most);
     }
@@ -71,11 +77,30 @@ public final class KeyQueue {
   }
 
   long bytes() {
-    return bytes;
+    return ownBytes + keyBytes;
+  }
+
+  boolean hasKeys() {
+    return refusedBytes == 0;
+  }
+
+  /** Returns the size into which the keys did not fit; 0 if it has them. */
+  long refusedBytes() {
+    return refusedBytes;
+  }
+
+  /** Stops holding keys, since they do not fit into a size; returns the bytes that this frees. */
+  long forgetKeys(long most) {
+    long freed = keyBytes;
+    byKey.clear();
+    byAge.clear();
+    keyBytes = 0;
+    refusedBytes = most;
+    return freed;
   }
 
   boolean hasAllValues() {
-    return hasAllValues;
+    return hasAllValues && hasKeys();
   }
 
   @Nullable VersionedKeyValue get(ByteArray key) {
@@ -88,6 +113,11 @@ public final class KeyQueue {
   }
 
   void put(VersionedKeyValue now) {
+    if (!hasKeys()) {
+      // The key may replace one that the same revision has deleted.
+      observers.forEach(Runnable::run);
+      return;
+    }
     boolean isShort = now.value().length() <= VALUE_BYTES_MAX;
     hasAllValues &= isShort;
     VersionedKeyValue kept = isShort ? now : now.withoutValue();
@@ -96,7 +126,7 @@ public final class KeyQueue {
       removed(former, former.createRevision() != now.createRevision());
     }
     byAge.add(kept);
-    bytes += AnswerBudget.sizeOf(kept);
+    keyBytes += AnswerBudget.sizeOf(kept);
   }
 
   void remove(ByteArray key) {
@@ -104,12 +134,24 @@ public final class KeyQueue {
     if (former != null) {
       removed(former, true);
       hasAllValues |= byKey.isEmpty();
+    } else if (!hasKeys()) {
+      observers.forEach(Runnable::run);
     }
+  }
+
+  void removeAttached(long leaseId) {
+    if (!hasKeys()) {
+      observers.forEach(Runnable::run);
+    }
+    keys().stream()
+        .filter(one -> one.leaseId() == leaseId)
+        .toList()
+        .forEach(one -> remove(one.key()));
   }
 
   private void removed(VersionedKeyValue former, boolean hasLeft) {
     byAge.remove(former);
-    bytes -= AnswerBudget.sizeOf(former);
+    keyBytes -= AnswerBudget.sizeOf(former);
     if (hasLeft) {
       observers.forEach(Runnable::run);
     }

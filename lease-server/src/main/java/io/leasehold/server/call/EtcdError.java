@@ -98,9 +98,6 @@ public enum EtcdError {
   LEASE_IN_USE(
       Code.FAILED_PRECONDITION,
       "leasehold: the lease came with another lock, or the lock's key has another lease"),
-  QUEUE_TOO_LONG(
-      Code.RESOURCE_EXHAUSTED,
-      "leasehold: the member has no memory to follow the queue of this lock"),
   BAD_LOCK_REQUEST(Code.INVALID_ARGUMENT, "leasehold: invalid lock request"),
   NO_LOCK_STREAM(
       Code.FAILED_PRECONDITION, "leasehold: this member has no such Follow stream; open it first"),

@@ -211,12 +211,6 @@ final class Acquisition {
       answer.send(status(lock, state), context.headers().current().getRevision());
     }
 
-    @Override
-    void overflowed() {
-      finish();
-      failWaiting(EtcdError.QUEUE_TOO_LONG.status());
-    }
-
     /**
      * A client that does not number its attempts cannot release a key that it was never told of.
      */

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  * by then. They must not block.
  */
 abstract class Claim {
-  final ByteArray key;
+  /** {@link LockClaims#hold} replaces it by an equal one that the member keeps anyway. */
+  ByteArray key;
+
   final long token;
 
   /* Written and read only by LockClaims, under its lock. */
@@ -35,9 +37,6 @@ abstract class Claim {
 
   /** The key is gone, by a release or otherwise. */
   abstract void gone(boolean isReleased);
-
-  /** The member has no memory to follow the queue. */
-  void overflowed() {}
 
   /** Returns the attempt of a waiter of the service Locks, which a later one replaces; else 0. */
   long attempt() {

@@ -55,6 +55,9 @@ public final class LockClaims implements KeyListener {
   @GuardedBy("this")
   private long added;
 
+  @GuardedBy("this")
+  private int claims;
+
   /** The waiters whose queues have lost a key. Apply thread. */
   private final Set<Waiters> changed = new LinkedHashSet<>();
 
@@ -86,21 +89,15 @@ public final class LockClaims implements KeyListener {
       changed.add(this);
     }
 
-    /** Returns false if a queue does not fit into memory. */
-    private boolean observe() {
-      if (!rivals.isEmpty() && rivals.stream().noneMatch(KeyQueue::isDropped)) {
-        return true;
-      }
-      forget();
-      for (ByteArray prefix : rule.rivals()) {
-        KeyQueue queue = queues.of(prefix, rule.isNested());
-        if (queue == null) {
-          return false;
+    private void observe() {
+      if (rivals.isEmpty() || rivals.stream().anyMatch(KeyQueue::isDropped)) {
+        forget();
+        for (ByteArray prefix : rule.rivals()) {
+          KeyQueue queue = queues.toObserve(prefix, rule.isNested());
+          queue.observe(this);
+          rivals.add(queue);
         }
-        queue.observe(this);
-        rivals.add(queue);
       }
-      return true;
     }
 
     private void forget() {
@@ -131,9 +128,7 @@ public final class LockClaims implements KeyListener {
     link(claim, own.leaseId());
     claim.waiters = waiters;
     waiters.claims.add(claim);
-    if (!waiters.observe()) {
-      decide(waiters);
-    }
+    waiters.observe();
     return true;
   }
 
@@ -143,6 +138,7 @@ public final class LockClaims implements KeyListener {
     if (own == null) {
       claim.gone(wasReleased.test(claim.key, claim.token));
     } else {
+      claim.key = own.key();
       link(claim, own.leaseId());
     }
   }
@@ -152,7 +148,7 @@ public final class LockClaims implements KeyListener {
    * false if there are too many.
    */
   synchronized boolean follow(Claim claim) {
-    boolean hasRoom = byKey.size() < FOLLOWED_MAX;
+    boolean hasRoom = claims < FOLLOWED_MAX;
     if (hasRoom) {
       link(claim, 0);
     }
@@ -179,6 +175,7 @@ public final class LockClaims implements KeyListener {
   private void link(Claim claim, long leaseId) {
     claim.leaseId = leaseId;
     claim.order = ++added;
+    claims++;
     claim.nextOfKey = byKey.put(claim.key, claim);
   }
 
@@ -205,6 +202,7 @@ public final class LockClaims implements KeyListener {
       byRule.remove(waiters.rule);
     }
     claim.order = 0;
+    claims--;
     return true;
   }
 
@@ -307,8 +305,8 @@ public final class LockClaims implements KeyListener {
   }
 
   private void decide(Waiters waiters) {
-    if (!waiters.claims.isEmpty() && !waiters.observe()) {
-      List.copyOf(waiters.claims).stream().filter(this::remove).forEach(Claim::overflowed);
+    if (!waiters.claims.isEmpty()) {
+      waiters.observe();
     }
     while (!waiters.claims.isEmpty() && queues.admits(waiters.rule, waiters.claims.first().token)) {
       Claim first = waiters.claims.first();

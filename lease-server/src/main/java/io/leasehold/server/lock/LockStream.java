@@ -14,6 +14,7 @@ import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.User;
+import io.leasehold.core.auth.Verb;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.key.ByteArray;
@@ -332,6 +333,15 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     private void follow(FollowedLock lock, List<Held> followed) {
       Held held = new Held(KeyMessages.bytes(lock.getKey()), lock.getToken(), id, 0);
       Claim former = claims.get(held.key);
+      WatchAccess permissions = context.permissions();
+      if (permissions.access().auth().mode() == AuthMode.REPORT_ONLY && !held.key.isEmpty()) {
+        permissions
+            .reporter()
+            .consider(
+                caller,
+                "Follow",
+                List.of(new RequiredPermission.Keys(Verb.READ, KeyBounds.single(held.key))));
+      }
       if (lock.getKey().isEmpty() || lock.getToken() <= 0) {
         fail(
             held.status(),
@@ -392,16 +402,15 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
     private void answered(LockStatus.Builder status, long revision, Status result) {
       unanswered.decrementAndGet();
-      AuditLog audit = context.permissions().audit();
-      if (audit != null) {
-        String outcome = result.isOk() ? "OK" : result.getCode() + ": " + result.getDescription();
-        audit.add(
-            caller,
-            name,
-            AuditLog.nameOf(KeyBounds.single(KeyMessages.bytes(status.getKey()))),
-            revision,
-            outcome);
-      }
+      audit(name, KeyMessages.bytes(status.getKey()), revision, result);
+    }
+  }
+
+  private void audit(String request, ByteArray key, long revision, Status result) {
+    AuditLog audit = context.permissions().audit();
+    if (audit != null) {
+      String outcome = result.isOk() ? "OK" : result.getCode() + ": " + result.getDescription();
+      audit.add(caller, request, AuditLog.nameOf(KeyBounds.single(key)), revision, outcome);
     }
   }
 
@@ -426,6 +435,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     void confirm(KeyAccess keys, KeyView view) {
       Status refusal = keys.readRefusal(KeyBounds.single(key));
       if (refusal != null) {
+        audit("Follow", key, 0, refusal);
         fail(refusal);
       } else {
         context

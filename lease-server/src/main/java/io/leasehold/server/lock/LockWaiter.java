@@ -8,7 +8,6 @@ import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.TxnOpResult;
 import io.leasehold.core.key.VersionedKeyValue;
-import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.PendingCall;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -148,11 +147,6 @@ public final class LockWaiter {
     @Override
     void gone(boolean isReleased) {
       expire();
-    }
-
-    @Override
-    void overflowed() {
-      fail(EtcdError.QUEUE_TOO_LONG.status().asRuntimeException());
     }
   }
 

@@ -11,6 +11,8 @@ import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
+import io.leasehold.core.key.QueueRule;
+import io.leasehold.core.key.RangeQuery;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -21,6 +23,8 @@ import io.leasehold.raft.storage.Stores;
 import io.leasehold.raft.storage.db.Database;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +77,50 @@ class ApplyCacheTest {
 
     assertThat(reads).isEqualTo(new Reads(0, 1));
     assertThat(get(KEY)).isNull();
+  }
+
+  @Test
+  void onlyTheFirstAcquireOfANameOpensAnIteratorAndEtcdsRecipeToo() {
+    QueueRule rule = new QueueRule(ByteArray.utf8("orders"), QueueRule.Mode.EXCLUSIVE, 1);
+    TxnOp first =
+        new TxnOp.Range(
+            new RangeQuery(
+                KeyBounds.prefix(rule.rivals().get(0)),
+                0,
+                1,
+                RangeQuery.SortTarget.CREATE,
+                RangeQuery.SortOrder.ASCEND,
+                0,
+                0,
+                0,
+                0,
+                false,
+                false));
+    LongConsumer byService =
+        lease -> {
+          apply(
+              new Command.Acquire(
+                  rule, 0, VALUE, lease, new Command.Grant(lease, 5000), 1, 0, true));
+          apply(new Command.Release(rule.key(lease, 0), 0, 1, lease));
+        };
+    LongConsumer byRecipe =
+        lease -> {
+          ByteArray key = rule.key(lease, 0);
+          apply(new Command.Grant(lease, 5000));
+          apply(
+              new Command.Transact(
+                  new Transaction(
+                      List.of(),
+                      List.of(new TxnOp.Put(key, VALUE, lease, false, false, false), first),
+                      List.of())));
+          apply(
+              new Command.Transact(
+                  Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(key), false))));
+        };
+
+    assertThat(reads(() -> LongStream.range(1, 100).forEach(byService)).iterators()).isEqualTo(1);
+    assertThat(reads(() -> LongStream.range(100, 200).forEach(byRecipe)).iterators()).isEqualTo(1);
+    assertThat(machine.revision()).isEqualTo(1 + 2 * 199);
   }
 
   @Test

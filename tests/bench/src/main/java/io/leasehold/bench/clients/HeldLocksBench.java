@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Measures a member's heap for each lock that the Java client holds, with the lock's lease. */
+/**
+ * Measures a member's heap for each lock that the Java client holds, with the lock's lease and its
+ * share of the caches.
+ */
 @Command(name = "client-holds", description = "measure a member's heap for each lock of a client")
 public final class HeldLocksBench implements Runnable {
   private static final Duration TTL = Duration.ofMinutes(10);
@@ -34,8 +37,7 @@ public final class HeldLocksBench implements Runnable {
     try (BenchCluster cluster = BenchCluster.start(target, 1, "1g", SecurityMode.OPEN, List.of());
         LeaseClient client = LeaseClient.builder(cluster.urls()).build()) {
       BenchMember member = cluster.leader();
-      // The first locks fill the member's bounded caches.
-      hold(client, locks / 4);
+      hold(client, IN_FLIGHT); // loads the classes
       int first = holds.size();
       double before = ProcessInfo.liveHeapBytes(member.pid());
       hold(client, locks);

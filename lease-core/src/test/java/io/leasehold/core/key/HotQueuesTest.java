@@ -1,0 +1,86 @@
+package io.leasehold.core.key;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HotQueuesTest {
+  private final MemoryKeyStore store = new MemoryKeyStore();
+
+  /** With the smaller sizes, the queues keep outgrowing the memory and fitting into it again. */
+  @ParameterizedTest
+  @ValueSource(longs = {4, 300, 1500, 8000, HotQueues.BYTES})
+  void queuesOfAnyLengthAdmitAsTheStoreAndTellTheirObservers(long bytesMax) {
+    HotQueues queues = new HotQueues(store, bytesMax);
+    KeySpace keys = new KeySpace(store, lease -> true, lease -> {}, following(queues), 2);
+    Random random = new Random(bytesMax);
+    QueueRule observed = rule("a");
+    AtomicBoolean isTold = new AtomicBoolean();
+    Runnable observer = () -> isTold.set(true);
+    for (int step = 0; step < 3000; step++) {
+      queues.toObserve(observed.rivals().get(0), false).observe(observer);
+      long before = older(observed, Long.MAX_VALUE);
+      isTold.set(false);
+
+      QueueRule rule = rule(List.of("a", "a/b", "c").get(random.nextInt(3)));
+      long lease = 1 + random.nextInt(6);
+      ByteArray key = rule.key(lease, random.nextInt(6));
+      boolean isGrowing = step / 500 % 2 == 0;
+      keys.entryBegins();
+      if (random.nextInt(isGrowing ? 60 : 6) == 0) {
+        keys.leaseEnded(lease);
+      } else if (random.nextInt(4) < (isGrowing ? 3 : 1)) {
+        keys.transact(Transaction.of(new TxnOp.Put(key, key, lease, false, false, false)));
+      } else {
+        keys.transact(Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(key), false)));
+      }
+
+      assertThat(isTold.get() || older(observed, Long.MAX_VALUE) >= before).isTrue();
+      long token = keys.revision() + 1 - random.nextInt(100);
+      assertThat(queues.admits(rule, token)).isEqualTo(older(rule, token) < rule.permits());
+      assertThat(queues.get(key, keys.revision()))
+          .isEqualTo(store.pending().get(key, keys.revision()));
+    }
+  }
+
+  private static QueueRule rule(String name) {
+    return new QueueRule(ByteArray.utf8(name), QueueRule.Mode.PERMIT, 3);
+  }
+
+  private long older(QueueRule rule, long token) {
+    ByteArray prefix = rule.rivals().get(0);
+    long[] count = {0};
+    store
+        .pending()
+        .forEach(
+            KeyBounds.prefix(prefix),
+            store.pending().revision(),
+            one -> {
+              boolean isNested = one.key().array()[prefix.length()] == 'b';
+              count[0] += !isNested && one.createRevision() < token ? 1 : 0;
+              return true;
+            });
+    return count[0];
+  }
+
+  private static KeyListener following(HotQueues queues) {
+    return new KeyListener() {
+      @Override
+      public void changed(long revision, List<KeyEvent> events) {
+        queues.changed(events);
+      }
+
+      @Override
+      public void deletedAttached(long revision, long leaseId) {
+        queues.deletedAttached(leaseId);
+      }
+
+      @Override
+      public void compacted(long revision) {}
+    };
+  }
+}
