@@ -38,6 +38,9 @@ public final class DistributedLock implements Lock {
   /** A released queue entry whose deletion is not confirmed yet. */
   private CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
+  /** The removal of the last entry that did not get the lock. */
+  private @Nullable QueueEntryCleanup withdrawal;
+
   DistributedLock(Session session, LockTable table, WaitQueue queue) {
     this.session = session;
     this.core = session.core();
@@ -150,9 +153,10 @@ public final class DistributedLock implements Lock {
       throw lost(null);
     }
     boolean isReleased = isToWait ? timeout.isMetBy(released) : released.isDone();
-    if (!isReleased) {
+    if (!isReleased || (withdrawal != null && !withdrawal.isDoneWithin(timeout, isToWait))) {
       return false;
     }
+    withdrawal = null;
     QueueEntry entry = seek(lease, timeout, isToWait);
     if (entry == null) {
       return false;
@@ -172,8 +176,8 @@ public final class DistributedLock implements Lock {
             queue,
             0,
             withdrawn -> {
-              released = withdrawn.done();
-              table.keepUntil(released, this);
+              withdrawal = withdrawn;
+              table.keepUntil(withdrawn.done(), this);
             });
     return waiter.measured(timeout, isToWait);
   }

@@ -26,6 +26,10 @@ final class QueueEntryCleanup {
   private final Supplier<CompletableFuture<Boolean>> leave;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private final CompletableFuture<Void> tried = new CompletableFuture<>();
+
+  /** Completes with {@link #done}; until then it holds the latest refusal, if there was one. */
+  private final CompletableFuture<Void> verdict = new CompletableFuture<>();
+
   private volatile boolean hasFoundNothing;
 
   private QueueEntryCleanup(
@@ -69,6 +73,9 @@ final class QueueEntryCleanup {
                   }
                   LOG.debug("cannot remove a queue entry yet", failure);
                   if (!done.isDone()) {
+                    if (failure.getCause() instanceof RefusedException refusal) {
+                      verdict.obtrudeException(refusal);
+                    }
                     var unusedRetry =
                         core.owner()
                             .executeAt(core.clock().nanoTime() + RETRY_NANOS, this::attempt);
@@ -79,7 +86,17 @@ final class QueueEntryCleanup {
 
   private void end() {
     boolean unused = done.complete(null);
+    verdict.obtrudeValue(null);
     boolean unusedTried = tried.complete(null);
+  }
+
+  /**
+   * Returns whether the removal is confirmed within a timeout, or already if there is no wait.
+   *
+   * @throws RefusedException while the cluster refuses it, which may last as long as the lease
+   */
+  boolean isDoneWithin(WaitTimeout timeout, boolean isToWait) throws InterruptedException {
+    return done.isDone() || ((isToWait || verdict.isDone()) && timeout.isMetBy(verdict));
   }
 
   /** Waits only for the first attempt, and no longer than the lease lives. */

@@ -156,7 +156,7 @@ final class QueueWaiter {
       return null;
     }
     // The recipe uses the same key, which the withdrawal must not delete later.
-    if (!(isToWait ? timeout.isMetBy(leaving.done()) : leaving.awaitFirst().done().isDone())) {
+    if (!(isToWait ? leaving : leaving.awaitFirst()).isDoneWithin(timeout, isToWait)) {
       return null;
     }
     if (lease.state() == LeaseState.LOST) {

@@ -4,11 +4,13 @@ import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.OpenSessions;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,7 +37,9 @@ public final class Session implements AutoCloseable {
   /** Monitor that is notified when there is a new lease, or there will be none. */
   private final ChangeSignal grants = new ChangeSignal();
 
-  private final List<LeaseListener> listeners = new CopyOnWriteArrayList<>();
+  /** Each hold and waiter adds one, so a change must not copy them. Iterate over a copy. */
+  private final Set<LeaseListener> listeners = Collections.synchronizedSet(new LinkedHashSet<>());
+
   private final LockTable locks = new LockTable(this);
   private final QueueKeys queueKeys;
 
@@ -205,7 +209,7 @@ public final class Session implements AutoCloseable {
     } else if (event instanceof LeaseEvent.Granted) {
       LOG.info("a session that had no lease has {}", Long.toHexString(event.leaseId()));
     }
-    for (LeaseListener listener : listeners) {
+    for (LeaseListener listener : List.copyOf(listeners)) {
       listener.on(event);
     }
     if (event instanceof LeaseEvent.Lost lost
@@ -217,7 +221,7 @@ public final class Session implements AutoCloseable {
 
   /** Notifies the users' listeners of an event in another cluster. */
   void notifyUsers(LeaseEvent event) {
-    for (LeaseListener listener : listeners) {
+    for (LeaseListener listener : List.copyOf(listeners)) {
       if (listener instanceof Added) {
         listener.on(event);
       }
@@ -387,7 +391,7 @@ public final class Session implements AutoCloseable {
    * @return whether it was registered
    */
   public boolean removeListener(LeaseListener listener) {
-    for (LeaseListener one : listeners) {
+    for (LeaseListener one : List.copyOf(listeners)) {
       if (one instanceof Added added && added.listener.equals(listener)) {
         return listeners.remove(one);
       }

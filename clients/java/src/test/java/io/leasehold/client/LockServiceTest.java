@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -311,6 +312,39 @@ final class LockServiceTest {
 
     assertThat(held(taking).isHeld()).isTrue();
     assertThat(service.streamsOpened()).isEqualTo(1);
+  }
+
+  @Test
+  void aWaiterKeepsItsPositionWhenItsRepeatExceedsTheUsersRequestLimit() throws Exception {
+    cluster.put("l/other", "");
+    CompletableFuture<Optional<Hold>> waiting = begin(LONG, TTL);
+    service.failNext(
+        Status.RESOURCE_EXHAUSTED.withDescription(
+            "leasehold: the user sends more requests a second than the limit user-requests allows"));
+
+    service.breakStream();
+    awaitRequests(2);
+    cluster.pass(Duration.ofMillis(100));
+    cluster.delete("l/other");
+
+    assertThat(held(waiting).fencingToken()).isEqualTo(acquires().get(1).getToken());
+  }
+
+  @Test
+  void aRequestThatMayBeTooLargeStaysOffTheSharedStream() throws Exception {
+    assertThat(take("l".repeat(100_000)).release()).isTrue();
+    assertThat(service.requests()).isEmpty();
+  }
+
+  @Test
+  @Timeout(10)
+  void aSessionAddsAndRemovesAWaiterInConstantTime() {
+    Session session = session();
+    var waiters = Stream.generate(() -> session.whenLost(session.lease())).limit(300_000).toList();
+
+    session.close();
+
+    assertThat(waiters).allMatch(CompletableFuture::isDone);
   }
 
   @Test

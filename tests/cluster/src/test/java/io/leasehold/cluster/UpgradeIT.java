@@ -10,6 +10,11 @@ import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.history.ClusterHistory;
 import io.leasehold.api.history.HistoryHeaders;
 import io.leasehold.api.history.HistoryReport;
+import io.leasehold.client.Bytes;
+import io.leasehold.client.Hold;
+import io.leasehold.client.KeyRange;
+import io.leasehold.client.LeaseClient;
+import io.leasehold.client.Operation.Read;
 import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
@@ -24,8 +29,12 @@ import io.leasehold.harness.Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,11 +53,15 @@ final class UpgradeIT {
 
   @TempDir Path home;
 
-  @Test
-  void aMemberOfTheFormerReleaseGoesOnWithoutEtcdsVariables() {
+  @BeforeEach
+  void assumeFormerRelease() {
     OptionalPrograms.assume(
         Files.isDirectory(Distribution.FORMER),
         "the last release is not built (tools/former-release)");
+  }
+
+  @Test
+  void aMemberOfTheFormerReleaseGoesOnWithoutEtcdsVariables() {
     int port = FreePorts.run(2);
     Path data = home.resolve("data");
     List<String> flags =
@@ -84,9 +97,6 @@ final class UpgradeIT {
 
   @Test
   void upgradeCanBeRolledBackUntilAllMembersAreUpgraded() throws Exception {
-    OptionalPrograms.assume(
-        Files.isDirectory(Distribution.FORMER),
-        "the last release is not built (tools/former-release)");
     try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
         KeyWriter writer = new KeyWriter(cluster.members())) {
@@ -133,6 +143,78 @@ final class UpgradeIT {
         writer.assertAllAreIn(member);
       }
     }
+  }
+
+  @Test
+  void holdersAndWaitersOfBothReleasesKeepTheirPositionsThroughAnUpgrade() throws Exception {
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
+        LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
+      Hold holder = client.tryHold("job", Duration.ZERO, SOON).orElseThrow();
+      List<CompletableFuture<Optional<Hold>>> waiters = new ArrayList<>();
+      for (int i = 0; i < 4; i++) {
+        waiters.add(client.tryHoldAsync("job", Duration.ofMinutes(10), SOON));
+        awaitQueue(client, i + 2);
+      }
+      long lastToken = client.keys().put(Bytes.of("later"), Bytes.of(""));
+      assertThat(entriesOfALock(cluster, client)).isGreaterThanOrEqualTo(4);
+
+      for (MemberProcess member : cluster.members()) {
+        assertThat(member.stop()).isZero();
+        member.runBy(Server.LEASEHOLD);
+        cluster.startAgain(member);
+        assertThat(waiters).noneMatch(CompletableFuture::isDone);
+        assertThat(holder.release()).isTrue();
+        holder = waiters.remove(0).get().orElseThrow();
+        assertThat(holder.fencingToken()).isLessThan(lastToken);
+      }
+      Conditions.await("the client uses Locks", SOON, () -> entriesOfALock(cluster, client) == 2);
+
+      // The queue: two of the recipe, one of the service, the released client, the service again.
+      waiters.add(client.tryHoldAsync("job", Duration.ofMinutes(10), SOON));
+      awaitQueue(client, 3);
+      try (ChildProcess released = formerLeasectl(cluster, "lock", "--ttl=60", "job")) {
+        awaitQueue(client, 4);
+        var last = client.tryHoldAsync("job", Duration.ofMinutes(10), SOON);
+        awaitQueue(client, 5);
+        for (var next : waiters) {
+          assertThat(next).isNotDone();
+          assertThat(holder.release()).isTrue();
+          holder = next.get().orElseThrow();
+        }
+        assertThat(released.output()).doesNotContain("job/");
+        assertThat(holder.release()).isTrue();
+        released.awaitOutput("job/");
+        assertThat(last).isNotDone();
+        released.signal("TERM");
+        assertThat(last.get()).isPresent();
+      }
+    }
+  }
+
+  private static void awaitQueue(LeaseClient client, int size) {
+    Conditions.await(size + " keys", SOON, () -> queued(client) == size);
+  }
+
+  private static int queued(LeaseClient client) {
+    return client.keys().read(Read.of(KeyRange.prefix(Bytes.of("job/")))).entries().size();
+  }
+
+  /** Takes and releases a lock with its own lease, and counts the log entries. */
+  private static long entriesOfALock(LoopbackCluster cluster, LeaseClient client) throws Exception {
+    long before = cluster.awaitEqualStates(SOON).appliedIndex();
+    client.tryHold("counted", Duration.ZERO, SOON).orElseThrow().close();
+    // The recipe revokes its lease in the background.
+    Conditions.await("the lease ends", SOON, () -> client.leases().list().size() == queued(client));
+    return cluster.awaitEqualStates(SOON).appliedIndex() - before;
+  }
+
+  private static ChildProcess formerLeasectl(LoopbackCluster cluster, String... arguments) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String jars = Distribution.FORMER + "/lease-cli/target/dist/lib/*";
+    return ChildProcess.start(
+        Map.of(),
+        List.of(java, "-cp", jars, "io.leasehold.cli.Main", "--endpoints=" + cluster.endpoints()),
+        arguments);
   }
 
   /** Has members run another release, one after the other. */

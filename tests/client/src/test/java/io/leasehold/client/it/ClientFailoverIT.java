@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.DistributedLock;
 import io.leasehold.client.GrantedLease;
+import io.leasehold.client.Hold;
 import io.leasehold.client.KeptLease;
-import io.leasehold.client.LeaseClient;
+import io.leasehold.client.KeyEntry;
+import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseEvent;
 import io.leasehold.client.LeaseEvent.AtRisk;
 import io.leasehold.client.LeaseEvent.Lost;
@@ -21,7 +23,9 @@ import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -168,38 +172,30 @@ final class ClientFailoverIT extends WithClient {
     cluster.awaitReady();
   }
 
-  // Held across a member failure, and released during one.
-  @SuppressWarnings("LockNotBeforeTry")
+  /** In turn, this kills the leader and the member that serves the client. */
   @Test
   @Tag("long")
-  void aLockPassesOnWhileMembersDie() throws Exception {
-    try (LeaseClient other = LeaseClient.connect(cluster.endpoints());
-        Session one = client.openSession(TTL);
-        Session two = other.openSession(TTL)) {
-      DistributedLock mine = one.lock("f/pass");
-      DistributedLock theirs = two.lock("f/pass");
-      for (MemberProcess member : cluster.members()) {
-        mine.lock();
-        long token = mine.fencingToken();
-        CompletableFuture<Long> next =
-            CompletableFuture.supplyAsync(
-                () -> {
-                  theirs.lock();
-                  return theirs.fencingToken();
-                },
-                task -> new Thread(() -> runAndRelease(task, theirs)).start());
-        Conditions.letPass(Duration.ofMillis(300));
-        member.kill();
-        mine.unlock();
-        assertThat(next.get(30, TimeUnit.SECONDS)).isGreaterThan(token);
-        member.start();
-        cluster.awaitReady();
-      }
+  void waitersKeepTheirPositionsWhileEachMemberDies() throws Exception {
+    Hold holder = client.tryHold("f/pass", Duration.ZERO, SOON).orElseThrow();
+    List<CompletableFuture<Optional<Hold>>> waiters = new ArrayList<>();
+    for (int i = 0; i < 2 * cluster.members().size(); i++) {
+      waiters.add(client.tryHoldAsync("f/pass", Duration.ofMinutes(3), SOON));
+      awaitQueue("f/pass/", i + 2);
     }
-  }
-
-  private static void runAndRelease(Runnable task, DistributedLock lock) {
-    task.run();
-    lock.unlock();
+    Iterator<Long> tokens =
+        entries("f/pass/").stream().map(KeyEntry::createRevision).sorted().skip(1).iterator();
+    for (MemberProcess member : cluster.members()) {
+      member.kill();
+      // The first release races the failover; the second follows it.
+      for (int i = 0; i < 2; i++) {
+        assertThat(waiters).noneMatch(CompletableFuture::isDone);
+        assertThat(holder.release() || server != Server.LEASEHOLD).isTrue();
+        holder = waiters.remove(0).get().orElseThrow();
+        assertThat(holder.fencingToken()).isEqualTo(tokens.next());
+      }
+      cluster.startAgain(member);
+    }
+    client.keys().delete(KeyRange.of(holder.key()));
+    assertThat(holder.lost().get()).isEqualTo(LossReason.REVOKED);
   }
 }

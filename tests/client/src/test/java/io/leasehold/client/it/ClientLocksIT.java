@@ -267,6 +267,31 @@ final class ClientLocksIT extends WithClient {
     assertThat(logIndex() - before).isBetween(60L, 75L);
   }
 
+  @Test
+  void lostAnswersCostNeitherTheLockNorItsRelease() throws Exception {
+    OptionalPrograms.assume(server == Server.LEASEHOLD, "etcd remembers no release");
+    try (NetworkLink link = new NetworkLink(cluster.follower().clientPort());
+        LeaseClient linked = LeaseClient.builder(link.endpoint()).discoverMembers(false).build()) {
+      linked.tryHold("l/unanswered", Duration.ZERO, SOON).orElseThrow().close();
+      link.dropAnswers();
+      var taking = linked.tryHoldAsync("l/unanswered", Duration.ZERO, SOON);
+      awaitQueue("l/unanswered/", 1);
+      long token = entries("l/unanswered/").get(0).createRevision();
+      assertThat(taking).isNotDone();
+      link.disconnect();
+      Hold hold = taking.get().orElseThrow();
+      assertThat(hold.fencingToken()).isEqualTo(token);
+
+      link.dropAnswers();
+      CompletableFuture<Boolean> releasing = CompletableFuture.supplyAsync(hold::release);
+      awaitQueue("l/unanswered/", 0);
+      assertThat(releasing).isNotDone();
+      link.disconnect();
+
+      assertThat(releasing.get()).isTrue();
+    }
+  }
+
   private long logIndex() {
     return client.cluster().reports().stream()
         .flatMap(report -> report.status().stream())

@@ -11,6 +11,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
@@ -39,6 +40,7 @@ final class NetworkLink implements AutoCloseable {
   private final EventLoopGroup group =
       new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
   private final List<Channel> channels = new CopyOnWriteArrayList<>();
+  private final List<Channel> toMember = new CopyOnWriteArrayList<>();
   private final ByteBuffer instruction =
       ByteBuffer.allocateDirect(8).order(ByteOrder.nativeOrder()).putShort(0, RETURN);
   private final Channel server;
@@ -74,6 +76,7 @@ final class NetworkLink implements AutoCloseable {
     Channel member = connected.channel();
     channels.add(client);
     channels.add(member);
+    toMember.add(member);
     client.pipeline().addLast(new Relay(member));
     var unused =
         connected.addListener(
@@ -113,6 +116,24 @@ final class NetworkLink implements AutoCloseable {
 
   String endpoint() {
     return "127.0.0.1:" + ((InetSocketAddress) server.localAddress()).getPort();
+  }
+
+  /** Passes on requests, but no more answers on the connections that exist. */
+  void dropAnswers() {
+    for (Channel member : toMember) {
+      member
+          .pipeline()
+          .addFirst(
+              new SimpleChannelInboundHandler<Object>() {
+                @Override
+                protected void channelRead0(ChannelHandlerContext ctx, Object dropped) {}
+              });
+    }
+  }
+
+  /** Closes the connections that exist. */
+  void disconnect() {
+    toMember.forEach(member -> member.close().syncUninterruptibly());
   }
 
   /** From now on nothing comes through, in either direction, nor on new connections. */

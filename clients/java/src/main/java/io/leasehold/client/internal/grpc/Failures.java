@@ -106,6 +106,10 @@ final class Failures {
     return new RefusedException(status.getCode().name(), text, cause(status));
   }
 
+  static boolean isOverRequestLimit(Status status) {
+    return String.valueOf(status.getDescription()).endsWith("the limit user-requests allows");
+  }
+
   static boolean isLeaseNotFound(Status status) {
     return LEASE_NOT_FOUND.equals(status.getDescription());
   }

@@ -40,6 +40,11 @@ abstract class LockCall {
     return false;
   }
 
+  /** Returns whether this has a place in a queue, which it would lose by failing. */
+  boolean isQueued() {
+    return false;
+  }
+
   /** Returns whether this is repeated beyond the request timeout. */
   boolean outlastsOutages() {
     return false;

@@ -133,7 +133,12 @@ public final class LockExchange implements LockService {
   @Override
   public Ticket acquire(Request request) {
     LockTicket ticket = new LockTicket(this, request, namespace, rule);
-    replace(null, ticket);
+    if (request.key().name().size() + request.value().size() > BATCH_BYTES_MAX) {
+      // A member ends the stream at a message that is too large, with all other requests on it.
+      ticket.unsupported();
+    } else {
+      replace(null, ticket);
+    }
     return ticket;
   }
 
@@ -288,7 +293,8 @@ public final class LockExchange implements LockService {
 
   private void rejected(Stream from, LockCall call, Status status) {
     Status.Code code = status.getCode();
-    if (code == Status.Code.RESOURCE_EXHAUSTED && Failures.isTurnedAway(status)) {
+    if ((code == Status.Code.RESOURCE_EXHAUSTED && Failures.isTurnedAway(status))
+        || (call.isQueued() && Failures.isOverRequestLimit(status))) {
       // Overload. A new stream would add to it, because it repeats all requests.
       note(from, status);
       acknowledge(from, call);

@@ -188,6 +188,11 @@ final class LockTicket extends LockCall implements LockService.Ticket {
   }
 
   @Override
+  boolean isQueued() {
+    return token != 0;
+  }
+
+  @Override
   boolean outlastsOutages() {
     return request.waiting() == Wait.THROUGH_OUTAGES;
   }
