@@ -9,6 +9,7 @@ import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
 import io.leasehold.api.v1.InsightGrpc;
+import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.api.v3electionpb.ElectionGrpc;
 import io.leasehold.api.v3lockpb.LockGrpc;
@@ -45,6 +46,7 @@ public final class ProgressGuard implements ServerInterceptor {
           LeaseGrpc.SERVICE_NAME,
           RenewalsGrpc.SERVICE_NAME,
           LockGrpc.SERVICE_NAME,
+          LocksGrpc.SERVICE_NAME,
           ElectionGrpc.SERVICE_NAME,
           InsightGrpc.getEventsMethod().getFullMethodName());
 
