@@ -23,7 +23,7 @@ public final class ShortLog {
 
   /** The index in the file; 0 while there is none. */
   @GuardedBy("this")
-  private long marked;
+  private volatile long marked;
 
   public ShortLog(DataDirectory directory) throws DataDirectoryException {
     this.file = directory.root().resolve("short-log");
@@ -46,6 +46,11 @@ public final class ShortLog {
   /** Returns whether this member must not vote. Does not block. */
   public boolean isShort(LogProgress log) {
     return log.heldIndex() < needed.get();
+  }
+
+  /** Returns whether the file has to be written or deleted. Does not block. */
+  public boolean isChanged(LogProgress log) {
+    return log.isOpen() && marked != (isShort(log) ? needed.get() : 0);
   }
 
   /** Writes or deletes the file, and logs the change. Blocks. */

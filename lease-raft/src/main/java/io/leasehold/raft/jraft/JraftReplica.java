@@ -65,6 +65,7 @@ import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.VoterChanges;
 import io.leasehold.raft.propose.ProposalBatcher;
 import io.leasehold.raft.storage.RocksStateStore;
+import io.leasehold.raft.time.Pulse;
 import io.leasehold.raft.time.WallClock;
 import java.time.Duration;
 import java.util.Collection;
@@ -324,7 +325,10 @@ public final class JraftReplica implements Replica, ReplicatedLog {
    * @param founders the initial configuration; empty for a member that is added later
    */
   public void start(
-      Collection<PeerAddress> founders, RaftLinkService links, MemberNodeOptions options)
+      Collection<PeerAddress> founders,
+      RaftLinkService links,
+      MemberNodeOptions options,
+      Pulse pulse)
       throws RaftStartException {
     links.registerProcessor(new ReadIndexProcessor(readBarrier));
     Node started =
@@ -332,12 +336,12 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     electionTuner.start(started);
     links.onLeaderDisconnected(electionTuner::leaderDisconnected);
     links.reportSpace(space::isShort);
-    spaceGuard.start(timer);
+    spaceGuard.start(pulse);
     readBarrier.start(((NodeImpl) started).getRpcService());
     appender.start(started);
-    membership.start(timer);
-    versionRaiser.start(timer);
-    health.start(timer, links);
+    membership.start(pulse);
+    versionRaiser.start(pulse);
+    health.start(pulse, links);
   }
 
   @Override
@@ -456,7 +460,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   /** Sets the component that replicates this member's entries while it leads. */
   public void setReplicators(Replicators byJraft) {
     commitNotices.setReplicators(byJraft);
-    leadership.rounds().setReplicators(byJraft);
+    leadership.setReplicators(byJraft);
     transfer.setReplicators(byJraft);
     spaceGuard.setReplicators(byJraft);
     membership.setReplicators(byJraft);

@@ -1,12 +1,16 @@
 package io.leasehold.raft.leaderlease;
 
 import io.leasehold.core.time.NanoClock;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Tracks the leader lease: the time during which this member is certainly the only leader. The
- * lease starts with a heartbeat round acknowledged by a majority. It lasts as long as those members
- * refuse votes (see {@link LeaderStickiness}), less a margin for clock drift.
+ * lease starts with heartbeats that a majority has acknowledged: the regular ones, or a round. It
+ * lasts as long as those members refuse votes (see {@link LeaderStickiness}), less a margin for
+ * clock drift.
  *
  * <p>The lease covers only the other members. This member may grant a vote or see a later term long
  * before its apply thread learns of the step-down. Each query therefore also checks the current
@@ -35,8 +39,13 @@ public final class LeaderLease {
   private volatile long validUntilNanos;
   private long givenUpTerm = NONE;
 
-  /** The start of the last round acknowledged by a majority, or of this member's leadership. */
-  private long provenNanos;
+  /** The sending of the last proof, or the start of this member's leadership. */
+  private volatile long provenNanos;
+
+  private volatile long roundBegunNanos;
+
+  /** When the last heartbeat was sent that each follower has acknowledged in the led term. */
+  private final Map<Object, Long> acknowledged = new HashMap<>();
 
   /**
    * Transfer messages for which the lease was released in that term, and that may still be
@@ -68,6 +77,8 @@ public final class LeaderLease {
     held = false;
     ledTerm = term;
     provenNanos = clock.nanoTime();
+    roundBegunNanos = provenNanos;
+    acknowledged.clear();
   }
 
   /** Records that this member no longer leads. */
@@ -113,25 +124,74 @@ public final class LeaderLease {
    */
   public synchronized Round begin(long term) {
     long windowNanos = window.choose();
-    return new Round(term, clock.nanoTime(), VoteWindow.leaseNanos(windowNanos));
+    roundBegunNanos = clock.nanoTime();
+    return new Round(term, roundBegunNanos, VoteWindow.leaseNanos(windowNanos));
   }
 
   /**
    * Records that a majority acknowledged a round. Every caller that shared the round may report it.
    */
   public synchronized void confirm(Round round) {
-    if (!isUsed || ledTerm != round.term() || givenUpTerm == round.term()) {
-      return;
+    if (mayHold(round.term())) {
+      if (round.sentNanos() - provenNanos > 0) {
+        window.renewedAfter(clock.nanoTime() - provenNanos);
+      }
+      extend(round.sentNanos(), round.leaseNanos());
     }
-    if (round.sentNanos() - provenNanos > 0) {
-      window.renewedAfter(clock.nanoTime() - provenNanos);
-      provenNanos = round.sentNanos();
+  }
+
+  /**
+   * Records that a follower has acknowledged a heartbeat in {@code term}. The window may change
+   * while a heartbeat outside of a round is sent, so this relies on the short one.
+   *
+   * @param sentNanos read before the heartbeat was sent
+   * @param isMajority whether the followers that it is given are a majority with this member
+   * @return whether a majority has acknowledged heartbeats within the current window
+   */
+  public synchronized boolean acknowledged(
+      Object follower, long term, long sentNanos, Predicate<Predicate<Object>> isMajority) {
+    if (ledTerm != term) {
+      return false;
     }
-    long until = round.sentNanos() + round.leaseNanos();
+    acknowledged.merge(follower, sentNanos, (one, other) -> one - other > 0 ? one : other);
+    long now = clock.nanoTime();
+    acknowledged.values().removeIf(sent -> now - sent > window.nanos());
+    boolean isProven = false;
+    for (long since : acknowledged.values()) {
+      if (isMajority.test(one -> acknowledged.getOrDefault(one, since - 1) - since >= 0)) {
+        isProven = true;
+        if (mayHold(term)) {
+          extend(since, window.shortLeaseNanos());
+        }
+      }
+    }
+    return isProven;
+  }
+
+  private boolean mayHold(long term) {
+    return isUsed && ledTerm == term && givenUpTerm != term;
+  }
+
+  private void extend(long sentNanos, long leaseNanos) {
+    if (sentNanos - provenNanos > 0) {
+      provenNanos = sentNanos;
+    }
+    long until = sentNanos + leaseNanos;
     if (!held || until - validUntilNanos > 0) {
       validUntilNanos = until;
       held = true;
     }
+  }
+
+  /**
+   * Returns whether a round should begin now, so that those who use the lease do not have to wait
+   * for one. Only rounds make a long window short again.
+   */
+  public boolean isRoundDue() {
+    long dueNanos = clock.nanoTime() - window.roundNanos();
+    return isUsed
+        && roundBegunNanos - dueNanos <= 0
+        && (provenNanos - dueNanos <= 0 || window.isLong());
   }
 
   /**

@@ -12,7 +12,10 @@ package io.leasehold.raft.leaderlease;
  * changes it, under its lock and between two rounds; any thread reads it.
  */
 public final class VoteWindow {
-  /** Heartbeat rounds per election timeout. The short lease outlasts three rounds. */
+  /**
+   * Heartbeat rounds per election timeout, at most, while the lease is used. The short lease
+   * outlasts three rounds.
+   */
   public static final int ROUNDS_PER_ELECTION = 20;
 
   /** The long window as a fraction of the election timeout. Earlier releases always use it. */
@@ -32,17 +35,19 @@ public final class VoteWindow {
    */
   private static final int STRAIN_ALLOWED = 2 * LAPSE;
 
-  /** Caps the penalty, so the window is short again one election timeout after the last expiry. */
+  /** Caps the penalty, so the window is short again 20 rounds after the last expiry. */
   private static final int STRAIN_MAX = STRAIN_ALLOWED + ROUNDS_PER_ELECTION;
 
   private final long longNanos;
   private final long shortNanos;
+  private final long roundNanos;
   private int strain;
   private volatile long nanos;
 
   public VoteWindow(long electionTimeoutNanos) {
     this.longNanos = longest(electionTimeoutNanos);
     this.shortNanos = (long) (electionTimeoutNanos * SHORT_SHARE);
+    this.roundNanos = electionTimeoutNanos / ROUNDS_PER_ELECTION;
     this.nanos = shortNanos;
   }
 
@@ -57,6 +62,18 @@ public final class VoteWindow {
   /** Returns the window that messages name now. */
   public long nanos() {
     return nanos;
+  }
+
+  boolean isLong() {
+    return nanos != shortNanos;
+  }
+
+  long roundNanos() {
+    return roundNanos;
+  }
+
+  long shortLeaseNanos() {
+    return leaseNanos(shortNanos);
   }
 
   /** Returns the length of the leader lease that a round with this window leads to. */
@@ -74,10 +91,10 @@ public final class VoteWindow {
   /**
    * Records that a round renewed the lease.
    *
-   * @param sinceNanos time since the previous renewing round was sent
+   * @param sinceNanos time since the previous proof was sent, which may be a regular heartbeat
    */
   void renewedAfter(long sinceNanos) {
-    boolean hasLapsed = sinceNanos >= leaseNanos(shortNanos);
+    boolean hasLapsed = sinceNanos >= shortLeaseNanos();
     strain = hasLapsed ? Math.min(STRAIN_MAX, strain + LAPSE) : Math.max(0, strain - 1);
   }
 }

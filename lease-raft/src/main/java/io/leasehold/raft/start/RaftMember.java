@@ -53,6 +53,8 @@ import io.leasehold.raft.net.PeerEventLoops;
 import io.leasehold.raft.net.PeerNetwork;
 import io.leasehold.raft.net.PeerObserver;
 import io.leasehold.raft.net.PeerTraffic;
+import io.leasehold.raft.time.PeriodicCheck;
+import io.leasehold.raft.time.Pulse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -61,7 +63,6 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -296,15 +297,10 @@ public final class RaftMember implements AutoCloseable {
                 inbound,
                 twins),
             forMembers);
-    ScheduledFuture<?> unused =
-        timer.scheduleWithFixedDelay(
-            () -> {
-              channels.skipBackoff();
-              shortLog.persist(log);
-            },
-            RECONNECT_MILLIS,
-            RECONNECT_MILLIS,
-            TimeUnit.MILLISECONDS);
+    Pulse pulse = new Pulse(timer, config.electionTimeoutMillis());
+    pulse.every(RECONNECT_MILLIS, channels::skipBackoff);
+    new PeriodicCheck(workers, () -> shortLog.isChanged(log), () -> shortLog.persist(log))
+        .start(pulse, RECONNECT_MILLIS);
 
     boolean isFounder = join.awaitAdmission();
     PeerLinkContext transport =
@@ -327,7 +323,8 @@ public final class RaftMember implements AutoCloseable {
     replica.start(
         isFounder ? roster.own().cluster().raftAddresses().values() : List.of(),
         links,
-        new MemberNodeOptions(transport));
+        new MemberNodeOptions(transport),
+        pulse);
     SettingsCheck settings =
         new SettingsCheck(config, roster, replica.log(), replica.maintenance());
     settings.refuseLoneFounder();

@@ -2,12 +2,8 @@ package io.leasehold.raft.time;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +18,7 @@ public final class PeriodicCheck {
   private final BooleanSupplier isNeeded;
   private final Runnable check;
   private final AtomicBoolean isRunning = new AtomicBoolean();
-  private volatile @Nullable ScheduledFuture<?> schedule;
+  private volatile Runnable stopping = () -> {};
 
   /**
    * @param isNeeded returns whether to run the check now; must not block
@@ -33,17 +29,12 @@ public final class PeriodicCheck {
     this.check = check;
   }
 
-  public void start(ScheduledExecutorService timer, long periodMillis) {
-    schedule =
-        timer.scheduleWithFixedDelay(
-            this::runSoon, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+  public void start(Pulse pulse, long periodMillis) {
+    stopping = pulse.every(periodMillis, this::runSoon);
   }
 
   public void stop() {
-    ScheduledFuture<?> current = schedule;
-    if (current != null) {
-      current.cancel(false);
-    }
+    stopping.run();
   }
 
   /** Runs the check ahead of its schedule, unless it is running. Does not block. */

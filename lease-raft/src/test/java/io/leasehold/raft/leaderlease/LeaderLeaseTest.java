@@ -3,7 +3,9 @@ package io.leasehold.raft.leaderlease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.raft.leaderlease.LeaderLease.Round;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LeaderLeaseTest {
@@ -160,6 +162,52 @@ class LeaderLeaseTest {
     }
     lease.begin(3);
     assertThat(window.nanos()).isEqualTo(SHORT_WINDOW);
+  }
+
+  @Test
+  void regularHeartbeatsRenewTheLeaseFromTheSendingOfAMajoritysOldest() {
+    lease.lead(3);
+    now.set(1_300);
+    assertThat(List.of(heard("a", 3, 1_100), heard("a", 3, 1_150), heard("b", 2, 1_200)))
+        .containsOnly(false);
+    assertThat(lease.isCertain(3)).isFalse();
+
+    assertThat(heard("b", 3, 1_200)).isTrue();
+    now.set(1_150 + SHORT_LEASE - 1);
+    assertThat(lease.isCertain(3)).isTrue();
+    now.incrementAndGet();
+    assertThat(lease.isCertain(3)).isFalse();
+  }
+
+  @Test
+  void regularHeartbeatsDoNotRestoreAReleasedLease() {
+    lease.lead(3);
+    lease.giveUp();
+    heard("a", 3, now.get());
+    heard("b", 3, now.get());
+    assertThat(lease.isCertain(3)).isFalse();
+  }
+
+  @Test
+  void quietTimesNeedNoRoundAndDoNotWidenTheWindow() {
+    lease.lead(3);
+    for (int beat = 1; beat <= 100; beat++) {
+      heard("a", 3, now.addAndGet(ELECTION / 10));
+      heard("b", 3, now.get());
+      assertThat(lease.isRoundDue()).isFalse();
+      if (beat % 10 == 0) {
+        now.addAndGet(ELECTION / 20);
+        assertThat(lease.isRoundDue()).isTrue();
+        lease.confirm(lease.begin(3));
+      }
+    }
+    assertThat(window.nanos()).isEqualTo(SHORT_WINDOW);
+  }
+
+  /** In a cluster of five. */
+  private boolean heard(String follower, long term, long sentNanos) {
+    return lease.acknowledged(
+        follower, term, sentNanos, has -> Stream.of("a", "b", "c", "d").filter(has).count() >= 2);
   }
 
   private void renewAfter(long nanos) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,8 @@ final class LeadershipSimulation {
     LEASE_OUTLASTS_WINDOW,
     /** The leader lease counts from the answers instead of the sending. */
     LEASE_FROM_ANSWERS,
+    /** The same for the regular heartbeats. */
+    HEARTBEATS_FROM_ANSWERS,
     /** A voter applies the short window to every leader. */
     NAMED_WINDOW_IGNORED,
     /** A voter applies the short window to a leader that names none. */
@@ -80,6 +83,9 @@ final class LeadershipSimulation {
   /** The longest time between two faults. A leader needs seconds to return to the short window. */
   private final long calmNanos;
 
+  /** Whether rounds are rare, so that the regular heartbeats renew the lease. */
+  private final boolean isIdle;
+
   /** The longest that a message takes at the moment. */
   private long slowestNanos = 5 * MILLI;
 
@@ -88,6 +94,7 @@ final class LeadershipSimulation {
     this.variant = variant;
     this.coverage = coverage;
     this.calmNanos = ELECTION << random.nextInt(4);
+    this.isIdle = seed % 3 == 0;
     int size = random.nextBoolean() ? 3 : 5;
     boolean isMixed = random.nextBoolean();
     for (int i = 0; i < size; i++) {
@@ -262,6 +269,28 @@ final class LeadershipSimulation {
       leads = true;
       lease.lead(term);
       beginRound(term);
+      members.stream().filter(other -> other != this).forEach(other -> heartbeat(other, term));
+    }
+
+    private void heartbeat(Member to, long ledTerm) {
+      if (!leads || term != ledTerm || isEarlierRelease) {
+        return;
+      }
+      long sent = clock();
+      long window = lease.window().nanos();
+      Consumer<Long> answered =
+          answerTerm -> {
+            long since = variant == Variant.HEARTBEATS_FROM_ANSWERS ? clock() : sent;
+            if (answerTerm == ledTerm && lease.acknowledged(to, ledTerm, since, this::isMajority)) {
+              stickiness.leadershipProven(lease.window().nanos());
+            }
+          };
+      send(to, () -> to.hear(this, ledTerm, window, answered));
+      later(2 * PERIOD, () -> heartbeat(to, ledTerm));
+    }
+
+    private boolean isMajority(Predicate<Object> hasAnswered) {
+      return members.stream().filter(hasAnswered).count() >= members.size() / 2;
     }
 
     private void beginRound(long ledTerm) {
@@ -286,7 +315,8 @@ final class LeadershipSimulation {
           () -> {
             if (!isOver[0]) {
               isOver[0] = true;
-              later(Math.max(0, startedAt + PERIOD - now), () -> beginRound(ledTerm));
+              long period = isIdle && !isEarlierRelease ? 5 * ELECTION : PERIOD;
+              later(Math.max(0, startedAt + period - now), () -> beginRound(ledTerm));
             }
           };
       int[] heard = {1};

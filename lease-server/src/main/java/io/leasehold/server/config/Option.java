@@ -58,7 +58,10 @@ public enum Option {
       "false",
       "Set for one start only, to replace a member of the same name that has lost its data."),
   HEARTBEAT_INTERVAL(
-      "heartbeat-interval", "MS", "100", "Time between leader heartbeats, in milliseconds."),
+      "heartbeat-interval",
+      "MS",
+      "100",
+      "Time between leader heartbeats, in milliseconds; at most a tenth of the election timeout is used."),
   ELECTION_TIMEOUT(
       "election-timeout",
       "MS",

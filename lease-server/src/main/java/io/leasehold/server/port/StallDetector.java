@@ -13,7 +13,7 @@ final class StallDetector {
   /** Shorter pauses stay below client timeouts. */
   static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private static final long TICK_MILLIS = 100;
+  private static final long TICK_MILLIS = 250;
 
   private final NanoClock clock;
   private long lastNanos;

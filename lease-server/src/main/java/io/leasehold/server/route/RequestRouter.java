@@ -69,10 +69,11 @@ public final class RequestRouter implements AutoCloseable {
   private final ArrayDeque<RoutedRequest> parked = new ArrayDeque<>();
 
   private final AtomicBoolean isRetryPlanned = new AtomicBoolean();
+  private final AtomicBoolean isDeadlineCheckPlanned = new AtomicBoolean();
   private volatile boolean isClosed;
 
-  /** When this member was last seen to run. Confined to the scheduler. */
-  private long ranNanos;
+  /** When this member was last seen to run, if requests are waiting. */
+  private volatile long ranNanos;
 
   /** When the last stall was detected. */
   private volatile long stalledNanos;
@@ -108,14 +109,10 @@ public final class RequestRouter implements AutoCloseable {
     this.stalledNanos = clock.nanoTime();
   }
 
-  /** Starts to listen for changes of leadership and to watch the deadlines. Call once. */
+  /** Starts to listen for entries and changes of leadership. Call once. */
   public void start() {
-    ranNanos = clock.nanoTime();
     log.onApply(pending);
     log.onLeadershipChange(leadership -> retryNow());
-    var unused =
-        scheduler.scheduleWithFixedDelay(
-            this::failOverdue, DEADLINE_CHECK_MILLIS, DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -275,7 +272,7 @@ public final class RequestRouter implements AutoCloseable {
     return stalled - beganNanos > 0 && clock.nanoTime() - stalled < CATCH_UP_NANOS;
   }
 
-  /** Detects stalls of this member. Runs frequently on the scheduler. */
+  /** Detects stalls of this member. Runs frequently on the scheduler while requests wait. */
   private void detectStall() {
     long nowNanos = clock.nanoTime();
     if (nowNanos - ranNanos > STALL_NANOS) {
@@ -326,6 +323,7 @@ public final class RequestRouter implements AutoCloseable {
             ? RequestFailure.OVERLOADED
             : isClosed ? RequestFailure.STOPPING : null;
     if (refusal == null) {
+      planDeadlineCheck();
       attempt(request);
     } else {
       request.end(refusal);
@@ -371,7 +369,9 @@ public final class RequestRouter implements AutoCloseable {
 
   private void retryParked() {
     isRetryPlanned.set(false);
-    detectStall();
+    if (isDeadlineCheckPlanned.get()) {
+      detectStall();
+    }
     if (pending.admitQueued()) {
       retrySoon();
     }
@@ -393,8 +393,19 @@ public final class RequestRouter implements AutoCloseable {
     }
   }
 
+  private void planDeadlineCheck() {
+    if (!isDeadlineCheckPlanned.get() && isDeadlineCheckPlanned.compareAndSet(false, true)) {
+      ranNanos = clock.nanoTime();
+      later(this::failOverdue, TimeUnit.MILLISECONDS.toNanos(DEADLINE_CHECK_MILLIS));
+    }
+  }
+
   private void failOverdue() {
     detectStall();
+    isDeadlineCheckPlanned.set(false);
+    if (waiting.size() > 0) {
+      planDeadlineCheck();
+    }
     long nowNanos = clock.nanoTime();
     for (RoutedRequest request = waiting.pollDue(nowNanos);
         request != null;

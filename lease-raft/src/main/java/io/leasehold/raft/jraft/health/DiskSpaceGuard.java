@@ -5,9 +5,9 @@ import io.leasehold.core.command.Command;
 import io.leasehold.raft.directory.DiskSpace;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.time.PeriodicCheck;
+import io.leasehold.raft.time.Pulse;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +51,8 @@ public final class DiskSpaceGuard {
     replicators = by;
   }
 
-  public void start(ScheduledExecutorService timer) {
-    check.start(timer, CHECK_MILLIS);
+  public void start(Pulse pulse) {
+    check.start(pulse, CHECK_MILLIS);
   }
 
   public void stop() {

@@ -17,10 +17,10 @@ import io.leasehold.raft.jraft.voters.MembershipSteps;
 import io.leasehold.raft.jraft.voters.Voters;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.time.PeriodicCheck;
+import io.leasehold.raft.time.Pulse;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,10 +76,10 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
     replicators = by;
   }
 
-  public void start(ScheduledExecutorService timer, RaftLinkService inbound) {
+  public void start(Pulse pulse, RaftLinkService inbound) {
     links = inbound;
     inbound.ignoreWhile(stalls::isDiskHanging);
-    watchdog.start(timer, Math.max(1, electionTimeoutMillis / LeaderWatchdog.CHECKS_PER_ELECTION));
+    watchdog.start(pulse, Math.max(1, electionTimeoutMillis / LeaderWatchdog.CHECKS_PER_ELECTION));
   }
 
   public void stop() {

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class ElectionTimeoutTuner {
   private static final Logger LOG = LoggerFactory.getLogger(ElectionTimeoutTuner.class);
 
-  /** How often the leader's silence is checked per election timeout. */
+  /** Checks per election timeout while there is no leader, or it is suspected. */
   private static final int CHECKS_PER_ELECTION = 20;
 
   /** Silence, as a share of the election timeout, after which the leader is suspected. */
@@ -116,17 +116,30 @@ public final class ElectionTimeoutTuner {
 
   public synchronized void start(Node started) {
     node = started;
-    long periodMillis = Math.max(1, electionTimeoutMillis / CHECKS_PER_ELECTION);
-    checks =
-        timer.scheduleWithFixedDelay(
-            this::check, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+    planCheck();
+  }
+
+  /** A leader that was just heard cannot be suspected for a while. */
+  private void planCheck() {
+    if (checks != null) {
+      checks.cancel(false);
+    }
+    long millis = Math.max(1, electionTimeoutMillis / CHECKS_PER_ELECTION);
+    if (!hasty && !leaderless) {
+      long silenceMillis = leadership.get().isLeader() ? 0 : stickiness.silenceNanos() / 1_000_000;
+      millis =
+          Math.max(millis, (long) (electionTimeoutMillis * SUSPICION_SHARE) - silenceMillis + 1);
+    }
+    try {
+      checks = node == null ? null : timer.schedule(this::check, millis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the member is stopping", e);
+    }
   }
 
   public synchronized void stop() {
     node = null;
-    if (checks != null) {
-      checks.cancel(false);
-    }
+    planCheck();
   }
 
   private static int millis(long nanos) {
@@ -147,6 +160,7 @@ public final class ElectionTimeoutTuner {
   private synchronized void shortenUnlessLeading() {
     if (!leadership.get().isLeader()) {
       shorten(millis(stickiness.nanosToVote()));
+      planCheck();
     }
   }
 
@@ -170,6 +184,7 @@ public final class ElectionTimeoutTuner {
         && silenceNanos > electionTimeoutMillis * 1_000_000L * SUSPICION_SHARE) {
       shorten(longestWindowMillis);
     }
+    planCheck();
   }
 
   private boolean isEarlyTurnOver() {

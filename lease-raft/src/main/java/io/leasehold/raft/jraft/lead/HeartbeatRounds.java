@@ -17,6 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,6 +90,21 @@ public final class HeartbeatRounds {
    */
   public void votersAre(Supplier<List<Electorate>> needed) {
     electorates = needed;
+  }
+
+  /** Returns whether this member and the followers of some endpoints are a majority now. */
+  boolean isMajority(Predicate<Object> hasEndpoint) {
+    List<Electorate> needed = electorates.get();
+    for (Electorate electorate : needed) {
+      int heard = electorate.isOwnIncluded() ? 1 : 0;
+      for (PeerId other : electorate.others()) {
+        heard += hasEndpoint.test(other.getEndpoint()) ? 1 : 0;
+      }
+      if (heard < electorate.majority()) {
+        return false;
+      }
+    }
+    return !needed.isEmpty();
   }
 
   /**

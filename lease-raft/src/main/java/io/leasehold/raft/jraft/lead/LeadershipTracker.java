@@ -1,16 +1,16 @@
 package io.leasehold.raft.jraft.lead;
 
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.raft.Leadership;
+import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
-import io.leasehold.raft.leaderlease.VoteWindow;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
  * lessor while it leads.
  *
  * <p>This member proves that it leads with the leader lease while that is valid, otherwise with a
- * heartbeat round. It renews the leader lease well before it expires.
+ * heartbeat round. JRaft's regular heartbeats renew the lease, so an idle leader sends nothing
+ * else. Whoever uses a lease that is not fresh begins a round, so that it does not run out under
+ * load.
  *
  * <p>The apply thread reports changes; any thread may query.
  */
@@ -36,12 +38,10 @@ public final class LeadershipTracker {
   private final LongSupplier currentTerm;
   private final BooleanSupplier leadsByNode;
   private final HeartbeatRounds rounds;
-  private final ScheduledExecutorService timer;
-  private final int electionTimeoutMillis;
+  private final AtomicBoolean isRenewing = new AtomicBoolean();
   private final List<Consumer<Leadership>> listeners = new CopyOnWriteArrayList<>();
   private volatile Leadership leadership = new Leadership(0, null, false);
   private volatile @Nullable Lessor lessor;
-  private @Nullable ScheduledFuture<?> renewing;
 
   /**
    * @param currentTerm the term this member is in, as {@link LeaderLease} has it
@@ -64,8 +64,26 @@ public final class LeadershipTracker {
     this.leadsByNode = leadsByNode;
     this.rounds =
         new HeartbeatRounds(() -> lease.begin(ledTerm()), workers, timer, electionTimeoutMillis);
-    this.timer = timer;
-    this.electionTimeoutMillis = electionTimeoutMillis;
+  }
+
+  /** Sets the replicators that send to followers. */
+  public void setReplicators(Replicators by) {
+    rounds.setReplicators(by);
+    by.onHeartbeatAcknowledged(this::acknowledged);
+  }
+
+  private void acknowledged(Endpoint follower, long term, long sentNanos) {
+    if (leadsStill(term) && lease.acknowledged(follower, term, sentNanos, rounds::isMajority)) {
+      stickiness.leadershipProven(lease.window().nanos());
+      // JRaft counts its interval from the answer, so on a slow network heartbeats are too rare.
+      renewIfDue(term);
+    }
+  }
+
+  private void renewIfDue(long term) {
+    if (lease.isRoundDue() && isRenewing.compareAndSet(false, true)) {
+      confirm(term, isConfirmed -> isRenewing.set(false));
+    }
   }
 
   /** Returns the rounds by which this member proves that it leads. */
@@ -88,17 +106,14 @@ public final class LeadershipTracker {
     listeners.add(listener);
   }
 
-  /** Records that this member leads, and starts renewing the leader lease. */
+  /** Records that this member leads. */
   void leads(Lessor promoted) {
     long term = promoted.term();
     Leadership own = new Leadership(term, ownName, true);
     lessor = promoted;
     leadership = own;
     lease.lead(term);
-    long periodMillis = Math.max(1, electionTimeoutMillis / VoteWindow.ROUNDS_PER_ELECTION);
-    renewing =
-        timer.scheduleAtFixedRate(
-            () -> confirm(term, confirmed -> {}), 0, periodMillis, TimeUnit.MILLISECONDS);
+    stickiness.leadershipProven(lease.window().nanos());
     report(own);
   }
 
@@ -109,10 +124,7 @@ public final class LeadershipTracker {
    */
   public void follows(long term, @Nullable String leader) {
     lease.drop();
-    if (renewing != null) {
-      renewing.cancel(false);
-      renewing = null;
-    }
+
     lessor = null;
     Leadership other = new Leadership(Math.max(term, leadership.term()), leader, false);
     leadership = other;
@@ -145,12 +157,16 @@ public final class LeadershipTracker {
 
   /** As {@link io.leasehold.raft.ReplicatedLog#isCertainlyLeader}. */
   public boolean isCertain(long term) {
-    return lease.isCertain(term);
+    boolean isCertain = lease.isCertain(term);
+    if (isCertain) {
+      renewIfDue(term);
+    }
+    return isCertain;
   }
 
   /** As {@link io.leasehold.raft.ReplicatedLog#leaderBarrier}. */
   public void barrier(long term, Consumer<Boolean> done) {
-    if (lease.isCertain(term)) {
+    if (isCertain(term)) {
       done.accept(true);
     } else if (!leadsStill(term)) {
       done.accept(false);

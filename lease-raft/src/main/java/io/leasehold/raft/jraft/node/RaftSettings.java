@@ -35,6 +35,9 @@ public final class RaftSettings {
    */
   private static final int REQUESTS_IN_FLIGHT_MAX = 16;
 
+  /** Heartbeats must come twice within the short vote window, whatever the setting says. */
+  private static final int HEARTBEATS_PER_ELECTION_MIN = 10;
+
   private static final int CONNECT_TIMEOUT_MILLIS = 200;
   private static final int CALL_TIMEOUT_MILLIS = 2000;
   private static final int SNAPSHOT_INTERVAL_SECONDS = 600;
@@ -123,7 +126,9 @@ public final class RaftSettings {
     // timeout.
     options.setMaxElectionDelayMs(delay(config.electionTimeoutMillis(), ELECTION_DELAY_SHARE));
     options.setElectionHeartbeatFactor(
-        Math.max(1, config.electionTimeoutMillis() / config.heartbeatMillis()));
+        Math.max(
+            HEARTBEATS_PER_ELECTION_MIN,
+            config.electionTimeoutMillis() / config.heartbeatMillis()));
     options.setSync(true);
     options.setSyncMeta(true);
     options.setEnableLogEntryChecksum(true);

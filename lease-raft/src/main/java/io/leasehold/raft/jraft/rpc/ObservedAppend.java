@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,28 +16,40 @@ final class ObservedAppend implements InvokeCallback {
   private final Endpoint follower;
   private final long lastIndex;
   private final boolean hasEntries;
+  private final long term;
   private final InvokeCallback callback;
   private final AppendListener listener;
+  private final LongConsumer heartbeatAcknowledged;
 
   private ObservedAppend(
       Endpoint follower,
       AppendEntriesRequest request,
       InvokeCallback callback,
-      AppendListener listener) {
+      AppendListener listener,
+      LongConsumer heartbeatAcknowledged) {
     this.follower = follower;
     this.lastIndex = request.getPrevLogIndex() + request.getEntriesCount();
     this.hasEntries = request.getEntriesCount() > 0;
     this.callback = callback;
     this.listener = listener;
+    this.term = request.getTerm();
+    this.heartbeatAcknowledged = heartbeatAcknowledged;
   }
 
-  /** Notifies the listener of a request about to be sent; returns the callback for its response. */
+  /**
+   * Notifies the listener of a request about to be sent; returns the callback for its response.
+   *
+   * @param heartbeatAcknowledged receives the term, if the request has no entries and the follower
+   *     accepts it in that term
+   */
   static InvokeCallback sent(
       Endpoint follower,
       AppendEntriesRequest request,
       InvokeCallback callback,
-      AppendListener listener) {
-    ObservedAppend append = new ObservedAppend(follower, request, callback, listener);
+      AppendListener listener,
+      LongConsumer heartbeatAcknowledged) {
+    ObservedAppend append =
+        new ObservedAppend(follower, request, callback, listener, heartbeatAcknowledged);
     listener.sent(follower, Math.min(request.getCommittedIndex(), append.lastIndex));
     return append;
   }
@@ -46,10 +59,12 @@ final class ObservedAppend implements InvokeCallback {
     callback.complete(result, error);
     if (error != null) {
       listener.lost(follower);
-    } else if (hasEntries
-        && result instanceof AppendEntriesResponse response
-        && response.getSuccess()) {
-      listener.stored(follower, lastIndex);
+    } else if (result instanceof AppendEntriesResponse response && response.getSuccess()) {
+      if (hasEntries) {
+        listener.stored(follower, lastIndex);
+      } else if (response.getTerm() == term) {
+        heartbeatAcknowledged.accept(term);
+      }
     }
   }
 

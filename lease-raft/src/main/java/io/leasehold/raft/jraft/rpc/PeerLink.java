@@ -203,16 +203,18 @@ final class PeerLink {
   }
 
   /**
-   * Fails timed-out calls, and reopens the link when it is broken or silent. Timer thread, every
-   * few tens of milliseconds.
+   * Fails timed-out calls, and reopens the link when it is broken or silent. Timer thread.
+   *
+   * @return whether the link is connected and awaits no answer
    */
-  void maintain() {
+  boolean maintain() {
+    boolean isIdle;
     List<Call> overdue = new ArrayList<>();
     List<Call> aborted = List.of();
     long now = transport.clock().nanoTime();
     synchronized (this) {
       if (closed) {
-        return;
+        return true;
       }
       if (wasRejected || hasFailedToConnect()) {
         wasRejected = false;
@@ -232,10 +234,12 @@ final class PeerLink {
           dropChannel();
         }
       }
+      isIdle = stream != null && stream.accepted.getCount() == 0 && stream.calls.isEmpty();
     }
     fail(
         overdue, () -> new InvokeTimeoutException("timed out waiting for a response from " + peer));
     fail(aborted, () -> new RemotingException("no response from " + peer));
+    return isIdle;
   }
 
   /** Returns whether calls have waited for {@code nanos} with nothing received on this link. */

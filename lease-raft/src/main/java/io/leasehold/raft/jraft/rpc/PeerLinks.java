@@ -112,14 +112,14 @@ final class PeerLinks {
   }
 
   /** Checks both links, as {@link PeerLink#maintain}. */
-  void maintain() {
+  boolean maintain() {
     long intervalNanos = transport.silenceNanos() / PROBES_PER_SILENCE;
     long now = transport.clock().nanoTime();
     if (bulk.isQuietFor(intervalNanos) && now - probedNanos >= intervalNanos) {
       probe(now);
     }
-    bulk.maintain();
-    urgent.maintain();
+    boolean isBulkIdle = bulk.maintain();
+    return urgent.maintain() && isBulkIdle;
   }
 
   /**

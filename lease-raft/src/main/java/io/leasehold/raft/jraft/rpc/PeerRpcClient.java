@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -34,12 +34,16 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerRpcClient implements RpcClient {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRpcClient.class);
+
+  /** Between checks while a link is down or awaits an answer. */
   private static final long MAINTAIN_MILLIS = 50;
+
+  private static final long IDLE_MAINTAIN_MILLIS = 250;
 
   private final Map<Endpoint, PeerLinks> links = new ConcurrentHashMap<>();
   private volatile @Nullable PeerLinkContext transport;
   private volatile @Nullable Replicators replicators;
-  private @Nullable ScheduledFuture<?> maintain;
+
   private volatile boolean stopped;
   private final SnapshotTransfers transfers = new SnapshotTransfers(this::snapshotAnswered);
 
@@ -54,30 +58,38 @@ final class PeerRpcClient implements RpcClient {
     for (PeerAddress other : ours.others()) {
       PeerLinks unused = links(new Endpoint(other.host(), other.port()));
     }
-    maintain =
-        ours.timer()
-            .scheduleWithFixedDelay(
-                this::maintainLinks, MAINTAIN_MILLIS, MAINTAIN_MILLIS, TimeUnit.MILLISECONDS);
+    planMaintenance(MAINTAIN_MILLIS);
     return true;
+  }
+
+  private void planMaintenance(long millis) {
+    try {
+      var unused =
+          requireTransport().timer().schedule(this::maintainLinks, millis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the member is stopping", e);
+    }
   }
 
   /** An exception here would end the schedule, and with it every recovery of a broken link. */
   private void maintainLinks() {
+    boolean isIdle = true;
     for (PeerLinks toPeer : links.values()) {
       try {
-        toPeer.maintain();
+        isIdle &= toPeer.maintain();
       } catch (RuntimeException e) {
         LOG.warn("the periodic check of {} failed", toPeer, e);
       }
+    }
+    if (!stopped) {
+      planMaintenance(isIdle ? IDLE_MAINTAIN_MILLIS : MAINTAIN_MILLIS);
     }
   }
 
   @Override
   public void shutdown() {
     stopped = true;
-    if (maintain != null) {
-      maintain.cancel(false);
-    }
+
     links.values().forEach(PeerLinks::close);
     links.clear();
   }
@@ -194,7 +206,19 @@ final class PeerRpcClient implements RpcClient {
     long waitMillis = timeoutMs;
     InvokeCallback answered = callback;
     if (request instanceof AppendEntriesRequest append) {
-      answered = ObservedAppend.sent(endpoint, append, callback, ours.appends());
+      Replicators byJraft = replicators;
+      long sentNanos = ours.clock().nanoTime();
+      answered =
+          ObservedAppend.sent(
+              endpoint,
+              append,
+              callback,
+              ours.appends(),
+              term -> {
+                if (byJraft != null) {
+                  byJraft.heartbeats().acknowledged(endpoint, term, sentNanos);
+                }
+              });
     } else if (request instanceof RequestVoteRequest vote) {
       if (!ours.stickiness().mayAskForVotes(vote.getTerm(), vote.getPreVote())) {
         throw new RemotingException("the leader is assumed alive: not requesting votes");

@@ -46,9 +46,9 @@ import org.slf4j.LoggerFactory;
  * Receives Raft messages of other members and passes each to JRaft's processor, in order where
  * order matters. Vote requests are checked by {@code LeaderStickiness} first.
  *
- * <p>Frames arrive on network threads. Entries and commit notices are handled there: JRaft only
- * takes its lock for them and queues them for its disk thread, and the leader's client waits for
- * that. Everything else is handled on executors.
+ * <p>Frames arrive on network threads. Entries, heartbeats and commit notices are handled there:
+ * JRaft only takes its lock for them and queues them for its disk thread, and the leader's client
+ * waits for that. Everything else is handled on executors.
  */
 public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   /** Call ID of the frame that confirms to the caller that its stream was accepted. */
@@ -225,7 +225,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
               this, frame.getOneWay() ? NO_RESPONSE : frame.getCallId(), lacksSpace.getAsBoolean());
       boolean mayBlock =
           request instanceof AppendEntriesRequest append && !isQuick.test(append.getTerm());
-      if (!mayBlock && (frame.getOneWay() || PeerLinks.isEntries(request))) {
+      if (!mayBlock && (frame.getOneWay() || request instanceof AppendEntriesRequest)) {
         handleHere(processor, request, frame, answer);
         return;
       }

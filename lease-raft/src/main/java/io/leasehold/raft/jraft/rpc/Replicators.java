@@ -55,6 +55,16 @@ public final class Replicators {
     }
   }
 
+  /** Learns of a heartbeat that a follower has accepted in the heartbeat's term. Must not block. */
+  @FunctionalInterface
+  public interface HeartbeatListener {
+    /**
+     * @param sentNanos read before the heartbeat was sent
+     */
+    void acknowledged(Endpoint follower, long term, long sentNanos);
+  }
+
+  private volatile HeartbeatListener heartbeats = (follower, term, sentNanos) -> {};
   private final ReplicatorGroup group;
   private final Links links;
   private final ThreadLocal<Boolean> restoring = ThreadLocal.withInitial(() -> false);
@@ -62,6 +72,14 @@ public final class Replicators {
   public Replicators(ReplicatorGroup group, Links links) {
     this.group = group;
     this.links = links;
+  }
+
+  public void onHeartbeatAcknowledged(HeartbeatListener listener) {
+    heartbeats = listener;
+  }
+
+  HeartbeatListener heartbeats() {
+    return heartbeats;
   }
 
   /** As {@link Links#sendOneWay}. Takes none of JRaft's locks. */

@@ -11,8 +11,8 @@ import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.time.PeriodicCheck;
+import io.leasehold.raft.time.Pulse;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,8 +58,8 @@ public final class ClusterVersionRaiser {
     replicators = by;
   }
 
-  public void start(ScheduledExecutorService timer) {
-    check.start(timer, CHECK_MILLIS);
+  public void start(Pulse pulse) {
+    check.start(pulse, CHECK_MILLIS);
   }
 
   public void stop() {

@@ -16,9 +16,9 @@ import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.jraft.voters.MembershipSteps.Step;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.time.PeriodicCheck;
+import io.leasehold.raft.time.Pulse;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,8 +93,8 @@ final class MembershipReconciler {
     replicators = by;
   }
 
-  void start(ScheduledExecutorService timer) {
-    check.start(timer, CHECK_MILLIS);
+  void start(Pulse pulse) {
+    check.start(pulse, CHECK_MILLIS);
   }
 
   void stop() {

@@ -13,11 +13,11 @@ import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.VoterChanges;
 import io.leasehold.raft.time.PeriodicCheck;
+import io.leasehold.raft.time.Pulse;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -100,9 +100,9 @@ public final class RaftMembership {
     return reconciler.isCaughtUp(learner);
   }
 
-  public void start(ScheduledExecutorService timer) {
-    reconciler.start(timer);
-    configurationCheck.start(timer, CONFIGURATION_CHECK_MILLIS);
+  public void start(Pulse pulse) {
+    reconciler.start(pulse);
+    configurationCheck.start(pulse, CONFIGURATION_CHECK_MILLIS);
     configurationCheck.runSoon();
   }
 

@@ -34,6 +34,19 @@ class ElectionTimeoutTunerTest {
   private final List<String> settings = new ArrayList<>();
 
   private final List<Runnable> executed = new ArrayList<>();
+  private long nextCheckMillis;
+
+  @Test
+  void nextCheckComesWhenTheLeaderCouldBeSuspectedAndSoonAfterADisconnect() {
+    ElectionTimeoutTuner haste = haste("n2");
+    hear(SHORT_MILLIS);
+    pass(40);
+    haste.check();
+    assertThat(nextCheckMillis).isEqualTo(261);
+
+    aborted(haste);
+    assertThat(nextCheckMillis).isEqualTo(50);
+  }
 
   @Test
   void firstCandidateCampaignsSoonAfterTheLeaderDies() {
@@ -232,7 +245,10 @@ class ElectionTimeoutTunerTest {
         ScheduledExecutorService.class,
         (method, arguments) ->
             switch (method) {
-              case "scheduleWithFixedDelay" -> null;
+              case "schedule" -> {
+                nextCheckMillis = (long) arguments[1];
+                yield null;
+              }
               case "execute" -> {
                 executed.add((Runnable) arguments[0]);
                 yield null;

@@ -26,9 +26,7 @@ import io.leasehold.raft.leaderlease.VoteWindow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -53,7 +51,7 @@ class ReadBarrierTest {
           () -> TERM,
           () -> true,
           Runnable::run,
-          new Unhurried(),
+          timer,
           ELECTION_MILLIS);
   private final ArrayDeque<RpcResponseClosure<ReadIndexResponse>> questions = new ArrayDeque<>();
   private final List<Boolean> passed = new ArrayList<>();
@@ -67,19 +65,6 @@ class ReadBarrierTest {
           ELECTION_MILLIS,
           timer,
           marks::incrementAndGet);
-
-  /** Leaves it to the test when a leader proves itself. */
-  private static final class Unhurried extends ScheduledThreadPoolExecutor {
-    Unhurried() {
-      super(0);
-    }
-
-    @Override
-    public ScheduledFuture<?> scheduleAtFixedRate(
-        Runnable task, long initialDelay, long period, TimeUnit unit) {
-      return schedule(task, 1, TimeUnit.DAYS);
-    }
-  }
 
   @Test
   void leaderWithItsLeaseSendsNoRequests() {

@@ -16,9 +16,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +49,8 @@ public final class EventStreams {
   private final EventFeed feed;
   private final AtRiskLeases atRisk;
   private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean isLookPlanned = new AtomicBoolean();
+  private volatile @Nullable ScheduledExecutorService thread;
   private int looks;
 
   public EventStreams(ReplicatedState state, ReplicaMaintenance maintenance, AtRiskLeases atRisk) {
@@ -55,9 +60,20 @@ public final class EventStreams {
     this.atRisk = atRisk;
   }
 
-  public void start(ScheduledExecutorService thread) {
-    var unused =
-        thread.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+  public void start(ScheduledExecutorService on) {
+    thread = on;
+    planLook();
+  }
+
+  private void planLook() {
+    ScheduledExecutorService on = thread;
+    if (on != null && !streams.isEmpty() && isLookPlanned.compareAndSet(false, true)) {
+      try {
+        var unused = on.schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (RejectedExecutionException e) {
+        LOG.debug("the member is stopping", e);
+      }
+    }
   }
 
   /** Buffers the events of an entry. On the apply thread. */
@@ -80,6 +96,7 @@ public final class EventStreams {
       return false;
     }
     streams.add(new Stream(request, visibility, sink));
+    planLook();
     return true;
   }
 
@@ -94,10 +111,9 @@ public final class EventStreams {
 
   @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the set allows it
   private void look() {
-    if (streams.isEmpty()) {
-      return;
-    }
     streams.removeIf(stream -> stream.sink.isClosed());
+    isLookPlanned.set(false);
+    planLook();
     if (++looks % POLLS_PER_RISK_CHECK == 0) {
       checkRisks();
     }
@@ -114,7 +130,6 @@ public final class EventStreams {
     }
   }
 
-  /** An exception would cancel all later polls. */
   private void checkRisks() {
     try {
       atRisk.check(found -> streams.forEach(stream -> stream.addAtRisk(found)));
