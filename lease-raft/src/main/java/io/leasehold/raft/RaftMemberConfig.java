@@ -28,6 +28,8 @@ import java.util.TreeMap;
  *     response waits for its own proof
  * @param replace whether this member's former data is permanently lost and a new identity may
  *     replace it
+ * @param autoReplace whether a member without data replaces its former identity unasked, and founds
+ *     a cluster only if all listed members are empty
  */
 public record RaftMemberConfig(
     String name,
@@ -43,7 +45,8 @@ public record RaftMemberConfig(
     int snapshotEntries,
     long revokeRatePerSecond,
     boolean usesLeaderLease,
-    boolean replace) {
+    boolean replace,
+    boolean autoReplace) {
 
   /** The token of a member whose settings name none. */
   public static final String DEFAULT_TOKEN = "leasehold";

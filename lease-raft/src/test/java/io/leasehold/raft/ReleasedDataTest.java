@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
 import io.leasehold.core.auth.AuthChange;
@@ -100,6 +101,20 @@ class ReleasedDataTest {
             .isEqualTo(expected.getProperty("state.hash"));
         assertThat(machine.clusterVersion()).isEqualTo(version);
       }
+    }
+  }
+
+  @Test
+  void aMemberDoesNotReplaceItselfWhileTheLastReleaseMayTakePart() throws IOException {
+    unpack(LAST_RELEASE);
+    try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
+      cluster.autoReplace();
+      cluster.wipe("n3");
+      cluster.start("n1");
+      cluster.start("n2");
+      assertThatThrownBy(() -> cluster.start("n3"))
+          .hasMessageContaining("once with --replace-member")
+          .hasMessageContaining("works once all members were upgraded");
     }
   }
 

@@ -21,6 +21,7 @@ import io.leasehold.raft.state.StateCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests clusters restored from the state of another cluster. */
 @Timeout(180)
@@ -114,8 +117,10 @@ class RestoredClusterTest {
     }
   }
 
-  @Test
-  void survivorStartsANewClusterWithItsWholeLogAndOtherMembersJoinEmpty() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void survivorStartsANewClusterWithItsWholeLogAndOtherMembersJoinEmpty(boolean byThemselves)
+      throws Exception {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       cluster.grant(LEASE);
@@ -161,12 +166,25 @@ class RestoredClusterTest {
 
       // They join together, and n3 meets n2 before that knows the new cluster.
       cluster.link("n1").refuse();
+      if (byThemselves) {
+        cluster.autoReplace();
+      }
       List<CompletableFuture<Void>> starts = new ArrayList<>();
       for (String name : List.of("n2", "n3")) {
         cluster.wipe(name);
-        starts.add(cluster.startInBackground(name, ClusterState.NEW, true));
+        starts.add(cluster.startInBackground(name, ClusterState.NEW, !byThemselves));
       }
       cluster.link("n1").heal();
+      if (byThemselves) {
+        // The leader steps down before the second voter has anything, and must be elected again.
+        ReplicatedLog log = cluster.replica("n1").log();
+        await("a second voter")
+            .pollInterval(Duration.ofMillis(1))
+            .until(() -> log.voters().size() > 1);
+        cluster.names().forEach(name -> cluster.link(name).stall());
+        await("n1 steps down").until(() -> !log.leadership().isLeader());
+        cluster.names().forEach(name -> cluster.link(name).heal());
+      }
       starts.forEach(LocalCluster::resultOf);
       cluster.awaitVoters("n1", "n2", "n3");
       cluster.awaitSameState();

@@ -118,7 +118,8 @@ final class RaftEngineStarter implements MemberEngine.Starter {
         config.snapshotEntries(),
         config.revokeRatePerSecond(),
         config.usesLeaderLease(),
-        config.isReplacement());
+        config.isReplacement(),
+        config.autoReplaces());
   }
 
   private static PeerAddress address(HttpUrl url) {

@@ -113,15 +113,32 @@ final class Changes {
     }
   }
 
-  /** Replaces a voter whose disk is lost, on the same machine. */
-  void replaceInPlace(Member member) {
-    List<Member> others = without(fleet.voters(), member);
-    fleet.kill(member);
-    fleet.heal();
-    ensureRunning(others, Fleet.majority(others.size() + 1));
-    startReplacement(member);
-    complete(member, fleet.voters(), () -> hasReplaced(member));
-    member.replaces = false;
+  /**
+   * Replaces a voter whose disk is lost; of five that replace themselves, by chance two at once.
+   */
+  void loseDisks() {
+    Member first = fleet.victim(fleet.voters());
+    if (fleet.autoReplaces && fleet.voters().size() == MEMBERS_MAX && journal.chance(0.6)) {
+      replaceInPlace(first, journal.any(without(fleet.voters(), first)));
+    } else {
+      replaceInPlace(first);
+    }
+  }
+
+  /** Replaces voters whose disks are lost, on the same machines. */
+  void replaceInPlace(Member... lost) {
+    for (Member member : lost) {
+      fleet.kill(member);
+      member.replaces = true;
+    }
+    restoreMajorities(fleet.voters());
+    Stream.of(lost).forEach(this::startReplacement);
+    for (Member member : lost) {
+      restoreMajorities(fleet.voters());
+      ensureRunning(List.of(member), 1);
+      complete(member, fleet.voters(), () -> hasReplaced(member));
+      member.replaces = false;
+    }
   }
 
   void startReplacement(Member member) {

@@ -38,6 +38,9 @@ final class Fleet implements AutoCloseable {
   /** Former members, with their data. One that was removed may still run. */
   final List<Member> retired = new ArrayList<>();
 
+  /** Whether all members but strays run with auto-replace-member, and none with replace-member. */
+  boolean autoReplaces;
+
   private final Launcher launcher;
   private final Journal journal;
   private final Path directory;
@@ -84,7 +87,7 @@ final class Fleet implements AutoCloseable {
                 member,
                 member.machine.name(),
                 member.data.getFileName(),
-                member.replaces ? ", replace-member" : "",
+                member.replaces ? ", as its replacement" : "",
                 member.isFormerRelease ? ", former release" : ""));
     List<String> flags = new ArrayList<>(commonFlags);
     if (member.isFormerRelease) {
@@ -96,6 +99,10 @@ final class Fleet implements AutoCloseable {
       }
     }
     flags.addAll(member.flags());
+    flags.add(
+        autoReplaces && !member.isStray
+            ? "--auto-replace-member=true"
+            : "--replace-member=" + member.replaces);
     if (launcher.canCutPower()) {
       UnsyncedData.flush(member.data);
     }

@@ -123,8 +123,7 @@ final class LifeCycleRun {
         upgraded("promote", 10, () -> !fleet.voters().equals(fleet.members), changes::promote),
         upgraded("remove", 4, several, changes::remove),
         upgraded("replace", 9, always, changes::replace),
-        upgraded(
-            "lost-disk", 3, voters(3), () -> changes.replaceInPlace(fleet.victim(fleet.voters()))),
+        upgraded("lost-disk", 3, voters(3), changes::loseDisks),
         upgraded("move", 4, always, changes::move),
         new Step("upgrade", 50, () -> !fleet.isUpgraded(), changes::upgrade),
         new Step("backup", 5, always, foundings::backUp),
@@ -175,7 +174,10 @@ final class LifeCycleRun {
     try (fleet;
         sessions) {
       faults.delay();
-      foundings.found(size, journal.chance(0.15) && plan.hasFormerRelease());
+      boolean isFormerRelease = journal.chance(0.15) && plan.hasFormerRelease();
+      fleet.autoReplaces = seed % 2 == 0 && !isFormerRelease;
+      journal.note("auto-replace-member: " + fleet.autoReplaces);
+      foundings.found(size, isFormerRelease);
       sessions.start(journal);
       for (record(); nextHistory != null && isClean(); record()) {
         nextHistory.run();

@@ -62,6 +62,7 @@ final class Member {
     return Path.of(data + ".fail");
   }
 
+  /** Returns its flags, apart from those that decide on a replacement. */
   List<String> flags() {
     return List.of(
         "--name=" + name,
@@ -73,8 +74,7 @@ final class Member {
         "--listen-metrics-urls=",
         "--initial-cluster=" + initialCluster,
         "--initial-cluster-token=" + token,
-        "--initial-cluster-state=" + (isExisting ? "existing" : "new"),
-        "--replace-member=" + replaces);
+        "--initial-cluster-state=" + (isExisting ? "existing" : "new"));
   }
 
   /** Returns the value of {@code initial-cluster} that lists these members. */

@@ -24,7 +24,12 @@ final class LifeCycleIT {
 
   @Test
   void shortRunsInOneJvmPassAllCheckers() {
-    assertAllOk(LifeCyclePlan.fast(4, BOUND, Set.of(), List.of()), 3, 2);
+    assertAllOk(LifeCyclePlan.fast(4, BOUND, Set.of(), List.of()), 3, 1);
+  }
+
+  @Test
+  void membersReplaceThemselvesAfterLosingTheirDisks() {
+    assertAllOk(LifeCyclePlan.fast(2, BOUND, Set.of("lost-disk"), List.of()), 4, 1);
   }
 
   @Test

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>A member whose data directory is new either founds the cluster together with others that are
  * new as well, or comes late, or lost its data. The last must not vote: with its votes forgotten it
  * could help elect a leader that lacks acknowledged entries. The identity recorded for its name
- * distinguishes that case.
+ * distinguishes that case. The member then stops, or replaces that identity if its settings say so.
  *
  * <p>Blocks its caller, one thread before and one after the start of Raft; ends when that thread is
  * interrupted.
@@ -95,7 +95,7 @@ public final class ClusterJoin implements MembershipService.Self {
   @Override
   public @Nullable Boolean isFresh() {
     // A previously admitted member cannot report whether it has data until its log is open.
-    if (!directory.isFresh() && !progress.isOpen()) {
+    if (!progress.isOpen() && (!directory.isFresh() || directory.isReplacementOnRecord())) {
       return null;
     }
     return progress.heldIndex() == 0 && !hasLeader();
@@ -136,6 +136,9 @@ public final class ClusterJoin implements MembershipService.Self {
       directory.markJoining();
     }
     directory.establish();
+    if (!directory.isJoining()) {
+      foundOrRegister(isFounder && config.initialClusterState() == ClusterState.NEW);
+    }
     if (directory.isJoining()) {
       // Also after a restart: until its previous identity is known to have lost its vote, this
       // member must neither vote nor acknowledge entries under that name.
@@ -145,13 +148,19 @@ public final class ClusterJoin implements MembershipService.Self {
       }
       return false;
     }
-    if (!isFounder || config.initialClusterState() != ClusterState.NEW || !foundsCluster()) {
-      awaitRegistration();
-    }
     // Written before Raft first runs here, so that a crash of all members while the cluster forms
     // leaves none of them waiting for a leader that needs it.
     directory.markStarted();
     return isFounder;
+  }
+
+  private void foundOrRegister(boolean mayFound) throws RaftStartException, DataDirectoryException {
+    while (!(mayFound && foundsCluster()) && !registered()) {
+      // The member with data may fall silent, so only a founding that needs all can be retried.
+      mayFound &= config.autoReplace();
+      report("member {} is waiting for a leader to register it", config.name());
+      pause();
+    }
   }
 
   /** Fails if another process runs the member where the cluster expects this directory. */
@@ -184,7 +193,7 @@ public final class ClusterJoin implements MembershipService.Self {
         directory.markJoined();
         LOG.info("member {} has been replaced and is a voter again", config.name());
       }
-      awaitRegistration();
+      foundOrRegister(false);
       isConfirmed = true;
       directory.markRegistered(config.ownAddress().url());
       confirmed.run();
@@ -200,7 +209,7 @@ public final class ClusterJoin implements MembershipService.Self {
    * Ends when another member rejects this one as removed. A removed member is never notified that
    * its removal completed: no leader contacts it any more, so it must poll.
    */
-  private void awaitRemoval() throws RaftStartException {
+  private void awaitRemoval() throws RaftStartException, DataDirectoryException {
     long ledNanos = clock.nanoTime();
     while (true) {
       pause(LOOK_NANOS);
@@ -217,7 +226,8 @@ public final class ClusterJoin implements MembershipService.Self {
    * may found the cluster with them.
    */
   private boolean foundsCluster() throws RaftStartException {
-    int majority = cluster.raftAddresses().size() / 2 + 1;
+    // Where volumes get lost, an empty majority must not be taken for a first start.
+    int needed = config.autoReplace() ? peers().size() + 1 : cluster.raftAddresses().size() / 2 + 1;
     while (true) {
       List<String> silent = new ArrayList<>();
       int reached = 1;
@@ -232,13 +242,13 @@ public final class ClusterJoin implements MembershipService.Self {
           reached++;
         }
       }
-      if (reached >= majority) {
+      if (reached >= needed) {
         return true;
       }
       stopIfOdd(others);
       report(
           "{} members must be up to bootstrap the cluster; waiting for {}",
-          majority,
+          needed,
           String.join(", ", silent));
       pause();
     }
@@ -250,6 +260,9 @@ public final class ClusterJoin implements MembershipService.Self {
       return null;
     }
     ClusterIdentity formed = ClusterIdentity.of(reply.getCluster());
+    if (formed != null && joinsUnasked(formed)) {
+      return reply;
+    }
     if (formed != null && formed.hasMembersOf(cluster)) {
       adopt(MemberIdentity.ofFounder(formed, config.name()));
     }
@@ -269,6 +282,11 @@ public final class ClusterJoin implements MembershipService.Self {
       return null;
     }
     return reply;
+  }
+
+  /** Returns whether a running cluster is this member's, although its founders may be others. */
+  private boolean joinsUnasked(ClusterIdentity formed) {
+    return config.autoReplace() && formed.token().equals(cluster.token());
   }
 
   private void stopIfOdd(OtherClusters others) throws RaftStartException {
@@ -297,7 +315,7 @@ public final class ClusterJoin implements MembershipService.Self {
     // A replacement may have been begun by a former start.
     boolean isOfExisting =
         directory.isJoining() || config.initialClusterState() == ClusterState.EXISTING;
-    if (!isOfExisting) {
+    if (!isOfExisting && !joinsUnasked(formed)) {
       throw new RaftStartException(
           String.format(
               "cluster %016x has %s, and was %s; if member %s"
@@ -317,13 +335,6 @@ public final class ClusterJoin implements MembershipService.Self {
         identity);
   }
 
-  private void awaitRegistration() throws RaftStartException {
-    while (!registered()) {
-      report("member {} is waiting for a leader to register it", config.name());
-      pause();
-    }
-  }
-
   private void awaitReplacementOnRecord() throws RaftStartException, DataDirectoryException {
     LOG.info("member {} is replacing its previous instance", config.name());
     try {
@@ -340,15 +351,18 @@ public final class ClusterJoin implements MembershipService.Self {
     }
   }
 
-  private boolean registered() throws RaftStartException {
+  private boolean registered() throws RaftStartException, DataDirectoryException {
     List<String> members = new ArrayList<>(peers());
     members.add(config.name());
     return ask(members, false, true);
   }
 
-  /** Asks one member after the other to register this one, and returns whether one has. */
+  /**
+   * Asks one member after the other to register this one. Returns whether one has, or whether this
+   * member must replace its previous identity instead.
+   */
   private boolean ask(List<String> members, boolean replace, boolean running)
-      throws RaftStartException {
+      throws RaftStartException, DataDirectoryException {
     List<String> voters = log.voters();
     OtherClusters others = new OtherClusters(roster.own(), voters.isEmpty() ? named() : voters);
     for (String member : members) {
@@ -360,12 +374,10 @@ public final class ClusterJoin implements MembershipService.Self {
         case DONE, ON_RECORD -> {
           return true;
         }
-        // A path that was mistyped looks like a lost disk.
-        case CONFLICT ->
-            throw new RaftStartException(
-                directory.root()
-                    + ": holds no data for this member; if the data is elsewhere, fix --data-dir. The cluster reports: "
-                    + reply.getDetail());
+        case CONFLICT -> {
+          beginReplacement(reply);
+          return true;
+        }
         case RUNS_ELSEWHERE -> throw new RaftStartException(quarantine.mark(reply.getDetail()));
         case REFUSED -> refused(member, reply, others);
         default -> {}
@@ -373,6 +385,27 @@ public final class ClusterJoin implements MembershipService.Self {
     }
     stopIfOdd(others);
     return false;
+  }
+
+  /** Fails unless this member may replace the identity that the leader has on record for it. */
+  private void beginReplacement(RegisterReply conflict)
+      throws RaftStartException, DataDirectoryException {
+    // Once Raft runs here, this directory is the one that was replaced.
+    boolean isWanted = config.autoReplace() && !isAdmitted;
+    if (!isWanted || !conflict.getFencesReplaced()) {
+      // A path that was mistyped looks like a lost disk.
+      throw new RaftStartException(
+          directory.root()
+              + ": holds no data for this member; if the data is elsewhere, fix --data-dir. The cluster reports: "
+              + conflict.getDetail()
+              + (isWanted ? "; --auto-replace-member works once all members were upgraded" : ""));
+    }
+    LOG.warn(
+        "member {} has lost its data: {} is empty. It replaces its previous instance, as"
+            + " --auto-replace-member allows, and does not vote until it has caught up",
+        config.name(),
+        directory.root());
+    directory.markJoining();
   }
 
   private void refused(String peer, RegisterReply reply, OtherClusters others)
@@ -383,7 +416,8 @@ public final class ClusterJoin implements MembershipService.Self {
     }
     boolean isOfAnother = formed.id() != cluster.id();
     // As in etcd, a member that is added needs no token: "member add" prints none.
-    boolean mayBeAdded = config.initialClusterState() == ClusterState.EXISTING;
+    boolean mayBeAdded =
+        config.initialClusterState() == ClusterState.EXISTING || joinsUnasked(formed);
     boolean needsToken = !mayBeAdded || (reply.getIsMember() && !isAddedAtOwnUrl(reply));
     boolean hasAdopted = !roster.own().members().isEmpty();
     boolean mayAdopt =

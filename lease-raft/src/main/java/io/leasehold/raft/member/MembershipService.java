@@ -8,6 +8,7 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.member.MemberRefusal;
 import io.leasehold.core.member.Membership;
+import io.leasehold.core.member.Membership.Role;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.FatalErrorHandler;
@@ -303,8 +304,14 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             request.getIdentity(),
             request.getClientUrlsList(),
             request.getPeerUrl());
-    if (wanted.equals(record(request.getName()))) {
+    MemberRecord known = record(request.getName());
+    if (wanted.equals(known)) {
       answer(answers, Result.DONE, "on record");
+      return;
+    }
+    if (known == null && hasLostVote(request.getName())) {
+      // Admitted as founders, two members that a recovery left out would elect each other.
+      answer(answers, conflict(request.getName()));
       return;
     }
     log.propose(
@@ -314,7 +321,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
           if (!(result instanceof ProposalResult.Applied applied)) {
             answer(answers, Result.TRY_AGAIN, result.toString());
           } else if (applied.outcome() instanceof Outcome.MemberConflict) {
-            answer(answers, Result.CONFLICT, conflict(request.getName()));
+            answer(answers, conflict(request.getName()));
           } else if (applied.outcome() instanceof Outcome.MemberRefused refused) {
             answer(answers, Result.REFUSED, refusal(request.getName(), refused.why()));
           } else {
@@ -326,6 +333,11 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             answer(answers, Result.DONE, "on record");
           }
         });
+  }
+
+  private boolean hasLostVote(String name) {
+    Membership member = roster.named(name);
+    return member != null && member.role() == Role.VOTER && !log.voters().contains(name);
   }
 
   /**
@@ -366,15 +378,20 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     boolean votes = log.voters().contains(name);
     Membership member = roster.named(name);
     boolean isLearner = member != null && member.isLearner();
-    if (onRecord && (votes || (isLearner && request.getRunning()))) {
+    if (member != null && member.role() == Role.LEAVING) {
+      answer(answers, Result.TRY_AGAIN, "member " + name + " is being removed");
+    } else if (onRecord && (votes || (isLearner && request.getRunning()))) {
       answer(answers, Result.DONE, "member " + name + (votes ? " votes" : " receives the log"));
     } else if (onRecord && !request.getRunning()) {
       answer(answers, Result.ON_RECORD, "member " + name + " may start");
     } else if (onRecord) {
       LOG.info("adding member {} to the voters", name);
       voterChanges.addVoter(name, why -> changed(answers, "adding " + name, why));
+    } else if (log.answeringVoters().contains(name)) {
+      // Its URL may lead to the caller by now, while its open links still work.
+      answer(answers, Result.TRY_AGAIN, "the previous instance of " + name + " still responds");
     } else if (votes) {
-      LOG.info(
+      LOG.warn(
           "removing the previous instance of member {} from the voters: it is being replaced",
           name);
       voterChanges.removeVoter(name, why -> changed(answers, "removing " + name, why));
@@ -399,14 +416,19 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     return MemberRecord.named(state.members(), name);
   }
 
-  /** Returns the one-line fatal error for a member that lost its data. */
-  private static String conflict(String name) {
-    return "the data directory of member "
-        + name
-        + " is new, but the cluster knows "
-        + name
-        + " with another one: it may not vote again without its data; if that is lost for good, start the member once with --replace-member"
-        + " (in a local ./leasehold cluster: ./leasehold restart N --replace)";
+  /** Returns the refusal of a member that lost its data. */
+  private RegisterReply conflict(String name) {
+    return RegisterReply.newBuilder()
+        .setResult(Result.CONFLICT)
+        .setFencesReplaced(state.clusterVersion() >= ClusterVersion.HISTORIES)
+        .setDetail(
+            "the data directory of member "
+                + name
+                + " is new, but the cluster knows "
+                + name
+                + " with another one: it may not vote again without its data; if that is lost for good, start the member once with --replace-member"
+                + " (in a local ./leasehold cluster: ./leasehold restart N --replace)")
+        .build();
   }
 
   private static void answer(StreamObserver<RegisterReply> answers, Result result, String detail) {

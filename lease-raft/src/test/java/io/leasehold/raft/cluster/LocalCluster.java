@@ -81,6 +81,7 @@ public final class LocalCluster implements AutoCloseable {
   private final Map<String, Integer> ports = new ConcurrentHashMap<>();
   private final Map<String, RaftMember> running = new ConcurrentHashMap<>();
   private final List<String> fatalLines = new CopyOnWriteArrayList<>();
+  private volatile boolean autoReplaces;
 
   public LocalCluster(Path root, int members, int snapshotEntries) {
     this.root = root;
@@ -259,7 +260,13 @@ public final class LocalCluster implements AutoCloseable {
         snapshotEntries,
         0,
         true,
-        replace);
+        replace,
+        autoReplaces);
+  }
+
+  /** Sets auto-replace-member on every member from its next start on. */
+  public void autoReplace() {
+    autoReplaces = true;
   }
 
   /** Sets a member's peer TLS settings from its next start on. */
@@ -340,6 +347,14 @@ public final class LocalCluster implements AutoCloseable {
     settings.put(name, addresses.remove(label));
     told.put(label, settings);
     twins.put(label, name);
+  }
+
+  /** As {@link #prepareTwin}, at the member's own address. Only new connections reach the twin. */
+  public void prepareTwinAtSameAddress(String label, String name) throws IOException {
+    int port = freePort();
+    ports.put(label, port);
+    twins.put(label, name);
+    link(name).pointAt(port);
   }
 
   /** Copies a data directory to that of another label, whether the member runs or not. */

@@ -78,6 +78,7 @@ final class ConfigurationReader {
         values.oneOf(Option.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing"),
         token(),
         values.isSet(Option.REPLACE_MEMBER),
+        values.isSet(Option.AUTO_REPLACE_MEMBER),
         heartbeatMillis,
         electionTimeoutMillis,
         count(Option.SNAPSHOT_COUNT, SNAPSHOT_ENTRIES_MIN, COUNT_MAX),

@@ -57,6 +57,11 @@ public enum Option {
       "true|false",
       "false",
       "Set for one start only, to replace a member of the same name that has lost its data."),
+  AUTO_REPLACE_MEMBER(
+      "auto-replace-member",
+      "true|false",
+      "false",
+      "With an empty data directory, replace the lost member of the same name; bootstrap only if all listed members are empty."),
   HEARTBEAT_INTERVAL(
       "heartbeat-interval",
       "MS",
@@ -333,6 +338,7 @@ public enum Option {
   boolean isOfEtcd() {
     return switch (this) {
       case REPLACE_MEMBER,
+          AUTO_REPLACE_MEMBER,
           LEASE_CHECKPOINT_INTERVAL,
           LEASE_REVOKE_RATE,
           LEADER_LEASE,

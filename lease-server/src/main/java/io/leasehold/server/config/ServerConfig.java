@@ -44,6 +44,7 @@ public record ServerConfig(
     boolean isExisting,
     String clusterToken,
     boolean isReplacement,
+    boolean autoReplaces,
     int heartbeatMillis,
     int electionTimeoutMillis,
     int snapshotEntries,

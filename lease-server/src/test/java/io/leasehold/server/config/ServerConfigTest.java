@@ -339,6 +339,8 @@ final class ServerConfigTest {
     assertThat(config.logFormat()).isEqualTo(ServerConfig.LogFormat.JSON);
     assertThat(config.isExisting()).isTrue();
     assertThat(config.isReplacement()).isTrue();
+    assertThat(config.autoReplaces()).isFalse();
+    assertThat(config("--auto-replace-member=TRUE").autoReplaces()).isTrue();
     assertThat(config("--replace-member=off").isReplacement()).isFalse();
     assertThatThrownBy(() -> config("--replace-member=maybe"))
         .hasMessage("--replace-member maybe: not a boolean; use true or false");
