@@ -5,15 +5,14 @@
 # both secrets:
 #
 #   leasectl cert init
-#   leasectl cert member leasehold leasehold-{0,1,2}.leasehold leasehold leasehold-client
+#   leasectl cert member leasehold {leasehold-{0,1,2}.leasehold,leasehold,leasehold-client}{,.NAMESPACE.svc}
 #   leasectl cert client root
 #   kubectl create secret generic leasehold-tls --from-file=ca.crt=certs/ca.pem \
 #     --from-file=tls.crt=certs/leasehold.pem --from-file=tls.key=certs/leasehold.key
 #   kubectl create secret generic leasehold-root --from-file=ca.crt=certs/ca.pem \
 #     --from-file=tls.crt=certs/root.pem --from-file=tls.key=certs/root.key
 #
-# Clients in other namespaces connect to leasehold.NAMESPACE.svc, so add that name to the member certificate too. See
-# docs/run/security.md for details.
+# Put the members' namespace for NAMESPACE; docs/run/security.md has the details. Apply rollout-guard.yaml first.
 #
 # To use another image: kustomize edit set image leasehold=registry.example/leasehold:0.3.0
 resources:

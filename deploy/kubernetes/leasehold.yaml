@@ -1,11 +1,11 @@
-# Three members in Kubernetes: kubectl apply -f deploy/kubernetes/leasehold.yaml
+# Three members in Kubernetes: kubectl apply -f rollout-guard.yaml -f leasehold.yaml
 #
 # Set the image to one that the cluster can pull. Set the storage class if the default is not a local or otherwise fast
 # disk: every write waits for an fsync on a majority of members. Clients that resolve one DNS name to several members,
 # as the Java client does, use leasehold:2379; all others use leasehold-client:2379.
 #
-# For five members, set replicas: 5 and list all five in LEASEHOLD_INITIAL_CLUSTER. This works only for a new cluster:
-# changing these values does not add members to a cluster that already has data.
+# For five members, set replicas: 5 and list all five in LEASEHOLD_INITIAL_CLUSTER. In a running cluster, first add or
+# remove the members with leasectl: see docs/run/deployment.md.
 apiVersion: v1
 kind: Service
 metadata:
@@ -90,6 +90,8 @@ metadata:
   name: leasehold
   labels:
     app.kubernetes.io/name: leasehold
+    # Selects it for rollout-guard.yaml.
+    leasehold.io/rollout-guard: hold
 spec:
   serviceName: leasehold
   replicas: 3
@@ -98,6 +100,9 @@ spec:
   updateStrategy:
     # Update one member at a time, each after the previous one is ready.
     type: RollingUpdate
+    rollingUpdate:
+      # Without it, a pod that is deleted while the rollout is held comes back with the old settings.
+      partition: 0
   # A member must stay ready for this long before the next one is restarted.
   minReadySeconds: 10
   selector:
@@ -147,16 +152,22 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
             - name: LEASEHOLD_NAME
               value: $(POD_NAME)
             - name: LEASEHOLD_INITIAL_ADVERTISE_PEER_URLS
               value: http://$(POD_NAME).leasehold:2380
             - name: LEASEHOLD_ADVERTISE_CLIENT_URLS
-              value: http://$(POD_NAME).leasehold:2379
+              value: http://$(POD_NAME).leasehold.$(POD_NAMESPACE).svc:2379
             - name: LEASEHOLD_INITIAL_CLUSTER
               value: leasehold-0=http://leasehold-0.leasehold:2380,leasehold-1=http://leasehold-1.leasehold:2380,leasehold-2=http://leasehold-2.leasehold:2380
             - name: LEASEHOLD_INITIAL_CLUSTER_TOKEN
               value: kubernetes
+            - name: LEASEHOLD_AUTO_REPLACE_MEMBER
+              value: "true"
           ports:
             - name: client
               containerPort: 2379

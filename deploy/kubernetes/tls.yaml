@@ -14,6 +14,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
             - name: LEASEHOLD_LISTEN_CLIENT_URLS
               value: https://0.0.0.0:2379
             - name: LEASEHOLD_LISTEN_PEER_URLS
@@ -21,7 +25,7 @@ spec:
             - name: LEASEHOLD_INITIAL_ADVERTISE_PEER_URLS
               value: https://$(POD_NAME).leasehold:2380
             - name: LEASEHOLD_ADVERTISE_CLIENT_URLS
-              value: https://$(POD_NAME).leasehold:2379
+              value: https://$(POD_NAME).leasehold.$(POD_NAMESPACE).svc:2379
             - name: LEASEHOLD_INITIAL_CLUSTER
               value: leasehold-0=https://leasehold-0.leasehold:2380,leasehold-1=https://leasehold-1.leasehold:2380,leasehold-2=https://leasehold-2.leasehold:2380
             - name: LEASEHOLD_CERT_FILE

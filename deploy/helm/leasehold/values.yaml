@@ -1,4 +1,4 @@
-# The number of members: 3, 5, or 1 for a trial. Set it before the first start.
+# The number of members: 3, 5, or 1 for a trial. "helm upgrade" adds or removes members when it changes.
 replicas: 3
 
 image:
@@ -20,7 +20,7 @@ tls:
   # Enables TLS for client and peer connections. Metrics and probes stay plaintext, for use inside the cluster.
   enabled: false
   # A secret with tls.crt, tls.key and ca.crt. For a release named leasehold, the certificate must cover the hosts
-  # leasehold, leasehold-client, leasehold-0.leasehold and so on.
+  # leasehold, leasehold-client, and for each member leasehold-0.leasehold and leasehold-0.leasehold.NAMESPACE.svc.
   secretName: ""
   # Requires clients to present a certificate signed by ca.crt.
   clientCertAuth: false
@@ -57,6 +57,12 @@ resources:
 # Limits evictions to one member at a time, so that the others keep quorum.
 podDisruptionBudget:
   enabled: true
+
+# What keeps a rollout from restarting a member while another is down.
+# hold: an admission policy holds every rollout. Creating it takes cluster-wide rights. Below Kubernetes 1.30: check.
+# check: "helm upgrade" fails if a member is down when it begins.
+# none: nothing.
+rolloutGuard: hold
 
 # required: never schedule two members on one node, where they would fail together.
 # preferred: share a node only if there is no alternative.

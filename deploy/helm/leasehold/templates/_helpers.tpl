@@ -85,3 +85,72 @@ capabilities:
 {{- end }}
 {{- end -}}
 {{- end -}}
+
+{{/* The value rolloutGuard, as far as this Kubernetes supports it. With --reuse-values, it may be missing. */}}
+{{- define "leasehold.rolloutGuard" -}}
+{{- $guard := .Values.rolloutGuard | default "hold" -}}
+{{ ternary "check" $guard (and (eq $guard "hold") (semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version)) }}
+{{- end -}}
+
+{{/*
+The pod of a job that runs leasectl, up to the script, which the caller appends.
+Takes a list: the root context, the job's purpose, its restart policy, and the host to connect to.
+*/}}
+{{- define "leasehold.jobPod" -}}
+{{- $purpose := index . 1 -}}
+{{- $restartPolicy := index . 2 -}}
+{{- $host := index . 3 -}}
+{{- with first . -}}
+metadata:
+  labels:
+    app.kubernetes.io/component: {{ $purpose }}
+spec:
+  restartPolicy: {{ $restartPolicy }}
+  enableServiceLinks: false
+  automountServiceAccountToken: false
+  {{- with .Values.imagePullSecrets }}
+  imagePullSecrets:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  securityContext:
+    {{- include "leasehold.podSecurityContext" . | nindent 4 }}
+  volumes:
+    - name: tmp
+      emptyDir: {}
+    {{- if .Values.auth.enabled }}
+    - name: password
+      secret:
+        secretName: {{ required "auth.rootPasswordSecret: name a secret with the key password" .Values.auth.rootPasswordSecret }}
+    {{- end }}
+    {{- if .Values.tls.enabled }}
+    - name: tls
+      secret:
+        secretName: {{ include "leasehold.tlsSecret" . }}
+        defaultMode: 0440
+    {{- end }}
+  containers:
+    - name: {{ $purpose }}
+      image: {{ include "leasehold.image" . }}
+      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      env:
+        - name: LEASECTL_ENDPOINTS
+          value: {{ include "leasehold.scheme" . }}://{{ $host }}:2379
+        {{- include "leasehold.leasectlTls" . | nindent 8 }}
+      securityContext:
+        {{- include "leasehold.securityContext" . | nindent 8 }}
+      volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        {{- if .Values.auth.enabled }}
+        - name: password
+          mountPath: /password
+        {{- end }}
+        {{- if .Values.tls.enabled }}
+        - name: tls
+          mountPath: /tls/client
+        {{- end }}
+      command:
+        - sh
+        - -euc
+{{- end -}}
+{{- end -}}

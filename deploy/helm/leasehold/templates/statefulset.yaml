@@ -6,6 +6,7 @@ metadata:
   name: {{ $name }}
   labels:
     {{- include "leasehold.labels" . | nindent 4 }}
+    leasehold.io/rollout-guard: {{ include "leasehold.rolloutGuard" . }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ .Values.replicas }}
@@ -14,6 +15,9 @@ spec:
   updateStrategy:
     # Update one member at a time, each after the previous one is ready.
     type: RollingUpdate
+    rollingUpdate:
+      # Without it, a pod that is deleted while the rollout is held comes back with the old settings.
+      partition: 0
   # A member must stay ready for this long before the next one is restarted.
   minReadySeconds: 10
   selector:
@@ -93,11 +97,15 @@ spec:
             - name: LEASEHOLD_INITIAL_ADVERTISE_PEER_URLS
               value: {{ $scheme }}://$(POD_NAME).{{ $name }}:2380
             - name: LEASEHOLD_ADVERTISE_CLIENT_URLS
-              value: {{ $scheme }}://$(POD_NAME).{{ $name }}:2379
+              value: {{ $scheme }}://$(POD_NAME).{{ $name }}.{{ .Release.Namespace }}.svc:2379
             - name: LEASEHOLD_INITIAL_CLUSTER
               value: {{ include "leasehold.initialCluster" . }}
             - name: LEASEHOLD_INITIAL_CLUSTER_TOKEN
               value: {{ .Values.clusterToken | quote }}
+            {{- if not (hasKey .Values.settings "auto-replace-member") }}
+            - name: LEASEHOLD_AUTO_REPLACE_MEMBER
+              value: "true"
+            {{- end }}
             {{- if .Values.tls.enabled }}
             - name: LEASEHOLD_CERT_FILE
               value: /tls/client/tls.crt

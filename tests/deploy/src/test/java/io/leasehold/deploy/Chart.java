@@ -25,7 +25,11 @@ final class Chart {
    */
   static Manifests rendered(Object... values) {
     TemplateCommand template =
-        new Helm(DIRECTORY).template().withName("leasehold").withKubeVersion(KUBERNETES);
+        new Helm(DIRECTORY)
+            .template()
+            .withName("leasehold")
+            .withNamespace("locks")
+            .withKubeVersion(KUBERNETES);
     for (int i = 0; i < values.length; i += 2) {
       template.set((String) values[i], values[i + 1]);
     }

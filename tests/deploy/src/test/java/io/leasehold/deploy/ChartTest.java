@@ -61,6 +61,12 @@ final class ChartTest {
   }
 
   @Test
+  void onlyTheGuardThatHoldsNeedsClusterWideRights() {
+    assertThat(Chart.rendered("rolloutGuard", "check").admission).isEmpty();
+    assertThat(Chart.rendered("rolloutGuard", "none").admission).isEmpty();
+  }
+
+  @Test
   void membersHavePodAntiAffinity() {
     PodAntiAffinity required = antiAffinity(Chart.rendered());
     assertThat(required.getRequiredDuringSchedulingIgnoredDuringExecution())
@@ -135,7 +141,12 @@ final class ChartTest {
     Manifests manifests = Chart.rendered("tls.enabled", true, "tls.issuerRef.name", "ca");
     Certificate certificate = manifests.all(Certificate.class).get(0);
     assertThat(certificate.getSpec().getDnsNames())
-        .contains("leasehold", "leasehold-client", "leasehold-2.leasehold");
+        .contains("leasehold", "leasehold-client", "leasehold-2.leasehold")
+        .contains(
+            manifests
+                .variable("LEASEHOLD_ADVERTISE_CLIENT_URLS")
+                .replace("https://$(POD_NAME)", "leasehold-2")
+                .replace(":2379", ""));
     assertThat(secrets(pod(manifests))).containsOnly(certificate.getSpec().getSecretName());
     assertThat(manifests.variable("LEASEHOLD_PEER_CERT_ALLOWED_CN"))
         .isEqualTo(certificate.getSpec().getCommonName());

@@ -48,6 +48,9 @@ final class Manifests {
               })
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
+  /** The specs of admission policies and their bindings, which {@link ChartIT} validates. */
+  final List<JsonNode> admission = new ArrayList<>();
+
   private final List<HasMetadata> all = new ArrayList<>();
 
   /** Reads the documents of a YAML file. */
@@ -57,8 +60,12 @@ final class Manifests {
       while (documents.hasNext()) {
         JsonNode document = documents.next();
         String kind = document.path("apiVersion").asText() + "/" + document.path("kind").asText();
-        assertThat(KINDS).containsKey(kind);
-        all.add(STRICT.treeToValue(document, KINDS.get(kind)));
+        if (kind.startsWith("admissionregistration.k8s.io/v1/")) {
+          admission.add(document.path("spec"));
+        } else {
+          assertThat(KINDS).containsKey(kind);
+          all.add(STRICT.treeToValue(document, KINDS.get(kind)));
+        }
       }
     } catch (IOException e) {
       throw new AssertionError(e.getMessage(), e);

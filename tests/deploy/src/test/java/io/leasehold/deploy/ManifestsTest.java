@@ -88,6 +88,29 @@ final class ManifestsTest {
     assertThat(manifests.member().getEnv().get(0).getName()).isEqualTo("POD_NAME");
   }
 
+  @ParameterizedTest
+  @MethodSource("manifests")
+  void membersReplaceThemselvesAndAdvertiseNamesThatResolveInOtherNamespaces(Manifests manifests) {
+    assertThat(manifests.variable("LEASEHOLD_AUTO_REPLACE_MEMBER")).isEqualTo("true");
+    assertThat(manifests.variable("LEASEHOLD_ADVERTISE_CLIENT_URLS"))
+        .isIn(
+            "http://$(POD_NAME).leasehold.$(POD_NAMESPACE).svc:2379",
+            "http://$(POD_NAME).leasehold.locks.svc:2379");
+  }
+
+  @ParameterizedTest
+  @MethodSource("manifests")
+  void theRolloutGuardIsTheChartsAndSelectsTheMembers(Manifests manifests) {
+    Manifests guard = new Manifests(SourceTree.text("deploy/kubernetes/rollout-guard.yaml"));
+    assertThat(guard.admission.get(0)).isEqualTo(Chart.rendered().admission.get(0));
+    assertThat(guard.admission.get(1).at("/paramRef/selector/matchLabels").properties())
+        .singleElement()
+        .satisfies(
+            label ->
+                assertThat(manifests.members().getMetadata().getLabels())
+                    .containsEntry(label.getKey(), label.getValue().asText()));
+  }
+
   /** What {@code kustomization.yaml} lays over the members has to replace each URL of theirs. */
   @Test
   void tlsManifestOverridesEveryHttpUrlWithHttps() {
