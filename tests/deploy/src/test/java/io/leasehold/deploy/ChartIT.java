@@ -121,7 +121,7 @@ final class ChartIT {
 
     fail("leasehold-0");
     helm(Chart.DIRECTORY, "rolloutGuard", "none");
-    await("without the guard, a second member stops", () -> stoppedPods().size() == 4);
+    await("without the guard, a second member stops", () -> readyPods() < 2);
   }
 
   @Test
@@ -170,7 +170,11 @@ final class ChartIT {
 
   private void fail(String pod) {
     kubelet.down.add(pod);
-    await(pod + " is down", () -> kubelet.get(SET).at("/status/readyReplicas").asInt() == 2);
+    await(pod + " is down", () -> readyPods() == 2);
+  }
+
+  private int readyPods() throws Exception {
+    return kubelet.get(SET).at("/status/readyReplicas").asInt();
   }
 
   private void loseVolume(String pod) throws Exception {
