@@ -29,7 +29,7 @@ final class LifeCycleIT {
 
   @Test
   void membersReplaceThemselvesAfterLosingTheirDisks() {
-    assertAllOk(LifeCyclePlan.fast(2, BOUND, Set.of("lost-disk"), List.of()), 4, 1);
+    assertAllOk(LifeCyclePlan.fast(2, BOUND, Set.of("lost-disk"), List.of()), 6, 1);
   }
 
   @Test

@@ -41,7 +41,8 @@ final class StubKubelet implements AutoCloseable {
   private final String namespace;
   private final Path home;
   private final String subnet = "127.77." + ThreadLocalRandom.current().nextInt(256) + ".";
-  private final HttpClient probes = HttpClient.newHttpClient();
+  private final HttpClient probes =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   /** The last process of each pod, by its UID. */
   private final Map<String, Container> containers = new HashMap<>();
