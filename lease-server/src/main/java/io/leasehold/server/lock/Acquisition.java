@@ -93,9 +93,11 @@ final class Acquisition {
   }
 
   private void held(Outcome.LockDecided lock, long revision) {
-    answer.send(status(lock, LockState.HELD), revision);
-    if (stream != null) {
-      stream.hold(key, lock.token(), lock.attempt());
+    Runnable grant = () -> answer.send(status(lock, LockState.HELD), revision);
+    if (stream == null) {
+      grant.run();
+    } else {
+      stream.hold(key, lock.token(), lock.attempt(), grant);
     }
   }
 

@@ -132,14 +132,20 @@ public final class LockClaims implements KeyListener {
     return true;
   }
 
-  /** Adds a claim on a key that holds its lock, unless the key is gone already. Apply thread. */
-  synchronized void hold(Claim claim) {
+  /**
+   * Adds a claim on a key that holds its lock, unless the key is gone already. Apply thread.
+   *
+   * @param grant runs after the claim is added, and before the key is reported as gone
+   */
+  synchronized void hold(Claim claim, Runnable grant) {
     VersionedKeyValue own = queues.find(claim.key, claim.token);
     if (own == null) {
+      grant.run();
       claim.gone(wasReleased.test(claim.key, claim.token));
     } else {
       claim.key = own.key();
       link(claim, own.leaseId());
+      grant.run();
     }
   }
 

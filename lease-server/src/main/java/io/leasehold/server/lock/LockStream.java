@@ -323,11 +323,16 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
               .setError(Objects.toString(why.getDescription(), "")));
     }
 
-    /** Reports the end of a key that holds its lock. Apply thread. */
-    void hold(ByteArray key, long token, long attempt) {
+    /** Sends the grant of a key, and reports the key's end. Apply thread. */
+    void hold(ByteArray key, long token, long attempt, Runnable grant) {
       Held held = new Held(key, token, id, attempt);
-      context.claims().hold(held);
-      track(held);
+      // The release may follow the grant at once, and must find the claim.
+      Runnable trackAndGrant =
+          () -> {
+            track(held);
+            grant.run();
+          };
+      context.claims().hold(held, trackAndGrant);
     }
 
     private void follow(FollowedLock lock, List<Held> followed) {
