@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that fencing tokens protect against stale lock holders. A token is unique and equals the
  * create revision of its lock key. That key is attached to the requested lease, so it is deleted
- * when the lease ends. A client that is granted the lock is first in the queue at that revision,
- * and its key still exists. A transaction guarded by a token takes effect only while that key
- * exists. A store that rejects tokens smaller than one it has seen never has to accept one. A
+ * when the lease ends. A client that is granted the lock has its turn in the queue at that
+ * revision, and its key still exists. A transaction guarded by a token takes effect only while that
+ * key exists. A store that rejects tokens smaller than one it has seen never has to accept one. A
  * request that is repeated after its release takes nothing and reports no loss.
  */
 final class Fencing implements Checker {
@@ -128,7 +128,6 @@ final class Fencing implements Checker {
   /** The queue of one lock: the keys of its waiters and holders, in creation order. */
   private static final class LockQueue {
     private final NavigableMap<Long, Hold> holds = new TreeMap<>();
-    private final NavigableMap<Long, Long> allGoneBefore = new TreeMap<>();
 
     void created(String key, long leaseId, long revision) {
       holds.put(revision, new Hold(key, leaseId, revision, Long.MAX_VALUE));
@@ -143,22 +142,21 @@ final class Fencing implements Checker {
       }
     }
 
-    void close() {
-      long latest = 0;
-      for (Hold hold : holds.values()) {
-        allGoneBefore.put(hold.created(), latest);
-        latest = Math.max(latest, hold.deleted());
-      }
-    }
-
     @Nullable Hold find(long token, String key) {
       Hold hold = holds.get(token);
       return hold != null && hold.key().equals(key) ? hold : null;
     }
 
-    /** The revision at which the last preceding queue entry was deleted. */
-    long firstAt(Hold hold) {
-      return allGoneBefore.getOrDefault(hold.created(), 0L);
+    /** Returns the revision from which fewer older rivals were left than the mode permits. */
+    long turnOf(Hold hold, Request.Mode mode) {
+      return holds.headMap(hold.created()).values().stream()
+          .filter(older -> older.deleted() > hold.created())
+          .filter(older -> mode != Request.Mode.READ || !older.key().contains("/read/"))
+          .map(Hold::deleted)
+          .sorted(Comparator.reverseOrder())
+          .skip(mode.permits() - 1)
+          .findFirst()
+          .orElse(0L);
     }
   }
 
@@ -179,7 +177,6 @@ final class Fencing implements Checker {
         }
       }
     }
-    queues.values().forEach(LockQueue::close);
     return queues;
   }
 
@@ -187,7 +184,8 @@ final class Fencing implements Checker {
     if (locks.contains(key)) {
       return key;
     }
-    String parent = key.substring(0, Math.max(0, key.lastIndexOf('/')));
+    String parent =
+        key.substring(0, Math.max(0, key.lastIndexOf('/'))).replaceFirst("/(read|write)$", "");
     return locks.contains(parent) ? parent : "";
   }
 
@@ -225,10 +223,10 @@ final class Fencing implements Checker {
               .formatted(held, own.created(), own.deleted()),
           op);
     }
-    if (held < queue.firstAt(own)) {
+    long turn = queue.turnOf(own, ((Request.Acquire) op.request()).mode());
+    if (held < turn) {
       findings.violated(
-          "a lock was granted at revision %d, though another had it until %d"
-              .formatted(held, queue.firstAt(own)),
+          "a lock was granted at revision %d, though another had it until %d".formatted(held, turn),
           op);
     }
   }

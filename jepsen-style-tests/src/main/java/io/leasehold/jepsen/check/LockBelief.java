@@ -12,9 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no two clients believe that they hold the same lock at once. This assumes that each
- * stops when its last acknowledged TTL elapses, counted on its own clock from sending that renewal.
- * Equal timestamps prove nothing.
+ * Checks that no two clients believe that they hold the same exclusive lock at once. This assumes
+ * that each stops when its last acknowledged TTL elapses, counted on its own clock from sending
+ * that renewal. Equal timestamps prove nothing.
  */
 final class LockBelief implements Checker {
 
@@ -35,7 +35,8 @@ final class LockBelief implements Checker {
     }
     List<Held> all = new ArrayList<>();
     for (Op op : evidence.history().ops()) {
-      if (op.answer() instanceof Answer.Acquired acquired) {
+      if (op.answer() instanceof Answer.Acquired acquired
+          && !((Request.Acquire) op.request()).mode().isShared()) {
         // The first release that belongs to this lock's token ends the belief, regardless of its
         // outcome.
         Op release = release(op, releases.getOrDefault(acquired.token(), List.of()));

@@ -146,6 +146,8 @@ final class Exchange {
             LocksGrpc.getAcquireMethod(),
             AcquireRequest.newBuilder()
                 .setName(RequestMessages.bytes(acquire.lock()))
+                .setMode(AcquireRequest.Mode.valueOf(attempt.mode().name()))
+                .setPermits(attempt.mode() == Request.Mode.PERMIT ? attempt.mode().permits() : 0)
                 .setLease(acquire.leaseId())
                 .setTtl(attempt.ttlSeconds())
                 .setWaitMillis(attempt.waitMillis())

@@ -151,8 +151,35 @@ public sealed interface Request {
       this(lock, leaseId, null);
     }
 
+    public Mode mode() {
+      return attempt == null ? Mode.EXCLUSIVE : attempt.mode();
+    }
+
     public String lockKey() {
-      return lock + "/" + Long.toHexString(leaseId);
+      return lock + mode().keyFormat.formatted(leaseId);
+    }
+  }
+
+  /** Lists the modes of {@code leasehold.v1.Locks}. etcd's calls are exclusive. */
+  enum Mode {
+    EXCLUSIVE("/%x"),
+    READ("/read/%x-0"),
+    WRITE("/write/%x-0"),
+    PERMIT("/%x-0");
+
+    private final String keyFormat;
+
+    Mode(String keyFormat) {
+      this.keyFormat = keyFormat;
+    }
+
+    /** Returns how many older rivals keep a key waiting. */
+    public int permits() {
+      return this == PERMIT ? 2 : 1;
+    }
+
+    public boolean isShared() {
+      return this == READ || this == PERMIT;
     }
   }
 
@@ -172,5 +199,5 @@ public sealed interface Request {
    * @param ttlSeconds of that lease
    * @param waitMillis the longest wait; -1 for no limit
    */
-  record Attempt(long number, long ownLeaseId, long ttlSeconds, long waitMillis) {}
+  record Attempt(long number, Mode mode, long ownLeaseId, long ttlSeconds, long waitMillis) {}
 }

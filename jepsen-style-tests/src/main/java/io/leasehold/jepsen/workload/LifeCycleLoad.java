@@ -55,7 +55,7 @@ public final class LifeCycleLoad {
           i,
           writing(
               client -> {
-                LockFenced.turn(client, keeper, store, "lock/" + history);
+                LockFenced.turn(client, keeper, store, "lock/" + history, Request.Mode.EXCLUSIVE);
                 client.sleepAbout(6 * REST_MILLIS);
               }));
       context.startClient("tenant-" + i, i, writing(client -> useLease(client, keeper)));

@@ -12,6 +12,7 @@ import java.util.Map;
  */
 final class LockFenced implements Workload {
   private static final int CLIENTS = 8;
+  private static final int SHARING_CLIENTS = 8;
   private static final int LOCKS = 3;
   private static final long STOP_MILLIS = 5500;
 
@@ -23,14 +24,40 @@ final class LockFenced implements Workload {
       context.startClient(
           "locker-" + i,
           i,
-          client -> turn(client, keeper, store, "lock/" + client.random().nextInt(LOCKS)));
+          client ->
+              turn(
+                  client,
+                  keeper,
+                  store,
+                  "lock/" + client.random().nextInt(LOCKS),
+                  Request.Mode.EXCLUSIVE));
+    }
+    for (int i = 0; i < SHARING_CLIENTS; i++) {
+      LeaseKeeper keeper = context.keeper(i);
+      boolean takesPermits = i % 2 == 0;
+      context.startClient(
+          "sharer-" + i,
+          i,
+          client -> {
+            if (takesPermits) {
+              turn(client, keeper, store, "lock/permits", Request.Mode.PERMIT);
+            } else {
+              turn(
+                  client,
+                  keeper,
+                  store,
+                  "lock/pages",
+                  client.chance(0.3) ? Request.Mode.WRITE : Request.Mode.READ);
+            }
+          });
     }
   }
 
   /** Takes the lock with a new lease and any of the calls, writes under it, and releases it. */
-  static void turn(WorkloadClient client, LeaseKeeper keeper, FencedStore store, String lock)
+  static void turn(
+      WorkloadClient client, LeaseKeeper keeper, FencedStore store, String lock, Request.Mode mode)
       throws InterruptedException {
-    LockTurn turn = new LockTurn(client, keeper, lock);
+    LockTurn turn = new LockTurn(client, keeper, lock, mode);
     Answer.Acquired acquired = turn.acquire();
     if (acquired != null) {
       if (client.chance(0.15)) {

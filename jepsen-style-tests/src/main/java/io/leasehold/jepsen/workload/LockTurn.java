@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The choices are etcd's Lock, etcd's recipe, and {@code leasehold.v1.Locks} with a session or
  * with a lease that comes with the lock. Calls of the latter are repeated through the next member
- * while their outcome is unknown.
+ * while their outcome is unknown. Only they take modes other than exclusive.
  */
 final class LockTurn {
   private static final int TTL_SECONDS = 4;
@@ -30,6 +30,7 @@ final class LockTurn {
   private final WorkloadClient client;
   private final LeaseKeeper keeper;
   private final String lock;
+  private final Request.Mode mode;
   private final long endNanos;
 
   /** 0 while there is none. */
@@ -38,7 +39,8 @@ final class LockTurn {
   /** The last one sent to {@code leasehold.v1.Locks}; null with etcd's calls. */
   private Request.@Nullable Attempt attempt;
 
-  LockTurn(WorkloadClient client, LeaseKeeper keeper, String lock) {
+  LockTurn(WorkloadClient client, LeaseKeeper keeper, String lock, Request.Mode mode) {
+    this.mode = mode;
     this.client = client;
     this.keeper = keeper;
     this.lock = lock;
@@ -47,7 +49,7 @@ final class LockTurn {
 
   /** Returns null unless the lock is known to be held. */
   Answer.@Nullable Acquired acquire() throws InterruptedException {
-    int choice = client.between(1, 6);
+    int choice = client.between(mode == Request.Mode.EXCLUSIVE ? 1 : 3, 6);
     if (choice > 2) {
       boolean hasOwnLease = choice > 4;
       if (!hasOwnLease && !grant()) {
@@ -61,6 +63,10 @@ final class LockTurn {
       if (hasOwnLease) {
         stopRenewing();
         leaseId = 0;
+      }
+      if (mode != Request.Mode.EXCLUSIVE) {
+        client.sleep(WAIT_MAX.toMillis());
+        return null;
       }
     }
     if (leaseId == 0 && !grant()) {
@@ -95,8 +101,8 @@ final class LockTurn {
       long number = client.context().next();
       attempt =
           hasOwnLease
-              ? new Request.Attempt(number, leaseId, TTL_SECONDS, waitMillis)
-              : new Request.Attempt(number, 0, 0, waitMillis);
+              ? new Request.Attempt(number, mode, leaseId, TTL_SECONDS, waitMillis)
+              : new Request.Attempt(number, mode, 0, 0, waitMillis);
       Duration deadline = Duration.ofMillis(client.between(200, 3000));
       Op op = client.call(new Request.Acquire(lock, leaseId, attempt), deadline);
       if (op.result() != Op.Result.INFO || isOver()) {

@@ -75,6 +75,33 @@ class FencingTest {
   }
 
   @Test
+  void aSemaphoreHasNoMoreHoldersThanPermits() {
+    queued(Request.Mode.PERMIT, "l/1-0", "l/2-0").isFine(checker);
+    queued(Request.Mode.PERMIT, "l/1-0", "l/2-0", "l/3-0").isRefused(checker, "another had it");
+  }
+
+  @Test
+  void readersShareALockOnlyWithReaders() {
+    queued(Request.Mode.READ, "l/read/1-0", "l/read/2-0").isFine(checker);
+    queued(Request.Mode.READ, "l/write/1-0", "l/read/2-0").isRefused(checker, "another had it");
+    queued(Request.Mode.WRITE, "l/read/1-0", "l/write/2-0").isRefused(checker, "another had it");
+  }
+
+  /** The last key is granted the lock while all exist. */
+  private static HistoryBuilder queued(Request.Mode mode, String... keys) {
+    int last = keys.length;
+    Request acquire = new Request.Acquire("l", last, new Request.Attempt(1, mode, 0, 0, -1));
+    HistoryBuilder history =
+        new HistoryBuilder()
+            .ok(acquire, new Answer.Acquired(keys[last - 1], last + 1, last + 1), last + 1, 0, 20)
+            .canonical(1);
+    for (int lease = 1; lease <= last; lease++) {
+      history.watched(1, lease, puts(keys[lease - 1], "", lease + 1, lease + 1, 1, lease));
+    }
+    return history;
+  }
+
+  @Test
   void locksWithDifferentNamesAreIndependent() {
     new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
@@ -103,7 +130,7 @@ class FencingTest {
 
   @Test
   void aRequestRepeatedAfterItsReleaseTakesNothingAndReportsNoLoss() {
-    Request.Attempt attempt = new Request.Attempt(1, 0, 0, -1);
+    Request.Attempt attempt = new Request.Attempt(1, Request.Mode.EXCLUSIVE, 0, 0, -1);
     Request acquire = new Request.Acquire("l", 1, attempt);
     Request release = new Request.Release("l", "l/1", 2, attempt);
     Supplier<HistoryBuilder> released =

@@ -59,7 +59,7 @@ class OneLifeTest {
 
   @Test
   void aLeaseThatCameWithALockEndsWithItsRelease() {
-    Request.Attempt attempt = new Request.Attempt(1, 1, 4, -1);
+    Request.Attempt attempt = new Request.Attempt(1, Request.Mode.EXCLUSIVE, 1, 4, -1);
     HistoryBuilder released =
         new HistoryBuilder()
             .unknown(new Request.Acquire("l", 1, attempt), 0, 10)

@@ -202,7 +202,7 @@ class HistoryFileTest {
     entries.add(op(new Request.Compact(3), new Answer.Compacted()));
     entries.add(op(new Request.Acquire("l", 7), new Answer.Acquired("l/7", 9, 9)));
     entries.add(op(new Request.Release("l", "l/7", 9), new Answer.Released()));
-    Request.Attempt attempt = new Request.Attempt(1, 7, 4, -1);
+    Request.Attempt attempt = new Request.Attempt(1, Request.Mode.EXCLUSIVE, 7, 4, -1);
     entries.add(op(new Request.Acquire("l", 7, attempt), new Answer.NotHeld("LOST")));
     entries.add(
         Op.unanswered(
