@@ -38,6 +38,7 @@ public interface KeyAccess {
    *
    * @param range the keys to read
    */
+  @SuppressWarnings("FutureReturnValueIgnored") // thenCompose uses the inner future.
   default <T> CompletableFuture<T> read(KeyBounds range, Function<KeyView, T> reading) {
     return read(view ->
             Optional.ofNullable(readRefusal(range))
