@@ -7,11 +7,15 @@ import io.leasehold.client.Session;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.MetricsPage;
+import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.harness.Server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +88,25 @@ final class LockCommandIT extends WithLeasectl {
     assertThat(entries("env/")).isEmpty();
     assertThat(run("lock", "env", "--", "nosuchprogram").awaitExit(SOON)).isEqualTo(127);
     assertThat(run("lock", "env", "--", "sh", "-c", "kill -9 $$").awaitExit(SOON)).isEqualTo(137);
+  }
+
+  @Test
+  void lockUsesTheServiceAndSendsNoTransaction() throws IOException {
+    OptionalPrograms.assume(server == Server.LEASEHOLD, "etcd has only the recipe");
+    List<String> before = transactionCounts();
+    assertThat(run("lock", "direct", "--", "true").awaitExit(SOON)).isZero();
+    assertThat(transactionCounts()).isEqualTo(before);
+  }
+
+  private static List<String> transactionCounts() throws IOException {
+    List<String> counts = new ArrayList<>();
+    for (MemberProcess member : cluster.members()) {
+      MetricsPage.text(member)
+          .lines()
+          .filter(line -> line.contains("\"Txn\""))
+          .forEach(counts::add);
+    }
+    return counts;
   }
 
   @Test
