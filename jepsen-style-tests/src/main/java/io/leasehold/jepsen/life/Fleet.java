@@ -100,7 +100,7 @@ final class Fleet implements AutoCloseable {
       UnsyncedData.flush(member.data);
     }
     network.plug(member.machine, !member.isStray);
-    Program program = launcher.member(member.name, member.isFormerRelease, log(member), flags);
+    Program program = launcher.member(member, log(member), flags);
     member.program = program;
     started.add(member);
     if (!member.isStray) {

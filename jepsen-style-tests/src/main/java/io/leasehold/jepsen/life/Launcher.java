@@ -30,6 +30,7 @@ final class Launcher implements AutoCloseable {
   private final @Nullable Shim shim;
   private final boolean canCutPower;
   private final List<SharedJvm> jvms = new ArrayList<>();
+  private final List<SharedJvm> strayJvms = new ArrayList<>();
   private List<String> memberCommand = List.of();
 
   /**
@@ -72,12 +73,14 @@ final class Launcher implements AutoCloseable {
   }
 
   /** Starts a member. One of the former release always has a process to itself. */
-  Program member(String name, boolean isFormer, Path log, List<String> flags) {
-    if (isFormer) {
+  Program member(Member member, Path log, List<String> flags) {
+    if (member.isFormerRelease) {
       return process(Distribution.formerCommand("256m", List.of()), log, flags);
     }
     if (!usesProcesses) {
-      return jvmWithout(name).start("member", name, log, flags);
+      // JRaft allows one node of an address in a JVM, and a member that moved keeps its first one.
+      return jvmWithout(member.name, member.isStray ? strayJvms : jvms)
+          .start("member", member.name, log, flags);
     }
     if (memberCommand.isEmpty()) {
       memberCommand = ServerProgram.LEASEHOLD.command(classesFirst);
@@ -88,19 +91,18 @@ final class Launcher implements AutoCloseable {
   Program leasectl(Path log, List<String> words) {
     return usesProcesses
         ? process(java("io.leasehold.cli.Main"), log, words)
-        : jvmWithout("leasectl").start("leasectl", "leasectl", log, words);
+        : jvmWithout("leasectl", jvms).start("leasectl", "leasectl", log, words);
   }
 
-  /** JRaft allows one node of a name in a JVM, so the copy of a member needs a second JVM. */
-  private SharedJvm jvmWithout(String id) {
-    for (SharedJvm jvm : jvms) {
+  private SharedJvm jvmWithout(String id, List<SharedJvm> among) {
+    for (SharedJvm jvm : among) {
       if (!jvm.runs(id)) {
         return jvm;
       }
     }
     SharedJvm jvm =
         new SharedJvm(java("io.leasehold.jepsen.host.MemberHost"), environment, sharedLog());
-    jvms.add(jvm);
+    among.add(jvm);
     return jvm;
   }
 
@@ -160,8 +162,10 @@ final class Launcher implements AutoCloseable {
 
   /** Ends the shared JVMs. The next program starts a new one. */
   void endJvms() {
-    jvms.forEach(SharedJvm::close);
-    jvms.clear();
+    for (List<SharedJvm> some : List.of(jvms, strayJvms)) {
+      some.forEach(SharedJvm::close);
+      some.clear();
+    }
   }
 
   @Override
