@@ -45,6 +45,9 @@ final class Expectations {
     Callable<Boolean> isOver =
         () -> fleet.members.stream().anyMatch(Member::hasFailed) || condition.call();
     boolean holds = Conditions.until(bound, isOver) || Conditions.until(overtime(), isOver);
+    if (!holds && upgradesStrandedMembers()) {
+      holds = Conditions.until(bound.plus(overtime()), isOver);
+    }
     fleet.members.forEach(fleet::requireNoExit);
     if (!holds) {
       throw new BrokenPromise(
@@ -52,6 +55,24 @@ final class Expectations {
           "after %d s, %s"
               .formatted(TimeUnit.NANOSECONDS.toSeconds(clock.nowNanos()), complaint.get()));
     }
+  }
+
+  /**
+   * After a crash, the former release does not know the addresses of members that were added since
+   * its last snapshot. If its log is the longest, nobody is elected until it is upgraded.
+   */
+  private boolean upgradesStrandedMembers() {
+    List<Member> former = fleet.those(member -> member.isFormerRelease && member.isRunning());
+    if (former.isEmpty() || fleet.those(member -> member.isExisting).isEmpty()) {
+      return false;
+    }
+    journal.note("  no progress with the former release after a change of members");
+    for (Member member : former) {
+      fleet.kill(member);
+      member.isFormerRelease = false;
+      fleet.start(member);
+    }
+    return true;
   }
 
   /** Returns by how much the bound grows because other programs take the processors. */
