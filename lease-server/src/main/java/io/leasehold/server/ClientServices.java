@@ -231,7 +231,7 @@ final class ClientServices implements ClientPort.Services {
     this.events = new EventStreams(replica.state(), replica.maintenance(), holders.atRisk());
     this.leaseEnds = new LeaseEndMetrics(registry);
     this.insight = newInsight(peerInsight, peers);
-    this.gauges = new MemberGauges(registry, replica, router, openStreams, watchHub);
+    this.gauges = new MemberGauges(registry, replica, router, openStreams, watchHub, lockClaims);
     EtcdGauges.register(registry, replica, pending, quota, memberId, this::isLearner);
   }
 

@@ -304,7 +304,7 @@ final class LockServiceTest {
 
   @Test
   void overloadDelaysARequestWithoutANewStream() throws Exception {
-    service.failNext(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
+    service.failNext(Status.UNKNOWN.withDescription("etcdserver: too many requests"));
     CompletableFuture<Optional<Hold>> taking = begin(Duration.ZERO, TTL);
     assertThat(service.requests()).hasSize(1);
 

@@ -7,6 +7,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.member.MemberChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,10 @@ public final class CommandPermissions {
           .forEach(
               prefix ->
                   needs.add(new RequiredPermission.Keys(Verb.READ, KeyBounds.prefix(prefix))));
+      // A reader's key is not among its rivals, and a release reads it.
+      if (acquire.rule().mode() == QueueRule.Mode.READ) {
+        needs.add(new RequiredPermission.Keys(Verb.READ, KeyBounds.single(acquire.key())));
+      }
       needs.add(new RequiredPermission.Keys(Verb.WRITE, KeyBounds.single(acquire.key())));
       needs.add(new RequiredPermission.RenewLease(acquire.leaseId()));
       return needs;

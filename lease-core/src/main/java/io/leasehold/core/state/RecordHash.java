@@ -93,13 +93,13 @@ final class RecordHash {
         : spread(spread(restoration.savedMillis()) ^ restoration.bump() ^ 0x72657374L);
   }
 
-  /** {@link History#NONE} adds nothing, to match members that predate histories. */
   static long of(ReleaseRecord release) {
     return spread(
         spread(spread(spread(release.keyHash()) ^ release.sequence()) ^ release.token())
             ^ release.attempt());
   }
 
+  /** {@link History#NONE} adds nothing, to match members that predate histories. */
   static long of(History history) {
     long hash = history.id();
     for (long predecessor : history.predecessors()) {

@@ -9,6 +9,7 @@ import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.config.Version;
+import io.leasehold.server.lock.LockClaims;
 import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.watch.WatchHub;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -34,7 +35,8 @@ public final class MemberGauges implements AutoCloseable {
       Replica replica,
       RequestRouter router,
       OpenStreams openStreams,
-      WatchHub watchHub) {
+      WatchHub watchHub,
+      LockClaims lockClaims) {
     this.registry = registry;
     ReplicatedLog log = replica.log();
     ReplicatedState state = replica.state();
@@ -64,6 +66,10 @@ public final class MemberGauges implements AutoCloseable {
         router::waiting);
     gauge("streams.open", "Client streams.", openStreams::size);
     gauge("watchers", "Watchers.", watchHub::watchers);
+    gauge(
+        "lock.claims",
+        "Keys of locks whose grant or loss clients are waiting for.",
+        lockClaims::size);
     gauge(
         "watchers.slow",
         "Unsynced watchers: their client is slow, or they are catching up on history.",

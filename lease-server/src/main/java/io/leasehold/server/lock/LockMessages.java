@@ -1,6 +1,7 @@
 package io.leasehold.server.lock;
 
 import io.leasehold.api.v1.AcquireRequest;
+import io.leasehold.api.v1.LockRequest;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.core.auth.RequiredPermission;
@@ -9,6 +10,7 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.state.CommandPermissions;
+import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.keys.KeyMessages;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -81,6 +83,17 @@ public final class LockMessages {
     if (!isValid) {
       throw new IllegalArgumentException(otherwise);
     }
+  }
+
+  /** Names an acquire or a release for the audit log, as that of a call does. */
+  static String describe(LockRequest request) {
+    AcquireRequest acquire = request.getAcquire();
+    return request.hasAcquire()
+        ? "name="
+            + AuditLog.nameOf(KeyMessages.bytes(acquire.getName()).toString())
+            + " lease="
+            + Long.toHexString(acquire.getLease())
+        : "key=" + AuditLog.nameOf(KeyMessages.bytes(request.getRelease().getKey()).toString());
   }
 
   /** Returns the lease that the key of a lock names; 0 if it is no such key. */

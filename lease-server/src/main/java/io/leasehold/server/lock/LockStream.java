@@ -132,7 +132,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       answer.follow(request.getFollow(), followed);
       return;
     }
-    LockAnswer first = new FirstAnswer(answer, request.hasAcquire() ? "Acquire" : "Release");
+    LockAnswer first = new FirstAnswer(answer, request);
     if (request.hasAcquire()) {
       Command.Acquire command = context.proposer().check(request.getAcquire(), holder, first);
       if (command != null) {
@@ -227,6 +227,11 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
                   done.run();
                   planFlush();
                 });
+  }
+
+  /** Returns whether the client reads its responses. Any thread. */
+  boolean hasRoom() {
+    return writer.hasRoom();
   }
 
   private void readOn() {
@@ -353,11 +358,14 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
             EtcdError.BAD_LOCK_REQUEST.because("a followed lock needs its key and its token"));
       } else if (former != null && (former.token > held.token || !(former instanceof Held))) {
         send(held.status().setState(LockStatus.State.SUPERSEDED), 0);
+      } else if (!held.countAsWatcher()) {
+        fail(held.status(), EtcdError.WATCHER_LIMIT.status());
       } else if (context.claims().follow(held)) {
         track(held);
         followed.add(held);
       } else {
-        fail(held.status(), EtcdError.TOO_MANY_REQUESTS.status());
+        held.uncount();
+        fail(held.status(), EtcdError.TOO_MANY_FOLLOWED.status());
       }
     }
 
@@ -385,37 +393,41 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
   /** Counts and audits the first answer to an acquire or a release. */
   private final class FirstAnswer implements LockAnswer {
     private final Request request;
-    private final String name;
+    private final LockRequest asked;
 
-    FirstAnswer(Request request, String name) {
+    FirstAnswer(Request request, LockRequest asked) {
       this.request = request;
-      this.name = name;
+      this.asked = asked;
       unanswered.incrementAndGet();
     }
 
     @Override
     public void send(LockStatus.Builder status, long revision) {
-      answered(status, revision, Status.OK);
+      answered(revision, Status.OK);
       request.send(status, revision);
     }
 
     @Override
     public void fail(LockStatus.Builder about, Status why) {
-      answered(about, 0, why);
+      answered(0, why);
       request.fail(about, why);
     }
 
-    private void answered(LockStatus.Builder status, long revision, Status result) {
+    private void answered(long revision, Status result) {
       unanswered.decrementAndGet();
-      audit(name, KeyMessages.bytes(status.getKey()), revision, result);
+      audit(
+          asked.hasAcquire() ? "Acquire" : "Release",
+          () -> LockMessages.describe(asked),
+          revision,
+          result);
     }
   }
 
-  private void audit(String request, ByteArray key, long revision, Status result) {
+  private void audit(String request, Supplier<String> what, long revision, Status result) {
     AuditLog audit = context.permissions().audit();
     if (audit != null) {
       String outcome = result.isOk() ? "OK" : result.getCode() + ": " + result.getDescription();
-      audit.add(caller, request, AuditLog.nameOf(KeyBounds.single(key)), revision, outcome);
+      audit.add(caller, request, what.get(), revision, outcome);
     }
   }
 
@@ -427,6 +439,8 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     /** Whether the answer to a release on this stream will tell the client. */
     volatile boolean isReleasing;
 
+    private volatile boolean isCounted;
+
     Held(ByteArray key, long token, long id, long attempt) {
       super(key, token);
       this.id = id;
@@ -437,10 +451,31 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       return LockMessages.status(key, token).setAttempt(attempt);
     }
 
+    /** Returns false if the user has too many watchers. */
+    boolean countAsWatcher() {
+      AuthState auth = context.permissions().access().auth();
+      if (auth.mode() != AuthMode.ON) {
+        return true;
+      }
+      isCounted = context.permissions().rates().watcher(auth, caller.user());
+      return isCounted;
+    }
+
+    void uncount() {
+      if (isCounted) {
+        context.permissions().rates().watchersEnded(caller.user(), 1);
+      }
+    }
+
+    @Override
+    void abandoned() {
+      uncount();
+    }
+
     void confirm(KeyAccess keys, KeyView view) {
       Status refusal = keys.readRefusal(KeyBounds.single(key));
       if (refusal != null) {
-        audit("Follow", key, 0, refusal);
+        audit("Follow", () -> AuditLog.nameOf(KeyBounds.single(key)), 0, refusal);
         fail(refusal);
       } else {
         context
@@ -455,12 +490,14 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     void fail(Status why) {
       claims.remove(key, this);
       if (context.claims().remove(this)) {
+        uncount();
         new Request(id).fail(status(), why);
       }
     }
 
     @Override
     void gone(boolean isReleased) {
+      uncount();
       claims.remove(key, this);
       if (!isReleased || !isReleasing) {
         report(isReleased ? LockStatus.State.RELEASED : LockStatus.State.LOST);

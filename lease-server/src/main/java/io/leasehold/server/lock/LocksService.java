@@ -53,6 +53,9 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
     } else if (stream == null && request.getStream() != 0) {
       call.pending.fail(EtcdError.NO_LOCK_STREAM.status());
       return;
+    } else if (stream != null && !stream.hasRoom()) {
+      call.pending.fail(EtcdError.TOO_MANY_REQUESTS.status());
+      return;
     }
     Acquisition acquisition =
         new Acquisition(

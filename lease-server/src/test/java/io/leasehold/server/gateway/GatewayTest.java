@@ -195,6 +195,33 @@ final class GatewayTest {
   }
 
   @Test
+  void aWaiterRenewsAndGetsItsLockWithoutFullDuplex() throws Exception {
+    String name = "\"name\":\"" + base64("nightly") + "\",\"ttl\":60,\"attempt\":1";
+    assertThat(post("n1", "/leasehold/v1/locks/acquire", "{" + name + ",\"lease\":4242}"))
+        .contains("\"state\":\"HELD\"");
+    try (RawHttp stream = open("n2")) {
+      stream.send(RawHttp.post("/leasehold/v1/locks/follow", "{\"stream\":7}"));
+      assertThat(stream.head()).startsWith("HTTP/1.1 200 OK");
+      assertThat(plain(stream.chunk())).isEqualTo("{\"result\":{\"header\":H}}\n");
+      assertThat(
+              post(
+                  "n2",
+                  "/leasehold/v1/locks/acquire",
+                  "{" + name + ",\"lease\":4243,\"wait_millis\":-1,\"stream\":7}"))
+          .contains("\"state\":\"QUEUED\"");
+      assertThat(post("n2", "/leasehold/v1/renewals", "{\"lease_ids\":[4243,9]}"))
+          .contains("\"ttl_millis\":\"60000\"", "\"not_found\":[\"9\"]");
+      assertThat(
+              post(
+                  "n1",
+                  "/leasehold/v1/locks/release",
+                  "{\"key\":\"" + base64("nightly/1092") + "\",\"attempt\":1}"))
+          .contains("\"state\":\"RELEASED\"");
+      assertThat(stream.chunk()).contains("\"state\":\"HELD\"", base64("nightly/1093"));
+    }
+  }
+
+  @Test
   void aPageGetsServerSentEvents() throws Exception {
     LeaseCalls.grant(cluster.leases("n1"), 4711, 30);
     try (RawHttp http = open("n2")) {

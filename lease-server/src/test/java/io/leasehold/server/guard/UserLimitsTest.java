@@ -15,7 +15,13 @@ import io.grpc.StatusRuntimeException;
 import io.leasehold.api.authpb.Permission;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.WatchResponse;
+import io.leasehold.api.v1.AcquireRequest;
+import io.leasehold.api.v1.FollowRequest;
 import io.leasehold.api.v1.Limit;
+import io.leasehold.api.v1.LockResponses;
+import io.leasehold.api.v1.LockStatus;
+import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.api.v1.RightsGrpc;
 import io.leasehold.api.v1.SetLimitRequest;
 import io.leasehold.api.v3electionpb.ElectionGrpc;
@@ -27,6 +33,7 @@ import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.Users;
 import io.leasehold.server.fake.WatchClient;
 import java.util.Iterator;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -111,7 +118,6 @@ final class UserLimitsTest {
     assertThat(watch.created(WatchClient.folder("a/", 0)).getCanceled()).isFalse();
   }
 
-  /** Renewals do not count: a noisy client keeps its leases, and others theirs. */
   @Test
   void anObserverOfAnElectionCountsAsAWatcher() throws Exception {
     limit(Limit.Kind.USER_WATCHERS, "", 1);
@@ -128,11 +134,35 @@ final class UserLimitsTest {
     await().ignoreExceptions().until(() -> observe().hasNext());
   }
 
+  @Test
+  void aFollowedLockCountsAsAWatcherUntilItIsGone() throws Exception {
+    limit(Limit.Kind.USER_WATCHERS, "", 1);
+    LocksGrpc.LocksBlockingStub locks = LocksGrpc.newBlockingStub(ann);
+    FollowRequest.Builder follow = FollowRequest.newBuilder().setStream(1);
+    for (String name : List.of("a/one", "a/two")) {
+      LockStatus held =
+          locks.acquire(AcquireRequest.newBuilder().setName(bytes(name)).setTtl(60).build());
+      follow.addLocksBuilder().setKey(held.getKey()).setToken(held.getToken());
+    }
+    Iterator<LockResponses> stream = locks.follow(follow.build());
+    assertThat(stream.next().getResponses(0).getError()).contains("user-watchers");
+    assertThat(cluster.metric("n1", "leasehold_lock_claims")).isOne();
+
+    locks.release(
+        ReleaseRequest.newBuilder()
+            .setKey(follow.getLocks(0).getKey())
+            .setToken(follow.getLocks(0).getToken())
+            .build());
+    await().until(() -> cluster.metric("n1", "leasehold_lock_claims") == 0);
+    assertThat(WatchClient.open(ann).created(WatchClient.folder("a/", 0)).getCanceled()).isFalse();
+  }
+
   private Iterator<LeaderResponse> observe() {
     return ElectionGrpc.newBlockingStub(ann)
         .observe(LeaderRequest.newBuilder().setName(bytes("a/office")).build());
   }
 
+  /** Renewals do not count: a noisy client keeps its leases, and others theirs. */
   @Test
   void requestRateLimitIsPerUserAndExemptsRenewals() throws Exception {
     long leaseId = grant(ann, 0, 60).getID();

@@ -26,10 +26,12 @@ final class Failures {
   private static final String LEASE_NOT_FOUND = "etcdserver: requested lease not found";
   private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
+  private static final String OVERLOADED = "etcdserver: too many requests";
+
   /** The refusals of a member that is overloaded, or behind the cluster. */
   private static final Set<String> NOT_NOW =
       Set.of(
-          "etcdserver: too many requests",
+          OVERLOADED,
           "leasehold: this member is behind the cluster; use another member",
           "there is no connection available");
 
@@ -108,6 +110,10 @@ final class Failures {
 
   static boolean isOverRequestLimit(Status status) {
     return String.valueOf(status.getDescription()).endsWith("the limit user-requests allows");
+  }
+
+  static boolean isOverloaded(Status status) {
+    return OVERLOADED.equals(status.getDescription());
   }
 
   static boolean isLeaseNotFound(Status status) {

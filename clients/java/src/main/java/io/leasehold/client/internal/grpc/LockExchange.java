@@ -293,8 +293,7 @@ public final class LockExchange implements LockService {
 
   private void rejected(Stream from, LockCall call, Status status) {
     Status.Code code = status.getCode();
-    if ((code == Status.Code.RESOURCE_EXHAUSTED && Failures.isTurnedAway(status))
-        || (call.isQueued() && Failures.isOverRequestLimit(status))) {
+    if (Failures.isOverloaded(status) || (call.isQueued() && Failures.isOverRequestLimit(status))) {
       // Overload. A new stream would add to it, because it repeats all requests.
       note(from, status);
       acknowledge(from, call);
