@@ -202,6 +202,25 @@ class RestoredClusterTest {
   }
 
   @Test
+  void survivorKnowsTheMembersThatOnlyItsLogRecords() throws Exception {
+    try (LocalCluster cluster = LocalCluster.started(root, 1)) {
+      cluster.join("n2", false, null);
+      cluster.awaitVoters("n1", "n2");
+      cluster.awaitSameState();
+      cluster.stopAll();
+      // As after a crash before the first snapshot.
+      Path directory = cluster.dataDirectory("n2");
+      Files.move(directory.resolve("state"), root.resolve("lost"));
+      try (QuorumLossRecovery survivor = QuorumLossRecovery.open(directory)) {
+        assertThat(survivor.appliedIndex()).isZero();
+        assertThat(survivor.names()).containsExactly("n1", "n2");
+        assertThat(survivor.members()).hasSize(2);
+      }
+      assertThat(files(directory)).doesNotContain("restored");
+    }
+  }
+
+  @Test
   void directoryThatIsInUseIsLeftAlone() throws Exception {
     Path directory = root.resolve("n1");
     Files.createDirectories(directory.resolve("something"));

@@ -18,11 +18,12 @@ import io.leasehold.raft.storage.RocksStateStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Recovers a cluster that lost its majority, from the data of one stopped member. Used by one
@@ -31,11 +32,13 @@ import java.util.TreeMap;
  * <p>The former data are not changed, and stay in a folder of the data directory.
  */
 public final class QuorumLossRecovery implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(QuorumLossRecovery.class);
+
   private final DataDirectory directory;
   private final ClusterIdentity cluster;
   private final OfflineLogReplay log;
   private final long appliedIndex;
-  private final List<MemberRecord> members = new ArrayList<>();
+  private final SortedMap<String, MemberRecord> members = new TreeMap<>();
 
   /** The Raft addresses of the voters and of this member, by name. */
   private final SortedMap<String, PeerAddress> raftAddresses = new TreeMap<>();
@@ -49,17 +52,39 @@ public final class QuorumLossRecovery implements AutoCloseable {
     this.cluster = cluster;
     this.log = log;
     this.appliedIndex = state.appliedIndex();
-    state.forEachMember(members::add);
+    readMembers(state);
+    if (raftAddresses.isEmpty()) {
+      raftAddresses.putAll(cluster.raftAddresses());
+    }
+  }
+
+  private void readMembers(RocksStateStore state) {
+    state.forEachMember(member -> members.put(member.name(), member));
     state.forEachMembership(
         member -> {
-          boolean isVoter = member.isPresent() && !member.isLearner();
+          boolean isVoter = member.isPresent() && !member.isLearner() && !member.name().isEmpty();
           if (isVoter || member.name().equals(directory.memberName())) {
             raftAddresses.put(member.name(), PeerAddress.parse(member.raftAddress()));
           }
         });
-    if (raftAddresses.isEmpty()) {
-      raftAddresses.putAll(cluster.raftAddresses());
+  }
+
+  /**
+   * Applies the whole log to a copy of the state. After a crash only the log may know the members
+   * that were added. Those that it removes stay, since their removal may never have been committed.
+   */
+  private void replay(RocksStateStore state) throws IOException {
+    RestoredFolder.discard(directory.root());
+    Files.createDirectories(RestoredFolder.restored(directory.root()));
+    state.checkpoint(wholeState());
+    try (RocksStateStore whole = RocksStateStore.open(wholeState())) {
+      log.applyTo(whole);
+      readMembers(whole);
     }
+  }
+
+  private Path wholeState() {
+    return RestoredFolder.restored(directory.root()).resolve("state");
   }
 
   /** Returns whether a recovery was interrupted while moving the data. */
@@ -90,12 +115,15 @@ public final class QuorumLossRecovery implements AutoCloseable {
       ClusterIdentity cluster = ClusterFile.read(directory.root());
       log = OfflineLogReplay.open(directory);
       try (RocksStateStore state = RocksStateStore.open(directory.state())) {
-        return new QuorumLossRecovery(directory, cluster, log, state);
+        QuorumLossRecovery opened = new QuorumLossRecovery(directory, cluster, log, state);
+        opened.replay(state);
+        return opened;
       }
     } catch (IOException | StateStoreException e) {
       if (log != null) {
         log.close();
       }
+      discardReplay(directory);
       directory.close();
       throw new RaftStartException(directory.root() + ": " + e.getMessage(), e);
     }
@@ -116,7 +144,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
 
   /** Returns the member records, sorted by name. */
   public List<MemberRecord> members() {
-    return List.copyOf(members);
+    return List.copyOf(members.values());
   }
 
   /** Returns the index of the last entry that is applied, and so was committed. */
@@ -139,19 +167,10 @@ public final class QuorumLossRecovery implements AutoCloseable {
    * entry that is not known to be committed may have been acknowledged by members that are gone.
    */
   public StateCopy copyState() throws RaftStartException {
-    Path folder = RestoredFolder.restored(directory.root()).resolve("state");
-    try {
-      RestoredFolder.discard(directory.root());
-      Files.createDirectories(RestoredFolder.restored(directory.root()));
-      try (RocksStateStore state = RocksStateStore.open(directory.state())) {
-        state.checkpoint(folder);
-      }
-      try (RocksStateStore whole = RocksStateStore.open(folder)) {
-        log.applyTo(whole);
-        return whole.copy(
-            ClusterIdentity.ofNew(cluster.token(), cluster.raftAddresses()).id(), Long.MAX_VALUE);
-      }
-    } catch (IOException | StateStoreException e) {
+    try (RocksStateStore whole = RocksStateStore.open(wholeState())) {
+      return whole.copy(
+          ClusterIdentity.ofNew(cluster.token(), cluster.raftAddresses()).id(), Long.MAX_VALUE);
+    } catch (StateStoreException e) {
       throw new RaftStartException(directory.root() + ": " + e.getMessage(), e);
     }
   }
@@ -196,6 +215,18 @@ public final class QuorumLossRecovery implements AutoCloseable {
   @Override
   public void close() {
     log.close();
+    discardReplay(directory);
     directory.close();
+  }
+
+  private static void discardReplay(DataDirectory directory) {
+    try {
+      if (!RestoredFolder.isBeingMoved(directory.root())) {
+        RestoredFolder.discard(directory.root());
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "{}: cannot be deleted: {}", RestoredFolder.restored(directory.root()), e.toString());
+    }
   }
 }
