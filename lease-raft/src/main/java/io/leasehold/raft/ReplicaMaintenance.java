@@ -44,6 +44,9 @@ public interface ReplicaMaintenance {
    */
   void defragment();
 
+  /** Starts to write the memtables that hold much memory to disk, without waiting for it. */
+  default void flushLargeMemtables() {}
+
   /**
    * Copies the state as applied by this member, for a backup; to be closed by the caller. Blocks
    * until done; commits and reads continue. Fails with a {@link

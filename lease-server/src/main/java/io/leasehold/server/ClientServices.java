@@ -86,7 +86,8 @@ import java.util.stream.Stream;
  */
 final class ClientServices implements ClientPort.Services {
   /** Recent changes kept in memory for watchers that lag: some hundred thousand small ones. */
-  private static final long WATCH_RECENT_BYTES_MAX = 32L << 20;
+  private static final long WATCH_RECENT_BYTES_MAX =
+      Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
 
   private final ServerConfig config;
   private final Environment environment;
@@ -427,6 +428,7 @@ final class ClientServices implements ClientPort.Services {
     catchUp.whenOver(quota::caughtUp);
     quota.start();
     auth.start(threads.spaceQuota);
+    new MemoryReleaser(watchHub, replica.maintenance()).start(threads.spaceQuota);
     new AutoCompactor(
             config.name(),
             config.historyRetention(),

@@ -13,6 +13,7 @@ import io.leasehold.raft.jraft.node.RaftNode;
 import io.leasehold.raft.jraft.snapshot.SnapshotTrigger;
 import io.leasehold.raft.propose.ProposalBatcher;
 import io.leasehold.raft.state.StateCopy;
+import io.leasehold.raft.storage.db.RocksSettings;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ReplicaMaintenance} with JRaft's node and the store. */
@@ -28,6 +29,14 @@ record JraftMaintenance(
   @Override
   public void defragment() {
     state.local().store().defragment(state.directory().space().freeBytes());
+  }
+
+  @Override
+  public void flushLargeMemtables() {
+    node.flushLargeMemtable();
+    if (metric(EngineMetric.ROCKSDB_MEMTABLE_BYTES) > RocksSettings.IDLE_MEMTABLE_BYTES_MAX) {
+      state.local().store().flushSoon();
+    }
   }
 
   @Override

@@ -23,14 +23,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A live lease stores its own last renewal, see {@link Lease#renewed}. Any thread.
  */
 public final class LastRenewals {
-  /** Ended leases that are remembered; each takes some 50 bytes. */
-  private static final int ENDED_MAX = 1 << 17;
+  /** Ended leases that are remembered, fewer in a small heap; each takes some 50 bytes. */
+  private static final int ENDED_MAX =
+      (int) Math.min(1 << 17, Runtime.getRuntime().maxMemory() / 2048);
 
   /** Maximum expired leases queued for reporting to other members. The excess is not reported. */
   private static final int UNSHARED_MAX = 1000;
 
   /** Maximum expired leases reported by other members; each takes about 300 bytes. */
-  private static final int TOLD_MAX = 1 << 14;
+  private static final int TOLD_MAX = ENDED_MAX / 8;
 
   /** A client that renewed more recently than this is not pinged. */
   private static final long PROBE_AFTER_MILLIS = 5000;

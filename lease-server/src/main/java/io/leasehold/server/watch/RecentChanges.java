@@ -32,6 +32,10 @@ final class RecentChanges {
   @GuardedBy("this")
   private long bytes;
 
+  /** The newest revision at the last call of {@link #evictOld}. */
+  @GuardedBy("this")
+  private long lastOld;
+
   /** The newest revision, in the ring or, when that is empty, before it. */
   private volatile long last;
 
@@ -70,6 +74,17 @@ final class RecentChanges {
       clear();
       last = revision;
     }
+  }
+
+  /** Evicts the changes that were already here at the previous call. */
+  synchronized void evictOld() {
+    if (last == lastOld) {
+      clear();
+    }
+    while (first() <= lastOld) {
+      evict();
+    }
+    lastOld = last;
   }
 
   /** Returns the newest revision. */

@@ -136,6 +136,11 @@ public final class WatchHub implements KeyListener {
     return subscriber;
   }
 
+  /** Evicts the changes from before the previous call; watchers then read them from disk. */
+  public void evictOldChanges() {
+    recent.evictOld();
+  }
+
   /** Returns how many watchers there are. */
   public int watchers() {
     return watchers.get();

@@ -41,6 +41,22 @@ final class RecentChangesTest {
   }
 
   @Test
+  void changeIsEvictedByTheSecondRoundOfEvictionAfterIt() {
+    RecentChanges recent = new RecentChanges(1 << 20, 1);
+    append(recent, 2, 1);
+    recent.evictOld();
+    append(recent, 3, 1);
+    assertThat(revisions(recent, 2, 9, 10)).containsExactly(2L, 3L);
+    recent.evictOld();
+    assertThat(recent.slice(2, 9, 10)).isNull();
+    assertThat(revisions(recent, 3, 9, 10)).containsExactly(3L);
+    recent.evictOld();
+    assertThat(recent.slice(3, 9, 10)).isNull();
+    append(recent, 4, 1);
+    assertThat(revisions(recent, 4, 9, 10)).containsExactly(4L);
+  }
+
+  @Test
   void sliceEndsWithTheChangeThatReachesTheNumberOfEvents() {
     RecentChanges recent = new RecentChanges(1 << 20, 1);
     append(recent, 2, 3);

@@ -20,7 +20,8 @@ public final class ServerProcess implements ManagedMember {
   private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
 
   /** JRaft takes the signal with which the JVM stops threads for its Flight Recorder. */
-  private static final Map<String, String> ENVIRONMENT = Map.of("_JAVA_SR_SIGNUM", "16");
+  private static final Map<String, String> ENVIRONMENT =
+      Map.of("_JAVA_SR_SIGNUM", "16", "MALLOC_ARENA_MAX", "2");
 
   private final String name;
   private final List<String> command;

@@ -6,7 +6,9 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
+import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.directory.LogResetMarker;
+import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -80,8 +83,24 @@ public class RaftLogStorage extends RocksDBLogStorage {
     }
   }
 
+  /** Starts to write the memtable to disk if it is large. Excludes what closes the database. */
+  public synchronized void flushLargeMemtable() {
+    RocksDB db = database();
+    try (FlushOptions options =
+        new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+      if (db != null
+          && db.isOwningHandle()
+          && db.getLongProperty("rocksdb.cur-size-active-mem-table")
+              > RocksSettings.IDLE_MEMTABLE_BYTES_MAX) {
+        db.flush(options);
+      }
+    } catch (RocksDBException e) {
+      throw new StateStoreException(path + ": cannot flush the log: " + e.getMessage(), e);
+    }
+  }
+
   @Override
-  public boolean reset(long nextLogIndex) {
+  public synchronized boolean reset(long nextLogIndex) {
     last = null;
     syncedIndex = 0;
     try {

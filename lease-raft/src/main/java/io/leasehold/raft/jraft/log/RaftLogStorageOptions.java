@@ -3,8 +3,10 @@ package io.leasehold.raft.jraft.log;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import io.leasehold.raft.storage.db.RocksDbLoader;
+import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
@@ -18,7 +20,6 @@ import org.rocksdb.WALRecoveryMode;
  * dropped; it was never acknowledged.
  */
 public final class RaftLogStorageOptions {
-  private static final long MEMTABLE_BYTES = 16L << 20;
   private static final int MEMTABLES_MAX = 3;
   private static final long WAL_BYTES_MAX = 128L << 20;
   private static final int INFO_LOGS_MAX = 3;
@@ -28,6 +29,9 @@ public final class RaftLogStorageOptions {
    * descriptors.
    */
   private static final int OPEN_FILES_MAX = 128;
+
+  /** With a smaller heap, there is no room for RocksDB's default block cache of 32 MiB. */
+  private static final long CACHE_HEAP_BYTES_MIN = 256L << 20;
 
   static {
     loadLibrary();
@@ -45,9 +49,14 @@ public final class RaftLogStorageOptions {
     StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
         RocksDBLogStorage.class,
         new ColumnFamilyOptions()
-            .setWriteBufferSize(MEMTABLE_BYTES)
+            .setWriteBufferSize(RocksSettings.MEMTABLE_BYTES)
             .setMaxWriteBufferNumber(MEMTABLES_MAX)
             .setForceConsistencyChecks(true));
+    if (Runtime.getRuntime().maxMemory() < CACHE_HEAP_BYTES_MIN) {
+      // JRaft copies these options without a cache, so it cannot be given a smaller one.
+      StorageOptionsFactory.registerRocksDBTableFormatConfig(
+          RocksDBLogStorage.class, new BlockBasedTableConfig().setNoBlockCache(true));
+    }
   }
 
   private RaftLogStorageOptions() {}

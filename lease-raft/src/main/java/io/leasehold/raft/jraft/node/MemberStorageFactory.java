@@ -78,6 +78,13 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
     }
   }
 
+  void flushLargeMemtable() {
+    TimedLogStorage current = log;
+    if (current != null) {
+      current.flushLargeMemtable();
+    }
+  }
+
   /** Returns the appends to the log. */
   DiskWrite logWrite() {
     return logWrite;

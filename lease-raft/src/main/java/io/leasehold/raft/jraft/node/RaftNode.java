@@ -189,6 +189,11 @@ public final class RaftNode {
     return audit == null ? 0 : audit.damagedFiles();
   }
 
+  /** Starts to write the log's memtable to disk if it is large. */
+  public void flushLargeMemtable() {
+    storages.flushLargeMemtable();
+  }
+
   /** Returns the average time of the latest writes to the log. */
   public long logWriteMicros() {
     return storages.logWriteMicros();

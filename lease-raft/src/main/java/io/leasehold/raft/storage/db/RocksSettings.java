@@ -15,8 +15,14 @@ import org.rocksdb.WriteOptions;
  * Owns native memory; closed after the database that uses it.
  */
 public final class RocksSettings implements AutoCloseable {
+  /** The heap's limit follows the machine's or the container's memory, and so do these sizes. */
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
   /** A third of a million writes; also about what a restart after a crash has to apply again. */
-  private static final long MEMTABLE_BYTES = 16L << 20;
+  public static final long MEMTABLE_BYTES = Math.min(16L << 20, HEAP_BYTES / 32);
+
+  /** A smaller memtable is not worth a file of its own. */
+  public static final long IDLE_MEMTABLE_BYTES_MAX = 2L << 20;
 
   /** One takes writes and one is being flushed; the third spares the apply thread a wait. */
   private static final int MEMTABLES_MAX = 3;
@@ -24,7 +30,7 @@ public final class RocksSettings implements AutoCloseable {
   /**
    * For keys that are read, and the indexes and filters that lead to them; leases are in memory.
    */
-  private static final long BLOCK_CACHE_BYTES = 64L << 20;
+  private static final long BLOCK_CACHE_BYTES = Math.min(64L << 20, HEAP_BYTES / 8);
 
   /** In 99% of cases, looking up a key that is not in a table reads no block. */
   private static final double FILTER_BITS_PER_KEY = 10;

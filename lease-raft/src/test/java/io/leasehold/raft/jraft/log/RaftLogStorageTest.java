@@ -2,6 +2,7 @@ package io.leasehold.raft.jraft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
@@ -68,6 +69,21 @@ class RaftLogStorageTest {
       storage = opened(directory);
       assertThat(storage.getLastLogIndex()).isEqualTo(SNAPSHOT + 2);
       storage.shutdown();
+    }
+  }
+
+  @Test
+  void largeMemtableIsFlushedAndAClosedLogIsLeftAlone() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      RaftLogStorage storage = opened(directory);
+      LogEntry large = entry(1);
+      large.setData(ByteBuffer.allocate(3 << 20));
+      assertThat(storage.appendEntries(List.of(large, entry(2)))).isEqualTo(2);
+      storage.flushLargeMemtable();
+      await().until(() -> String.join(" ", directory.raftLog().toFile().list()).contains(".sst"));
+      assertThat(storage.getEntry(1).getData().remaining()).isEqualTo(3 << 20);
+      storage.shutdown();
+      storage.flushLargeMemtable();
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 public final class ProcessInfo {
   private static final Pattern HEAP_BYTES = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
   private static final Pattern RESIDENT_KIB = Pattern.compile("VmRSS:\\s+(\\d+)");
+  private static final Pattern RESIDENT_PEAK_KIB = Pattern.compile("VmHWM:\\s+(\\d+)");
   private static final Pattern JAVA_VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(.*)\"");
   private static final long HISTOGRAM_SECONDS_MAX = 600;
 
@@ -32,6 +33,11 @@ public final class ProcessInfo {
   /** Returns the resident set size in bytes; 0 if the process is not running. */
   public static long residentBytes(long pid) {
     return 1024 * Long.parseLong(find(RESIDENT_KIB, read(pid, "status"), "0"));
+  }
+
+  /** Returns the largest resident set size so far; 0 if the process is not running. */
+  public static long residentPeakBytes(long pid) {
+    return 1024 * Long.parseLong(find(RESIDENT_PEAK_KIB, read(pid, "status"), "0"));
   }
 
   /** Returns a version such as {@code 25.0.1}; empty if the process is not a running JVM. */

@@ -7,6 +7,7 @@ import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Latencies;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
+import io.leasehold.bench.measure.CpuUse;
 import io.leasehold.bench.measure.ProcessInfo;
 import io.leasehold.bench.report.Figure;
 import io.leasehold.bench.report.ScenarioResult;
@@ -15,44 +16,43 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Simulates ten minutes of typical load: many leases renewed every third of their TTL through all
- * members, alongside grants and lock handovers.
+ * Simulates typical load: many leases renewed every third of their TTL through all members,
+ * alongside grants and locks.
  */
-final class SteadyScenario {
-  private static final int LEASES = 100_000;
+record SteadyScenario(int leasesKept, int grantsPerSecond, int locksPerSecond, int minutes) {
   private static final long TTL_SECONDS = 30;
   private static final int RENEWALS_OF_TTL = 3;
-  private static final double GRANTS_PER_SECOND = 500;
 
   /** Granted leases end by themselves meanwhile. */
   private static final long GRANTED_TTL_SECONDS = 10;
 
-  private static final double LOCKS_PER_SECOND = 500;
   private static final int STREAMS = 48;
   private static final int OUTSTANDING = 64;
   private static final int IN_FLIGHT = 256;
   private static final int CONNECTIONS = 12;
   private static final int WARM_UP_SECONDS = 60;
-  private static final int SECONDS = 600;
   private static final int SECONDS_OF_SPAN = 60;
   private static final int GRANT_SECONDS_MAX = 20;
   private static final double BYTES_IN_MEBIBYTE = 1 << 20;
 
-  private SteadyScenario() {}
-
   static List<Scenario> all() {
     return List.of(
-        Scenario.fresh(
-            "steady",
-            "ten minutes of %s leases renewed every third of %s s, 500 grants/s and 500 locks/s"
-                .formatted(LEASES, TTL_SECONDS),
-            SteadyScenario::run));
+        new SteadyScenario(100_000, 500, 500, 10).named("steady"),
+        new SteadyScenario(50_000, 50, 50, 60).named("steady-small"));
   }
 
-  private static ScenarioResult run(Bench bench) throws InterruptedException {
+  private Scenario named(String name) {
+    return Scenario.fresh(
+        name,
+        "%s minutes of %s leases renewed every third of %s s, %s grants/s and %s locks/s"
+            .formatted(minutes, leasesKept, TTL_SECONDS, grantsPerSecond, locksPerSecond),
+        this::run);
+  }
+
+  private ScenarioResult run(Bench bench) throws InterruptedException {
     // Leases that cannot be granted within one TTL could not be kept alive either.
     LeaseRange leases =
-        bench.grant(bench.leases(LEASES), TTL_SECONDS, Duration.ofSeconds(GRANT_SECONDS_MAX));
+        bench.grant(bench.leases(leasesKept), TTL_SECONDS, Duration.ofSeconds(GRANT_SECONDS_MAX));
     int streams = Math.min(STREAMS, leases.count());
     int outstanding = Math.max(1, Math.min(OUTSTANDING, leases.count() / streams));
     double renewalsPerSecond = (double) leases.count() * RENEWALS_OF_TTL / TTL_SECONDS;
@@ -65,23 +65,22 @@ final class SteadyScenario {
             Load.start(
                 Bench.grantLanes(
                     bench.links(Route.ALL, CONNECTIONS), IN_FLIGHT, GRANTED_TTL_SECONDS),
-                GRANTS_PER_SECOND);
-        Load locks =
-            Load.start(LockScenarios.lanes(bench, IN_FLIGHT, IN_FLIGHT), LOCKS_PER_SECOND)) {
+                grantsPerSecond);
+        Load locks = Load.start(LockScenarios.lanes(bench, IN_FLIGHT, IN_FLIGHT), locksPerSecond)) {
       return measure(bench, leases.count(), renewals, grants, locks);
     }
   }
 
-  private static ScenarioResult measure(
+  private ScenarioResult measure(
       Bench bench, int leaseCount, Load renewals, Load grants, Load locks)
       throws InterruptedException {
     int warmUpSeconds = bench.warmUpSeconds(WARM_UP_SECONDS);
     IntervalStats warmUp = bench.run(renewals, warmUpSeconds, "warming up");
     warmUp.append(grants.cut());
     warmUp.append(locks.cut());
-    int seconds = bench.seconds(SECONDS);
+    int seconds = bench.seconds(60 * minutes);
     IntervalStats all = new IntervalStats();
-    // One figure per minute: the worst minute is more informative than the ten-minute aggregate.
+    // One figure per minute: the worst minute is more informative than the whole run.
     Latencies ofSpans = new Latencies();
     CpuTimes before = bench.cpuTimes();
     double residentBegin = resident(bench);
@@ -115,10 +114,18 @@ final class SteadyScenario {
     figures.add(Figure.fact("residentMebibytes.begin", residentBegin));
     figures.add(Figure.fact("residentMebibytes.half", residentHalf));
     figures.add(Figure.lower("residentMebibytes.end", resident(bench)));
+    long peakBytes =
+        bench.cluster().pids().values().stream()
+            .mapToLong(ProcessInfo::residentPeakBytes)
+            .max()
+            .orElse(0);
+    figures.add(Figure.lower("residentMebibytes.peakOfAMember", peakBytes / BYTES_IN_MEBIBYTE));
+    CpuUse cpu = bench.cpuSince(before);
+    double busiest = cpu.serverSeconds().values().stream().reduce(0.0, Math::max);
+    figures.add(Figure.lower("coresOfAMember", busiest / seconds));
     all.add(granted);
     all.add(locked);
-    return ScenarioResult.of(
-        bench.scenario(), warmUpSeconds, seconds, figures, all, bench.cpuSince(before));
+    return ScenarioResult.of(bench.scenario(), warmUpSeconds, seconds, figures, all, cpu);
   }
 
   /** Of all members together, in MiB. */
