@@ -71,7 +71,6 @@
 
     <!-- JRaft and its dependencies: versions that resolve and run together. -->
     <jraft.version>1.4.1</jraft.version>
-    <bolt.version>1.6.12</bolt.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.85.1</grpc.version>
@@ -91,6 +90,8 @@
     <logback.version>1.5.18</logback.version>
     <logstash-encoder.version>8.1</logstash-encoder.version>
     <micrometer.version>1.16.0</micrometer.version>
+    <!-- The version that Micrometer depends on. -->
+    <prometheus.version>1.4.2</prometheus.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <jspecify.version>1.0.0</jspecify.version>
     <bcrypt.version>0.10.2</bcrypt.version>
@@ -247,6 +248,11 @@
         <artifactId>jraft-core</artifactId>
         <version>${jraft.version}</version>
         <exclusions>
+          <!-- JRaft's own transport. Only RaftGroupService, which starts that, would load it. -->
+          <exclusion>
+            <groupId>com.alipay.sofa</groupId>
+            <artifactId>bolt</artifactId>
+          </exclusion>
           <exclusion>
             <groupId>net.java.dev.jna</groupId>
             <artifactId>jna</artifactId>
@@ -257,15 +263,15 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- JRaft's option classes are compiled against Bolt. Only its jar is needed, not its dependencies. -->
+      <!-- gRPC needs Gson only for service configurations in DNS, which are off. -->
       <dependency>
-        <groupId>com.alipay.sofa</groupId>
-        <artifactId>bolt</artifactId>
-        <version>${bolt.version}</version>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-core</artifactId>
+        <version>${grpc.version}</version>
         <exclusions>
           <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
+            <groupId>com.google.code.gson</groupId>
+            <artifactId>gson</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -519,6 +525,10 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
+          <configuration>
+            <!-- With maven.test.skip the test jars are empty, but modules must still resolve them. -->
+            <skip>false</skip>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>

@@ -36,10 +36,6 @@
     </dependency>
     <!-- JRaft's dependencies. -->
     <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>bolt</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.lmax</groupId>
       <artifactId>disruptor</artifactId>
     </dependency>
