@@ -119,7 +119,7 @@ bench-client: bench-build ## Benchmark one Java client that renews 100 000 lease
 	./tests/bench/bench client-leases $(ARGS)
 
 .PHONY: dist
-dist: ## Build a release in dist/target (archive, Debian package, chart, image), plus Javadoc and source jars.
+dist: ## Build a release in dist/target (archives, Debian packages, chart, image), plus Javadoc and source jars.
 	$(MVN) -P dist package -DskipTests
 
 .PHONY: image

@@ -18,13 +18,13 @@ FROM ${BUILD_IMAGE} AS sources
 COPY . /all
 RUN mkdir /poms /sources && cd /all \
  && tar -cf - mvnw leasectl leasehold* .mvn tools deploy/scripts deploy/leasehold-restart deploy/package/src/layout \
-    libs/api/src libs/raft-proto/src lease-server/src/main/routes $(find . -name pom.xml) | tar -xf - -C /poms \
+    deploy/package/src/OnePlatform.java libs/api/src libs/raft-proto/src lease-server/src/main/routes $(find . -name pom.xml) | tar -xf - -C /poms \
  && tar -cf - */src/main libs/*/src/main clients/*/src/main | tar -xf - -C /sources
 
 FROM ${BUILD_IMAGE} AS build
 ARG MAVEN_ARGS=
 # What is checked is ./mvnw verify's business; here only what runs is wanted.
-ENV PACKAGE="-B -q -P !static-analysis -DskipTests -Dspotless.check.skip=true -Denforcer.skip=true -Dforbiddenapis.skip=true -pl :lease-server,:lease-launcher,:lease-cli -am package"
+ENV PACKAGE="-B -q -P !static-analysis -Dmaven.test.skip -Dspotless.check.skip -Denforcer.skip -Dforbiddenapis.skip -Dmaven.deploy.skip -pl :lease-server,:lease-launcher,:lease-cli -am package"
 COPY --from=sources /poms /src
 WORKDIR /src
 RUN ./mvnw $MAVEN_ARGS $PACKAGE
@@ -41,11 +41,10 @@ COPY --from=build /image/training /training
 # Of the memory that the container may use the heap gets four parts in ten; the network's buffers are allowed as much
 # again by the JVM, and RocksDB, which is bounded by itself, and the JVM's own share the rest. The collector is named
 # since the JVM would choose another on a small machine, and the archive is best with the one it was made with.
-RUN /training/train-start /opt/leasehold "/training/*:/opt/leasehold/cli/*" /opt/leasehold 3 2379 \
-    -XX:MaxRAMPercentage=40 -XX:+UseG1GC -Djava.library.path=/opt/leasehold/native
+RUN /training/train-start /opt/leasehold "/training/*:/opt/leasehold/cli/*" /opt/leasehold 3 2379 -XX:MaxRAMPercentage=40 -XX:+UseG1GC
 RUN mkdir /opt/leasehold/leasectl \
  && sh /training/prepare-leasectl "$(command -v java)" /opt/leasehold/leasectl \
-    $(sed 's|^|/opt/leasehold/|' /opt/leasehold/cli/class-path)
+    "$(sed 's|^|/opt/leasehold/|' /opt/leasehold/cli/class-path | paste -s -d : -)"
 
 FROM ${RUNTIME_IMAGE}
 LABEL org.opencontainers.image.title="leasehold" \

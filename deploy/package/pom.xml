@@ -12,7 +12,7 @@
   <artifactId>leasehold-dist</artifactId>
   <packaging>pom</packaging>
   <name>Leasehold packages</name>
-  <description>The archive, the Debian package, the chart and the image; made by ./mvnw package -P dist</description>
+  <description>The archives, the Debian packages, the chart and the image; made by ./mvnw package -P dist</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -100,7 +100,7 @@
               <arguments>
                 <argument>${project.basedir}/src/image</argument>
                 <argument>${maven.multiModuleProjectDirectory}</argument>
-                <argument>${project.build.directory}/archive/leasehold-${project.version}</argument>
+                <argument>${project.build.directory}/all/archive/leasehold-${project.version}</argument>
                 <argument>${project.build.directory}/leasehold-image-${project.version}.tar.gz</argument>
                 <argument>${project.version}</argument>
                 <argument>${java.home}</argument>
@@ -114,6 +114,9 @@
         <configuration>
           <appendAssemblyId>false</appendAssemblyId>
           <attach>false</attach>
+          <descriptors>
+            <descriptor>src/tree.xml</descriptor>
+          </descriptors>
           <tarLongFileMode>posix</tarLongFileMode>
           <!-- Not the user who builds. -->
           <overrideUid>0</overrideUid>
@@ -123,29 +126,69 @@
         </configuration>
         <executions>
           <execution>
-            <id>archive</id>
+            <id>archive-all</id>
             <phase>package</phase>
             <goals>
               <goal>single</goal>
             </goals>
             <configuration>
               <finalName>leasehold-${project.version}</finalName>
-              <descriptors>
-                <descriptor>src/archive.xml</descriptor>
-              </descriptors>
+              <archiveBaseDirectory>${project.build.directory}/all/archive</archiveBaseDirectory>
             </configuration>
           </execution>
           <execution>
-            <id>deb</id>
+            <id>deb-all</id>
             <phase>package</phase>
             <goals>
               <goal>single</goal>
             </goals>
             <configuration>
-              <finalName>deb-files</finalName>
-              <descriptors>
-                <descriptor>src/deb.xml</descriptor>
-              </descriptors>
+              <finalName>all/deb-files</finalName>
+              <archiveBaseDirectory>${project.build.directory}/all/deb</archiveBaseDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>archive-amd64</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <finalName>leasehold-${project.version}-linux-amd64</finalName>
+              <archiveBaseDirectory>${project.build.directory}/amd64/archive</archiveBaseDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>deb-amd64</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <finalName>amd64/deb-files</finalName>
+              <archiveBaseDirectory>${project.build.directory}/amd64/deb</archiveBaseDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>archive-arm64</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <finalName>leasehold-${project.version}-linux-arm64</finalName>
+              <archiveBaseDirectory>${project.build.directory}/arm64/archive</archiveBaseDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>deb-arm64</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <finalName>arm64/deb-files</finalName>
+              <archiveBaseDirectory>${project.build.directory}/arm64/deb</archiveBaseDirectory>
             </configuration>
           </execution>
           <execution>
@@ -166,51 +209,89 @@
       <plugin>
         <groupId>org.vafer</groupId>
         <artifactId>jdeb</artifactId>
+        <configuration>
+          <skipPOMs>false</skipPOMs>
+          <attach>false</attach>
+          <verbose>false</verbose>
+          <changesEnabled>false</changesEnabled>
+          <name>leasehold</name>
+          <dataSet>
+            <data>
+              <type>link</type>
+              <linkName>usr/bin/leasehold</linkName>
+              <linkTarget>../lib/leasehold/leasehold</linkTarget>
+            </data>
+            <data>
+              <type>link</type>
+              <linkName>usr/bin/leasectl</linkName>
+              <linkTarget>../lib/leasehold/leasectl</linkTarget>
+            </data>
+            <data>
+              <type>link</type>
+              <linkName>usr/sbin/leasehold-server</linkName>
+              <linkTarget>../lib/leasehold/leasehold-server</linkTarget>
+            </data>
+            <data>
+              <type>link</type>
+              <linkName>usr/sbin/leasehold-restart</linkName>
+              <linkTarget>../lib/leasehold/leasehold-restart</linkTarget>
+            </data>
+            <!-- Where leasectl keeps its start-up archive for all users. -->
+            <data>
+              <type>link</type>
+              <linkName>usr/lib/leasehold/start</linkName>
+              <linkTarget>/var/cache/leasehold/leasectl</linkTarget>
+            </data>
+          </dataSet>
+        </configuration>
         <executions>
           <execution>
-            <id>deb</id>
+            <id>deb-all</id>
             <phase>package</phase>
             <goals>
               <goal>jdeb</goal>
             </goals>
             <configuration>
-              <skipPOMs>false</skipPOMs>
-              <attach>false</attach>
-              <verbose>false</verbose>
-              <changesEnabled>false</changesEnabled>
-              <name>leasehold</name>
               <deb>${project.build.directory}/leasehold_${project.version}_all.deb</deb>
-              <controlDir>${project.basedir}/src/deb/control</controlDir>
-              <dataSet>
+              <controlDir>${project.build.directory}/all/control</controlDir>
+              <dataSet combine.children="append">
                 <data>
                   <type>archive</type>
-                  <src>${project.build.directory}/deb-files.tar.gz</src>
+                  <src>${project.build.directory}/all/deb-files.tar.gz</src>
                 </data>
+              </dataSet>
+            </configuration>
+          </execution>
+          <execution>
+            <id>deb-amd64</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jdeb</goal>
+            </goals>
+            <configuration>
+              <deb>${project.build.directory}/leasehold_${project.version}_amd64.deb</deb>
+              <controlDir>${project.build.directory}/amd64/control</controlDir>
+              <dataSet combine.children="append">
                 <data>
-                  <type>link</type>
-                  <linkName>usr/bin/leasehold</linkName>
-                  <linkTarget>../lib/leasehold/leasehold</linkTarget>
+                  <type>archive</type>
+                  <src>${project.build.directory}/amd64/deb-files.tar.gz</src>
                 </data>
+              </dataSet>
+            </configuration>
+          </execution>
+          <execution>
+            <id>deb-arm64</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jdeb</goal>
+            </goals>
+            <configuration>
+              <deb>${project.build.directory}/leasehold_${project.version}_arm64.deb</deb>
+              <controlDir>${project.build.directory}/arm64/control</controlDir>
+              <dataSet combine.children="append">
                 <data>
-                  <type>link</type>
-                  <linkName>usr/bin/leasectl</linkName>
-                  <linkTarget>../lib/leasehold/leasectl</linkTarget>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>usr/sbin/leasehold-server</linkName>
-                  <linkTarget>../lib/leasehold/leasehold-server</linkTarget>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>usr/sbin/leasehold-restart</linkName>
-                  <linkTarget>../lib/leasehold/leasehold-restart</linkTarget>
-                </data>
-                <!-- Where leasectl keeps its start-up archive for all users. -->
-                <data>
-                  <type>link</type>
-                  <linkName>usr/lib/leasehold/start</linkName>
-                  <linkTarget>/var/cache/leasehold/leasectl</linkTarget>
+                  <type>archive</type>
+                  <src>${project.build.directory}/arm64/deb-files.tar.gz</src>
                 </data>
               </dataSet>
             </configuration>

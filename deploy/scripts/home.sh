@@ -33,10 +33,21 @@ fi
 # The launcher uses leasectl's classes. Both need libraries of a member, which follow on the class path.
 launcher_path="$launcher_classes:$cli_own_jars/*"
 
+# Calls fail if the installation has the native code of another platform only.
+require_platform() {
+  [ -f "$root/native/platform" ] && read -r _wanted <"$root/native/platform" || return 0
+  _found=$(uname -sm)
+  ! ldd --version 2>&1 | grep -q musl || _found="$_found with musl"
+  [ "$_found" = "$_wanted" ] ||
+    fail "this package is for $_wanted with glibc, but this machine is $_found. Install the package for all platforms."
+}
+
 # Prints the jars that leasectl needs, one a line.
 cli_jars() {
   if [ -z "$is_installed" ]; then
-    printf '%s\n' "$cli_own_jars"/*.jar
+    # The client without its own copy of gRPC, as in an installation.
+    printf '%s\n' "$root"/clients/java/target/original-"$(basename "$cli_own_jars"/lease-client-*.jar)"
+    printf '%s\n' "$cli_own_jars"/*.jar | grep -v '/lease-client-[^/]*$'
   else
     while IFS= read -r _jar; do
       printf '%s\n' "$root/$_jar"

@@ -59,6 +59,7 @@ final class Commands {
       case "remove" -> remove();
       default -> throw new UsageException("unknown command " + line.command() + ".");
     }
+    processes.prepareLaterStarts();
   }
 
   /** Checks the options that follow the given number of arguments, and reads the cluster. */

@@ -75,7 +75,7 @@ final class MemberProcesses {
   synchronized void start(int number, List<String> flags, Map<String, String> environment)
       throws IOException {
     String jdk = script.get("jdk");
-    String jvm = Processes.output(new ProcessBuilder("sh", script.get("member-jvm"), jdk));
+    String jvm = memberJvm("--no-archive", jdk);
     if (jvm.isEmpty()) {
       throw Script.notBuilt();
     }
@@ -95,6 +95,8 @@ final class MemberProcesses {
     member.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
     // JRaft takes SIGUSR2, with which the JVM would stop threads for its Flight Recorder.
     member.environment().put("_JAVA_SR_SIGNUM", "16");
+    // glibc's pools, one a thread, take memory for nothing.
+    member.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
     Path log = log(number);
     if (Files.exists(log) && Files.size(log) > LOG_BYTES_MAX) {
       Files.move(log, Path.of(log + ".1"), StandardCopyOption.REPLACE_EXISTING);
@@ -104,6 +106,20 @@ final class MemberProcesses {
     Process process = member.start();
     started.put(number, process);
     cluster.write("n" + number + ".pid", "" + process.pid());
+  }
+
+  /** Makes a missing start-up archive in the background, for as long as a member runs. */
+  void prepareLaterStarts() throws IOException {
+    if (started.values().stream().anyMatch(Process::isAlive)) {
+      String pids = running().stream().map(number -> "" + pid(number)).collect(joining(" "));
+      var unused = memberJvm("--background", pids, script.get("jdk"));
+    }
+  }
+
+  private String memberJvm(String... arguments) throws IOException {
+    ProcessBuilder program = new ProcessBuilder("sh", script.get("member-jvm"));
+    Collections.addAll(program.command(), arguments);
+    return Processes.output(program);
   }
 
   private List<String> serverFlags(int number) {

@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +37,12 @@ final class LauncherIT {
 
   /** What the scripts find in their environment beside what is there. */
   private final Map<String, String> environment = new HashMap<>();
+
+  /** Keeps leasectl from making its start-up archive in a process that outlives the test. */
+  @BeforeEach
+  void prepareLeasectl() {
+    assertThat(run("leasectl", "--prepare").exitCode()).isZero();
+  }
 
   @AfterEach
   void stopWhatRuns() throws Exception {

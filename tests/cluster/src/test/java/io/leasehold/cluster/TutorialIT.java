@@ -25,7 +25,7 @@ final class TutorialIT {
     var examples = PageExample.read(Distribution.ROOT.resolve("docs/start/tutorial.md"), "");
     assertThat(examples).hasSizeGreaterThan(10);
     int port = FreePorts.run(30);
-    StringBuilder typed = new StringBuilder("cd \"$WORK\"\n");
+    StringBuilder typed = new StringBuilder("cd \"$WORK\"\n./leasectl --prepare\n");
     for (PageExample example : examples) {
       typed.append(example.command()).append("\necho ").append(END).append('\n');
     }

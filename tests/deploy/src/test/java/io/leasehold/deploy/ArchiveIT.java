@@ -2,8 +2,10 @@ package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the release archive, unpacked outside the checkout. */
 @Tag("long")
@@ -28,10 +32,27 @@ final class ArchiveIT {
     return Shell.run(home, Map.of("HOME", directory.toString()), command);
   }
 
+  private Path unpack(String architecture) {
+    Path archive = Packages.archive(architecture);
+    Packages.assume(archive);
+    Shell.run("tar", "-xf", archive.toString(), "-C", directory.toString());
+    return directory.resolve("leasehold-" + Packages.VERSION);
+  }
+
   @Test
-  void aClusterRunsFromWhereTheArchiveIsUnpacked() throws Exception {
-    Packages.assume(Packages.archive());
-    Shell.run("tar", "-xf", Packages.archive().toString(), "-C", directory.toString());
+  void theArchiveOfAnotherPlatformSaysSo() {
+    Path home = unpack(Packages.ARCHITECTURE.equals("amd64") ? "arm64" : "amd64");
+    for (String script : List.of("./leasehold", "./leasehold-server", "./leasectl")) {
+      Shell.Result result = Shell.tryToRun(home, Map.of(), List.of(script, "status"));
+      assertThat(result.text()).contains("this package is for Linux", "but this machine is");
+      assertThat(result.code()).isOne();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aClusterRunsFromWhereTheArchiveIsUnpacked(boolean isForAllPlatforms) throws Exception {
+    unpack(isForAllPlatforms ? "all" : Packages.ARCHITECTURE);
     String endpoint = "--endpoints=127.0.0.1:" + BASE_PORT;
     try {
       assertThat(run("leasehold", "up", "--base-port", "" + BASE_PORT).text())
@@ -40,6 +61,9 @@ final class ArchiveIT {
       assertThat(run("leasehold", "status").text()).contains("ready");
     } finally {
       run("leasehold", "down");
+      // Waits for the archive that leasectl makes in the background, among the files to delete.
+      Path lock = directory.resolve("leasehold-" + Packages.VERSION + "/start/background");
+      Conditions.await("no training", Duration.ofSeconds(120), () -> !Files.isSymbolicLink(lock));
     }
     // Where a user's data is, not among the programs.
     assertThat(directory.resolve(".leasehold/n1")).isDirectory();
@@ -48,9 +72,7 @@ final class ArchiveIT {
 
   @Test
   void everyLibraryIsInTheBillOfMaterialsAndHasALicence() throws Exception {
-    Packages.assume(Packages.archive());
-    Shell.run("tar", "-xf", Packages.archive().toString(), "-C", directory.toString());
-    Path home = directory.resolve("leasehold-" + Packages.VERSION);
+    Path home = unpack("all");
     String materials = Files.readString(home.resolve("sbom.json"));
     String licenses = Files.readString(home.resolve("licenses/README.txt"));
     List<Path> jars;

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 /** Provides the packages built by {@code make dist}, and their installation page. */
 final class Packages {
   static final String VERSION = version();
+  static final String ARCHITECTURE =
+      System.getProperty("os.arch").equals("aarch64") ? "arm64" : "amd64";
 
   private static final Path DIRECTORY = SourceTree.path("dist/target");
 
@@ -28,11 +30,13 @@ final class Packages {
   }
 
   static Path debian() {
-    return DIRECTORY.resolve("leasehold_" + VERSION + "_all.deb");
+    return DIRECTORY.resolve("leasehold_" + VERSION + "_" + ARCHITECTURE + ".deb");
   }
 
-  static Path archive() {
-    return DIRECTORY.resolve("leasehold-" + VERSION + ".tar.gz");
+  /** Returns the archive for a Linux of this architecture, or that for "all" platforms. */
+  static Path archive(String architecture) {
+    String platform = architecture.equals("all") ? "" : "-linux-" + architecture;
+    return DIRECTORY.resolve("leasehold-" + VERSION + platform + ".tar.gz");
   }
 
   static Path image() {
@@ -80,7 +84,7 @@ final class Packages {
     }
     // What it says of its files is no longer true.
     Files.deleteIfExists(tree.resolve("DEBIAN/md5sums"));
-    Path file = directory.resolve("leasehold_" + version + "_all.deb");
+    Path file = directory.resolve("leasehold_" + version + "_" + ARCHITECTURE + ".deb");
     Shell.run("dpkg-deb", "-Zgzip", "-z1", "-b", tree.toString(), file.toString());
     return file;
   }

@@ -36,9 +36,9 @@ final class PageInContainersIT {
     OptionalPrograms.assume(
         OptionalPrograms.isInstalled("docker", "compose", "version"),
         "docker has no compose plugin");
-    Packages.assume(Packages.archive());
+    Packages.assume(Packages.archive("all"));
     Packages.assume(Packages.image());
-    for (Path file : List.of(Packages.archive(), Packages.image())) {
+    for (Path file : List.of(Packages.archive("all"), Packages.image())) {
       Files.createSymbolicLink(directory.resolve(file.getFileName()), file);
     }
     List<String> commands = Packages.code("docker compose exec n1 leasectl --command-timeout");

@@ -2,7 +2,6 @@ package io.leasehold.cli.command;
 
 import io.leasehold.cli.flag.Flag;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /** Lists all commands and the global flags. */
@@ -63,7 +62,8 @@ public final class CommandTable {
     all.add(TopCommand.command());
     all.add(CompletionCommand.command());
     all.add(VersionCommand.command());
-    all.sort(Comparator.comparing(CliCommand::name));
+    // Comparator.comparing would generate a class at each start.
+    all.sort((one, other) -> one.name().compareTo(other.name()));
     return all;
   }
 

@@ -1,6 +1,7 @@
 package io.leasehold.cli.start;
 
 import io.leasehold.cli.CommandResult;
+import io.leasehold.cli.Main;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +46,10 @@ public final class StartupTraining {
       System.err.print(result.err());
       failed += result.code() == 0 ? 0 : 1;
     }
-    member.close();
-    System.exit(failed);
+    if (failed > 0) {
+      System.exit(failed);
+    }
+    // The entry point belongs into the archive too. It exits.
+    Main.main(new String[] {"--endpoints=" + member.endpoint(), "get", "a"});
   }
 }

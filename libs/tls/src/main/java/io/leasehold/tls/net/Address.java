@@ -102,7 +102,8 @@ public record Address(String scheme, String host, int port) {
   /** Returns a name as DNS has it; empty if DNS cannot have it. */
   private static String asciiName(String name) {
     try {
-      return IDN.toASCII(name);
+      // Loading IDN's tables takes a twentieth of a short leasectl command.
+      return name.chars().allMatch(c -> c < 128) ? name : IDN.toASCII(name);
     } catch (IllegalArgumentException e) {
       return "";
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the {@code ./leasectl} launcher when it has no writable directory. */
+/** Tests the {@code ./leasectl} script with and without a start-up archive. */
 @Timeout(180)
 final class StartIT {
 
@@ -22,6 +22,9 @@ final class StartIT {
   private Path checkout() throws Exception {
     Path script = Files.copy(Distribution.ROOT.resolve("leasectl"), home.resolve("leasectl"));
     Files.createSymbolicLink(home.resolve("deploy"), Distribution.ROOT.resolve("deploy"));
+    Files.createSymbolicLink(
+        Files.createDirectory(home.resolve("clients")).resolve("java"),
+        Distribution.ROOT.resolve("clients/java"));
     Path target = Files.createDirectories(home.resolve("clients/leasectl/target"));
     Files.createSymbolicLink(
         target.resolve("dist"), Distribution.ROOT.resolve("clients/leasectl/target/dist"));
@@ -48,6 +51,7 @@ final class StartIT {
   @Test
   void classArchiveIsCreatedOnceAndReused() throws Exception {
     Path script = checkout();
+    assertThat(run(script, "--prepare").exitCode()).isZero();
     Ended first = run(script, "version");
     assertThat(first.exitCode()).isZero();
     Path arguments = home.resolve("clients/leasectl/target/start/jvm.args");
