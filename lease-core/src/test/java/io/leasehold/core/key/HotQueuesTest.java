@@ -27,7 +27,7 @@ class HotQueuesTest {
       isTold.set(false);
 
       QueueRule rule = rule(List.of("a", "a/b", "c").get(random.nextInt(3)));
-      long lease = 1 + random.nextInt(6);
+      long lease = 1L + random.nextInt(6);
       ByteArray key = rule.key(lease, random.nextInt(6));
       boolean isGrowing = step / 500 % 2 == 0;
       keys.entryBegins();

@@ -133,7 +133,10 @@ final class NetworkLink implements AutoCloseable {
 
   /** Closes the connections that exist. */
   void disconnect() {
-    toMember.forEach(member -> member.close().syncUninterruptibly());
+    toMember.forEach(
+        member -> {
+          var unused = member.close().syncUninterruptibly();
+        });
   }
 
   /** From now on nothing comes through, in either direction, nor on new connections. */
