@@ -45,7 +45,7 @@ final class Expectations {
     Callable<Boolean> isOver =
         () -> fleet.members.stream().anyMatch(Member::hasFailed) || condition.call();
     boolean holds = Conditions.until(bound, isOver) || Conditions.until(overtime(), isOver);
-    if (!holds && upgradesStrandedMembers()) {
+    if (!holds && property == Property.AVAILABILITY && upgradesStrandedMembers()) {
       holds = Conditions.until(bound.plus(overtime()), isOver);
     }
     fleet.members.forEach(fleet::requireNoExit);
@@ -59,11 +59,13 @@ final class Expectations {
 
   /**
    * After a crash, the former release does not know the addresses of members that were added since
-   * its last snapshot. If its log is the longest, nobody is elected until it is upgraded.
+   * its last snapshot. If its log is the longest, nobody is elected until it is upgraded. While a
+   * member of this release runs, a standstill may be its fault, and is not excused.
    */
   private boolean upgradesStrandedMembers() {
-    List<Member> former = fleet.those(member -> member.isFormerRelease && member.isRunning());
-    if (former.isEmpty() || fleet.those(member -> member.isExisting).isEmpty()) {
+    List<Member> former = fleet.those(Member::isRunning);
+    if (!former.stream().allMatch(member -> member.isFormerRelease)
+        || former.stream().noneMatch(member -> member.isExisting)) {
       return false;
     }
     journal.note("  no progress with the former release after a change of members");

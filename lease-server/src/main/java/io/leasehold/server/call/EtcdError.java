@@ -100,7 +100,7 @@ public enum EtcdError {
       "leasehold: the lease came with another lock, or the lock's key has another lease"),
   TOO_MANY_FOLLOWED(
       Code.RESOURCE_EXHAUSTED,
-      "leasehold: this member follows too many keys of locks; watch the key instead"),
+      "leasehold: this member cannot follow more locks; watch the key instead"),
   BAD_LOCK_REQUEST(Code.INVALID_ARGUMENT, "leasehold: invalid lock request"),
   NO_LOCK_STREAM(
       Code.FAILED_PRECONDITION, "leasehold: this member has no such Follow stream; open it first"),

@@ -85,7 +85,7 @@ public final class LockMessages {
     }
   }
 
-  /** Names an acquire or a release for the audit log, as that of a call does. */
+  /** Returns the audit log's text for an acquire or a release. */
   static String describe(LockRequest request) {
     AcquireRequest acquire = request.getAcquire();
     return request.hasAcquire()

@@ -10,18 +10,12 @@ import io.leasehold.api.v1.LockResponse;
 import io.leasehold.api.v1.LockResponses;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.ReleaseRequest;
-import io.leasehold.core.auth.AuthMode;
-import io.leasehold.core.auth.AuthState;
-import io.leasehold.core.auth.RequiredPermission;
-import io.leasehold.core.auth.User;
-import io.leasehold.core.auth.Verb;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.state.CommandPermissions;
-import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
@@ -32,12 +26,10 @@ import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.keys.KeyRequestPermissions;
 import io.leasehold.server.lease.HolderInterceptor;
-import io.leasehold.server.watch.WatchAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -46,8 +38,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves one Exchange or Follow stream: takes its requests, and sends its answers, grants and
@@ -65,6 +55,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
   private final Executor loop;
   private final Caller caller = Caller.current();
   private final Description holder = HolderInterceptor.current();
+  private final StreamGuard guard;
   private final EventLoopWriter<LockResponses> writer;
   private final Consumer<LockStream> closed;
   private final Map<ByteArray, Claim> claims = new ConcurrentHashMap<>();
@@ -83,6 +74,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       Executor loop,
       Consumer<LockStream> closed) {
     this.context = context;
+    this.guard = new StreamGuard(context, caller);
     this.call = call;
     this.loop = loop;
     this.closed = closed;
@@ -98,7 +90,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
   @Override
   public void onNext(LockRequests batch) {
-    EtcdError noUser = refusalOfTheUser();
+    EtcdError noUser = guard.refusalOfTheUser();
     if (noUser != null) {
       cut(noUser);
     } else if (batch.getRequestsCount() > REQUESTS_MAX) {
@@ -112,20 +104,6 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     }
   }
 
-  /** Returns why the client must log in again; null if it need not. */
-  private @Nullable EtcdError refusalOfTheUser() {
-    AccessChecker access = context.permissions().access();
-    if (!access.isOn()) {
-      return null;
-    } else if (caller.user().isEmpty()) {
-      return access.refusal(caller, List.of(RequiredPermission.Level.USER));
-    }
-    // The user of a certificate that has none is refused by the log.
-    return caller.userId() != User.NO_ID && caller.userIn(access.auth()) == null
-        ? EtcdError.INVALID_TOKEN
-        : null;
-  }
-
   private void serve(LockRequest request, List<Held> followed) {
     Request answer = new Request(request.getId());
     if (request.hasFollow()) {
@@ -137,7 +115,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       Command.Acquire command = context.proposer().check(request.getAcquire(), holder, first);
       if (command != null) {
         long waitMillis = request.getAcquire().getWaitMillis();
-        authorize(
+        guard.authorize(
             first,
             "Acquire",
             () -> CommandPermissions.of(command),
@@ -153,46 +131,11 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
           && held.token == release.getToken()) {
         held.isReleasing = true;
       }
-      authorize(
+      guard.authorize(
           first,
           "Release",
           () -> KeyRequestPermissions.readAndWrite(release.getKey()),
           () -> context.proposer().release(caller, release, first));
-    }
-  }
-
-  /** Does what the interceptor does for a unary call. */
-  private void authorize(
-      LockAnswer answer,
-      String request,
-      Supplier<List<RequiredPermission>> needs,
-      Runnable allowed) {
-    WatchAccess permissions = context.permissions();
-    AuthState auth = permissions.access().auth();
-    if (auth.mode() == AuthMode.REPORT_ONLY) {
-      permissions.reporter().consider(caller, request, needs.get());
-    }
-    if (auth.mode() == AuthMode.ON && !permissions.rates().request(auth, caller.user())) {
-      answer.fail(LockStatus.newBuilder(), EtcdError.REQUEST_LIMIT.status());
-    } else if (auth.mode() != AuthMode.ON
-        || permissions.access().refusal(caller, needs.get()) == null) {
-      allowed.run();
-    } else {
-      // This member may lack a permission that was just granted.
-      var unused =
-          context
-              .keysOf()
-              .apply(caller)
-              .read(
-                  view ->
-                      Optional.ofNullable(permissions.access().refusal(caller, needs.get()))
-                          .map(EtcdError::status))
-              .exceptionally(
-                  failure -> Optional.of(PendingCall.statusOf(PendingCall.cause(failure))))
-              .thenAccept(
-                  refusal ->
-                      refusal.ifPresentOrElse(
-                          why -> answer.fail(LockStatus.newBuilder(), why), allowed));
     }
   }
 
@@ -343,14 +286,8 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     private void follow(FollowedLock lock, List<Held> followed) {
       Held held = new Held(KeyMessages.bytes(lock.getKey()), lock.getToken(), id, 0);
       Claim former = claims.get(held.key);
-      WatchAccess permissions = context.permissions();
-      if (permissions.access().auth().mode() == AuthMode.REPORT_ONLY && !held.key.isEmpty()) {
-        permissions
-            .reporter()
-            .consider(
-                caller,
-                "Follow",
-                List.of(new RequiredPermission.Keys(Verb.READ, KeyBounds.single(held.key))));
+      if (!held.key.isEmpty()) {
+        guard.considerFollow(held.key);
       }
       if (lock.getKey().isEmpty() || lock.getToken() <= 0) {
         fail(
@@ -415,19 +352,11 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
     private void answered(long revision, Status result) {
       unanswered.decrementAndGet();
-      audit(
+      guard.audit(
           asked.hasAcquire() ? "Acquire" : "Release",
           () -> LockMessages.describe(asked),
           revision,
           result);
-    }
-  }
-
-  private void audit(String request, Supplier<String> what, long revision, Status result) {
-    AuditLog audit = context.permissions().audit();
-    if (audit != null) {
-      String outcome = result.isOk() ? "OK" : result.getCode() + ": " + result.getDescription();
-      audit.add(caller, request, what.get(), revision, outcome);
     }
   }
 
@@ -453,17 +382,16 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
     /** Returns false if the user has too many watchers. */
     boolean countAsWatcher() {
-      AuthState auth = context.permissions().access().auth();
-      if (auth.mode() != AuthMode.ON) {
+      if (!guard.limitsWatchers()) {
         return true;
       }
-      isCounted = context.permissions().rates().watcher(auth, caller.user());
+      isCounted = guard.addWatcher();
       return isCounted;
     }
 
     void uncount() {
       if (isCounted) {
-        context.permissions().rates().watchersEnded(caller.user(), 1);
+        guard.watcherEnded();
       }
     }
 
@@ -475,7 +403,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     void confirm(KeyAccess keys, KeyView view) {
       Status refusal = keys.readRefusal(KeyBounds.single(key));
       if (refusal != null) {
-        audit("Follow", () -> AuditLog.nameOf(KeyBounds.single(key)), 0, refusal);
+        guard.audit("Follow", () -> AuditLog.nameOf(KeyBounds.single(key)), 0, refusal);
         fail(refusal);
       } else {
         context
