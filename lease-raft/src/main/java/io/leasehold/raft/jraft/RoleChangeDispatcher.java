@@ -67,6 +67,7 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
   @Override
   public void leaderStopped(String why) {
     lessors.end(why);
+    membership.leaderStopped();
   }
 
   @Override

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
+import com.alipay.sofa.jraft.util.Utils;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
@@ -22,6 +23,8 @@ public final class NodeInternals {
       field(NodeImpl.class, "conf", ConfigurationEntry.class);
   private static final VarHandle COMMIT_INDEX =
       field(BallotBox.class, "lastCommittedIndex", long.class);
+  private static final VarHandle LEADER_CONTACT =
+      field(NodeImpl.class, "lastLeaderTimestamp", long.class);
 
   private final NodeImpl node;
   private final BallotBox ballotBox;
@@ -78,6 +81,16 @@ public final class NodeInternals {
     ConfigurationEntry entry = configuration();
     if (!entry.isStable() || !entry.getConf().getPeers().equals(List.of(node.getServerId()))) {
       COMMIT_INDEX.setVolatile(ballotBox, appliedIndex());
+    }
+  }
+
+  /**
+   * Lets a former leader campaign again. If it steps down while the only voter gains a second,
+   * JRaft dates its last contact with a leader to the end of time. Waits for the node's lock.
+   */
+  void correctLeaderContact() {
+    if (!node.isLeader(true)) {
+      boolean unused = LEADER_CONTACT.compareAndSet(node, Long.MAX_VALUE, Utils.monotonicMs());
     }
   }
 

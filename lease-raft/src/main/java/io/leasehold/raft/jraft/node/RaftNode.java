@@ -155,6 +155,14 @@ public final class RaftNode {
     }
   }
 
+  /** As {@link NodeInternals#correctLeaderContact}. */
+  public void correctLeaderContact() {
+    NodeInternals current = internals;
+    if (current != null) {
+      current.correctLeaderContact();
+    }
+  }
+
   /** Steps down, unless a later term has begun. */
   public void stepDown() {
     NodeInternals current = internals;

@@ -135,6 +135,13 @@ public final class RaftMembership {
     reconciler.checkSoon();
   }
 
+  /** Ensures that a leader that has stepped down during a change of voters can be elected again. */
+  public void leaderStopped() {
+    if (voters.isChanging()) {
+      workers.execute(node::correctLeaderContact);
+    }
+  }
+
   /** Updates what depends on the configuration. One worker at a time. */
   private void configured() {
     configurationId = node.configuration().getId();
