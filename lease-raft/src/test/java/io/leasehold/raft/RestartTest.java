@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests members that stop, restart, fall behind and move. */
 @Timeout(90)
@@ -41,18 +43,19 @@ class RestartTest {
     }
   }
 
-  @Test
-  void aStartThatFailsLeavesTheLogClosed() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"raft/meta/raft_meta", "raft/log/CURRENT"})
+  void aStartThatFailsEndsAndLeavesTheLogClosed(String damaged) throws IOException {
     try (LocalCluster cluster = LocalCluster.started(root, 1)) {
       cluster.assertGrants(1);
       cluster.stopAll();
-      Path vote = cluster.dataDirectory("n1").resolve("raft/meta/raft_meta");
-      byte[] sound = Files.readAllBytes(vote);
-      Files.write(vote, Arrays.copyOf(sound, sound.length / 2));
+      Path file = cluster.dataDirectory("n1").resolve(damaged);
+      byte[] sound = Files.readAllBytes(file);
+      Files.write(file, Arrays.copyOf(sound, sound.length / 2));
       assertThat(cluster.startUntilItStops("n1", ClusterState.NEW, false))
           .contains("cannot start Raft");
 
-      Files.write(vote, sound);
+      Files.write(file, sound);
       cluster.start("n1");
       cluster.assertGrants(2);
     }

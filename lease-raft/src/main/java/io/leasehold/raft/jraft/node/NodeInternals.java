@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.LogManager;
+import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.Utils;
 import java.lang.invoke.MethodHandles;
@@ -41,6 +42,18 @@ public final class NodeInternals {
     this.log = part("logManager", LogManager.class);
     this.applier = part("fsmCaller", FSMCaller.class);
     this.electionTimer = part("electionTimer", RepeatedTimer.class);
+  }
+
+  /**
+   * Lets a node stop whose start failed. If the log did not open, JRaft would wait for ever for the
+   * end of a thread that it never started.
+   */
+  static void forgetUnopenedLog(NodeImpl node) {
+    VarHandle log = field(NodeImpl.class, "logManager", LogManager.class);
+    if (log.get(node) instanceof LogManagerImpl manager
+        && field(LogManagerImpl.class, "fsmCaller", FSMCaller.class).get(manager) == null) {
+      log.set(node, (LogManager) null);
+    }
   }
 
   /** Returns the last configuration in the log. JRaft replaces it, and never changes it. */

@@ -91,6 +91,7 @@ public final class RaftNode {
       }
       logIndexAtStart = started.getLastLogIndex();
     } catch (IllegalStateException e) {
+      NodeInternals.forgetUnopenedLog((NodeImpl) started);
       shutDown(started);
       throw new RaftStartException(
           directory.root()
