@@ -7,6 +7,8 @@ import com.alipay.sofa.jraft.rpc.RaftRpcFactory;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
@@ -123,7 +125,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     lacksSpace = isLacking;
   }
 
-  /** Drops all messages while the disk hangs: each would block another thread. */
+  /** Handles no message while the disk hangs: each would block another thread. */
   public void ignoreWhile(BooleanSupplier isHanging) {
     isDiskHanging = isHanging;
   }
@@ -210,6 +212,15 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       }
       link.received();
       if (isDiskHanging.getAsBoolean()) {
+        // The leader repeats all other requests soon, but would wait an hour for this answer.
+        if (frame.getMessageType().equals(InstallSnapshotRequest.getDescriptor().getFullName())) {
+          new Answer(this, frame.getCallId(), lacksSpace.getAsBoolean())
+              .sendResponse(
+                  RaftRpcFactory.DEFAULT.newResponse(
+                      InstallSnapshotResponse.getDefaultInstance(),
+                      RaftError.EBUSY,
+                      "the disk hangs"));
+        }
         return;
       }
       Message request =

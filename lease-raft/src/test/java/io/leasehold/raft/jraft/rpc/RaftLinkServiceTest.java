@@ -2,7 +2,11 @@ package io.leasehold.raft.jraft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -31,6 +35,7 @@ class RaftLinkServiceTest {
   private final RaftLinkService service =
       new RaftLinkService(
           stickiness, new OpenGuard(), new InboundLinks(), PeerTraffic.UNOBSERVED, held::add);
+  private final ArrayDeque<RaftFrame> answered = new ArrayDeque<>();
   private final AtomicInteger aborted = new AtomicInteger();
 
   @BeforeEach
@@ -71,6 +76,7 @@ class RaftLinkServiceTest {
 
   @Test
   void messageThatOutlivesItsStreamIsIgnored() throws Exception {
+    service.start(term -> false);
     StreamObserver<RaftFrame> leader = open("n1");
     now.addAndGet(5);
     leader.onNext(heartbeat(200_000));
@@ -85,6 +91,31 @@ class RaftLinkServiceTest {
     service.ignoreWhile(() -> true);
     open("n2").onNext(heartbeat(200_000));
     assertThat(held).isEmpty();
+  }
+
+  @Test
+  void aSnapshotIsRefusedWhileTheDiskHangs() throws Exception {
+    service.ignoreWhile(() -> true);
+    InstallSnapshotRequest request =
+        InstallSnapshotRequest.newBuilder()
+            .setGroupId("nobody")
+            .setServerId("n1:1")
+            .setPeerId("n2:1")
+            .setTerm(TERM)
+            .setMeta(SnapshotMeta.newBuilder().setLastIncludedIndex(9).setLastIncludedTerm(TERM))
+            .setUri("remote://n1:1/1")
+            .build();
+    open("n1")
+        .onNext(
+            RaftFrame.newBuilder()
+                .setCallId(7)
+                .setMessageType(request.getDescriptorForType().getFullName())
+                .setBody(request.toByteString())
+                .build());
+    assertThat(held).isEmpty();
+    assertThat(answered.getLast().getCallId()).isEqualTo(7);
+    assertThat(ErrorResponse.parseFrom(answered.getLast().getBody()).getErrorCode())
+        .isEqualTo(RaftError.EBUSY.getNumber());
   }
 
   private void handle() {
@@ -127,10 +158,12 @@ class RaftLinkServiceTest {
         .build();
   }
 
-  /** Drops the answers of one stream. */
-  private static final class Answers extends ServerCallStreamObserver<RaftFrame> {
+  /** Records the answers of one stream. */
+  private final class Answers extends ServerCallStreamObserver<RaftFrame> {
     @Override
-    public void onNext(RaftFrame frame) {}
+    public void onNext(RaftFrame frame) {
+      answered.add(frame);
+    }
 
     @Override
     public void onError(Throwable error) {}
