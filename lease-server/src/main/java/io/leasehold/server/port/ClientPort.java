@@ -89,7 +89,7 @@ public final class ClientPort implements AutoCloseable {
     int messageBytesMax = config.requestBytesMax() + MESSAGE_OVERHEAD_BYTES;
     RequestMemory memory = RequestMemory.ofHeap(Runtime.getRuntime().maxMemory(), clock);
     Map<EventExecutor, StallDetector> stalls = new HashMap<>();
-    loops.workers().forEach(loop -> stalls.put(loop, StallDetector.watch(loop, clock)));
+    loops.workers().forEach(loop -> stalls.put(loop, new StallDetector(loop, clock)));
     FrameInterceptingNegotiator negotiator =
         new FrameInterceptingNegotiator(
             connection -> {

@@ -15,28 +15,27 @@ final class StallDetector {
 
   private static final long TICK_MILLIS = 250;
 
+  private final EventExecutor loop;
   private final NanoClock clock;
+  private boolean isTicking;
   private long lastNanos;
   private long stalls;
 
-  private StallDetector(NanoClock clock) {
+  /** Any thread. The loop may sleep until its first connection asks. */
+  StallDetector(EventExecutor loop, NanoClock clock) {
+    this.loop = loop;
     this.clock = clock;
-    this.lastNanos = clock.nanoTime();
-  }
-
-  /** Starts to watch a loop. Any thread. */
-  static StallDetector watch(EventExecutor loop, NanoClock clock) {
-    StallDetector detector = new StallDetector(clock);
-    var unused =
-        loop.scheduleWithFixedDelay(
-            detector::stalls, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-    return detector;
   }
 
   /** Returns how many stalls there were, the one that ends with this call included. */
   long stalls() {
     long nowNanos = clock.nanoTime();
-    if (nowNanos - lastNanos > STALL_NANOS) {
+    if (!isTicking) {
+      isTicking = true;
+      var unused =
+          loop.scheduleWithFixedDelay(
+              this::stalls, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    } else if (nowNanos - lastNanos > STALL_NANOS) {
       stalls++;
     }
     lastNanos = nowNanos;

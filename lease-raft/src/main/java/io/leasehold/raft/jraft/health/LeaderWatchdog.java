@@ -26,6 +26,8 @@ final class LeaderWatchdog {
   /** One and a half election timeouts. */
   private static final int UNREACHABLE_CHECKS = 6;
 
+  private static final int CHECKS_PER_PING = 2;
+
   /** Three election timeouts. */
   private static final int STANDSTILL_CHECKS = 12;
 
@@ -59,6 +61,7 @@ final class LeaderWatchdog {
   }
 
   private final Engine engine;
+  private int checksAsFollower;
   private int unreachable;
   private int stalled;
   private int standstill;
@@ -81,7 +84,9 @@ final class LeaderWatchdog {
     standstill = isWaiting && progressNow == progress ? standstill + 1 : 0;
     progress = progressNow;
     if (!isLeader) {
-      engine.pingLeader();
+      if (checksAsFollower++ % CHECKS_PER_PING == 0) {
+        engine.pingLeader();
+      }
     } else if (unreachable >= UNREACHABLE_CHECKS) {
       LOG.warn("giving up leadership: a majority cannot connect to this member's peer port");
       unreachable = 0;
