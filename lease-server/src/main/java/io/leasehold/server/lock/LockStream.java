@@ -3,6 +3,7 @@ package io.leasehold.server.lock;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.leasehold.api.v1.FollowRequest;
 import io.leasehold.api.v1.FollowedLock;
 import io.leasehold.api.v1.LockRequest;
 import io.leasehold.api.v1.LockRequests;
@@ -35,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -49,6 +51,7 @@ import java.util.function.Consumer;
 final class LockStream implements StreamObserver<LockRequests>, OpenStreams.OpenStream {
   static final int REQUESTS_MAX = 4096;
   private static final int RESPONSE_BYTES = 16 << 10;
+  private static final long HEARTBEAT_MILLIS = 1000;
 
   private final LockContext context;
   private final ServerCallStreamObserver<LockResponses> call;
@@ -140,10 +143,19 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
   }
 
   /** Follows the locks of a Follow stream, and sends its first response. */
-  void follow(List<FollowedLock> locks) {
+  void follow(FollowRequest request) {
     List<Held> followed = new ArrayList<>();
-    locks.forEach(lock -> new Request(0).follow(lock, followed));
-    confirm(followed, () -> loop.execute(() -> flush(true)));
+    request.getLocksList().forEach(lock -> new Request(0).follow(lock, followed));
+    confirm(followed, () -> loop.execute(() -> respond(request.getHeartbeats())));
+  }
+
+  /** Sends a response even if there is nothing to report. Event loop. */
+  private void respond(boolean isRepeated) {
+    flush(writer.hasRoom());
+    if (isRepeated && !isClosed) {
+      Runnable again = () -> loop.execute(() -> respond(true));
+      var unused = context.timer().schedule(again, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   /** Reads the keys that are followed from now on, after a read barrier. */

@@ -88,7 +88,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
       if (former != null) {
         former.end(REPLACED);
       }
-      stream.follow(request.getLocksList());
+      stream.follow(request);
     }
   }
 

@@ -205,6 +205,14 @@ class LocksServiceTest {
   }
 
   @Test
+  void aFollowStreamSendsHeartbeatsIfAsked() {
+    var responses =
+        locks("n2").follow(FollowRequest.newBuilder().setStream(7).setHeartbeats(true).build());
+    assertThat(responses.next().getResponsesList()).isEmpty();
+    assertThat(responses.next().getResponsesList()).isEmpty();
+  }
+
+  @Test
   void followStreamReportsWhatUnaryCallsLeaveOpen() {
     LockStatus held = locks("n1").acquire(own(1).build());
     FollowedLock.Builder followed = FollowedLock.newBuilder().setKey(held.getKey());
