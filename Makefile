@@ -51,6 +51,15 @@ sim: ## Run the simulation; SEED=n traces one run, RUNS=n sets the count, VARIAN
 it: ## Run the cluster tests (members, kills, snapshots, clients); TEST=Name runs one, SEED=n replays.
 	$(MVN) -T1 -P client-tests -pl tests/cluster,tests/client -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dleasehold.servers=$(SERVERS) $(if $(TEST),-Dit.test=$(TEST)) $(if $(SEED),-Dseed=$(SEED))
 
+.PHONY: conformance
+conformance: ## Test the clients for Java, Python and Node against the same rules; ADAPTER=command adds another.
+	$(MVN) -T1 -P client-tests -pl tests/client -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dit.test='*ConformanceIT' $(if $(ADAPTER),-Dadapter="$(ADAPTER)")
+
+.PHONY: lint-clients
+lint-clients: ## Check the format, style and types of the Python and Node clients; needs ruff, mypy and npm.
+	cd clients/python && ruff format --check . && ruff check . && mypy
+	cd clients/node && npm install --no-audit --no-fund && npm run check
+
 .PHONY: it-services
 it-services: ## Test the integrations on Spring Boot 3 and 4, and the examples; TEST=Name runs one.
 	$(MVN) -P services -pl clients/integrations/tests/boot-3,clients/integrations/tests/boot-4 -am verify -Dtest=NoUnitTest $(IN) $(if $(TEST),-Dit.test=$(TEST))
@@ -119,7 +128,7 @@ bench-client: bench-build ## Benchmark one Java client that renews 100 000 lease
 	./tests/bench/bench client-leases $(ARGS)
 
 .PHONY: dist
-dist: ## Build a release in dist/target (archives, Debian packages, chart, image), plus Javadoc and source jars.
+dist: ## Build a release in dist/target (archives, Debian packages, chart, image, wheel, npm tarball), plus Javadoc and source jars.
 	$(MVN) -P dist package -DskipTests
 
 .PHONY: image

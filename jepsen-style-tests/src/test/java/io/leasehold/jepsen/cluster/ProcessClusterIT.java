@@ -12,14 +12,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(240)
-@Tag("tools")
+@Tag("long")
 final class ProcessClusterIT {
   private static final Duration CHANGE_MAX = Duration.ofSeconds(30);
 
   @TempDir private Path home;
 
   @Test
-  @Tag("long")
   void aKilledLeaderIsReplacedAndComesBack() throws IOException {
     try (FaultCluster cluster = open()) {
       cluster.start();

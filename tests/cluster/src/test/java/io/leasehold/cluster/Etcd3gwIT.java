@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * Tests the leader and a follower with the requests of etcd3gw, OpenStack's client for the JSON
  * gateway.
  */
-@Tag("tools")
+@Tag("long")
 final class Etcd3gwIT extends OnEachServer {
   private static final String RECORDING = "/etcd3gw_requests.txt";
   private static final int REQUESTS_MIN = 30;

@@ -17,10 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that the commands in {@code docs/use/gateway.md} run unchanged and print what the page
- * shows.
- */
+/** Tests that the curl commands in the docs run unchanged and print what their page shows. */
 @Timeout(120)
 @Tag("tools")
 final class GatewayExamplesIT {
@@ -29,7 +26,7 @@ final class GatewayExamplesIT {
   /** Where the page finds a member. */
   private static final String URL = "http://127.0.0.1:2379";
 
-  private static final int COMMANDS_MIN = 8;
+  private static final int COMMANDS_MIN = 13;
 
   @TempDir Path home;
 
@@ -75,6 +72,7 @@ final class GatewayExamplesIT {
    */
   private static void run(String url, String options) throws Exception {
     List<PageExample> examples = PageExample.read(PAGE, "curl ");
+    examples.addAll(PageExample.read(PAGE.resolveSibling("locks.md"), "curl "));
     assertThat(examples).hasSizeGreaterThanOrEqualTo(COMMANDS_MIN);
     for (PageExample example : examples) {
       String command = example.command().replace(URL, url).replace("curl ", "curl " + options);
@@ -92,6 +90,6 @@ final class GatewayExamplesIT {
     return output
         .strip()
         .replaceAll("\"header\":\\{[^{}]*}", "\"header\":{...}")
-        .replaceAll("_revision\":\"\\d+\"", "_revision\":\"0\"");
+        .replaceAll("(_revision|token)\":\"\\d+\"", "$1\":\"0\"");
   }
 }

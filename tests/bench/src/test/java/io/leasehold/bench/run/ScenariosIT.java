@@ -123,6 +123,7 @@ final class ScenariosIT {
 
   @Test
   @Timeout(120)
+  @Tag("long")
   void fixedRateIsKept() throws Exception {
     measure("run renew-leader --members 1 --seconds 2 --warm-up 3 --rate 200 --leases 300");
     JsonNode result = results(printedLines()).get("renew-leader");

@@ -41,6 +41,7 @@ final class BackupIT {
   }
 
   @Test
+  @Tag("long")
   void holderThatLivesThroughARestoreKeepsItsLock() throws Exception {
     Path file = home.resolve("backup.db");
     try (LoopbackCluster cluster =

@@ -170,6 +170,7 @@ final class HistoriesIT {
   }
 
   @Test
+  @Tag("long")
   void aClientMovesOnlyToASuccessorOfItsLeaderlessCluster() throws Exception {
     try (LoopbackCluster own = cluster("own");
         LoopbackCluster other = cluster("other")) {

@@ -11,12 +11,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Runs leasectl to its end, as an operator does to save and restore a cluster. */
-final class Operator {
+public final class Operator {
   private static final Duration SOON = Duration.ofSeconds(60);
 
   private Operator() {}
 
-  static String output(String endpoints, String... words) {
+  public static String output(String endpoints, String... words) {
     try (ChildProcess program = LeasectlProcess.start(endpoints, words)) {
       int code = program.awaitExit(SOON);
       assertThat(code).as(program.output()).isZero();
@@ -37,7 +37,7 @@ final class Operator {
   }
 
   /** Returns the words that restore a file for a member, whose token they change. */
-  static String[] restore(MemberProcess member, Path file, String... further) {
+  public static String[] restore(MemberProcess member, Path file, String... further) {
     member.set("--initial-cluster-token", "restored");
     List<String> words = new ArrayList<>(List.of("snapshot", "restore", file.toString()));
     for (String flag :

@@ -1,0 +1,116 @@
+/// <reference lib="esnext.disposable" />
+
+/** Connects to a cluster, such as "n1:2379,n2:2379,n3:2379"; by default to LEASE_CLIENT_ENDPOINTS. */
+export function connect(endpoints?: string | readonly string[], options?: Options): Promise<Client>;
+
+/** Each text defaults to its variable, such as LEASE_CLIENT_USER. */
+export interface Options {
+  /** Names this process in `leasectl why`. */
+  name?: string | undefined;
+  /** Precedes all names. */
+  namespace?: string | undefined;
+  user?: string | undefined;
+  password?: string | undefined;
+  /** Paths of PEM files; each enables TLS. */
+  cacert?: string | undefined;
+  cert?: string | undefined;
+  key?: string | undefined;
+  /** Seconds after which a call without a wait fails with Unavailable; 10 by default. */
+  timeout?: number | undefined;
+}
+
+export interface LeaseOptions {
+  /** Seconds for which the lock or registration outlasts a dead process; 10 by default. */
+  ttl?: number | undefined;
+}
+
+export interface LockOptions extends LeaseOptions {
+  /** Seconds after which the wait fails with NotAcquired. Without it, the wait goes on, also through outages. */
+  wait?: number | undefined;
+  /** Ends the wait. It has no effect on a held lock. */
+  signal?: AbortSignal | undefined;
+}
+
+export type Work<T> = (hold: Hold) => T | Promise<T>;
+
+/** Takes locks and registers instances. One client serves a whole process. */
+export interface Client extends AsyncDisposable {
+  /** Waits for a lock, and runs work under it as {@link Hold.run} does. */
+  withLock<T>(name: string, options: LockOptions, work: Work<T>): Promise<T>;
+  /** Waits for a lock. It is fair, and not reentrant. */
+  lock(name: string, options?: LockOptions): Promise<Hold>;
+  /** Takes a lock if it is free. */
+  tryLock(name: string, options?: LeaseOptions): Promise<Hold | null>;
+  /** Waits until no earlier writer holds or awaits a read-write lock. */
+  readLock(name: string, options?: LockOptions): Promise<Hold>;
+  /** Waits until no earlier reader or writer holds or awaits a read-write lock. */
+  writeLock(name: string, options?: LockOptions): Promise<Hold>;
+  /** Waits for one of a number of permits. All clients must give the same number. */
+  semaphore(name: string, permits: number, options?: LockOptions): Promise<Hold>;
+  /** Waits to become the leader of an election. Observers see the value. */
+  campaign(name: string, value: string, options?: LockOptions): Promise<Hold>;
+  /** Returns who holds a lock. */
+  holder(name: string): Promise<Holder | null>;
+  /** Follows the leader of an election. */
+  observe(name: string): Promise<View<Leader | null>>;
+  /** Registers an instance of a service, with a value such as its address. */
+  register(service: string, instance: string, value: string, options?: LeaseOptions): Promise<Registration>;
+  /** Follows the values of a service's instances, by instance. */
+  discover(service: string): Promise<View<ReadonlyMap<string, string>>>;
+  /** Ends all locks, registrations and views. */
+  close(): Promise<void>;
+}
+
+/** A lock is at risk after two thirds of its TTL without a renewal. */
+export type State = "alive" | "at_risk" | "lost";
+
+/** A held lock, permit or leadership. */
+export interface Hold extends AsyncDisposable {
+  readonly name: string;
+  /** The fencing token. Each later holder has a larger one. */
+  readonly token: bigint;
+  /** The state by the clock. */
+  readonly state: State;
+  /** Aborts with LockLost when the lock is at risk, lost or released. */
+  readonly signal: AbortSignal;
+  /** Returns the fencing token, or throws LockLost unless the lock is alive. Call it before each step. */
+  require(): bigint;
+  /** Runs work and then releases the lock. Throws LockLost if the lock was lost before the work ended. */
+  run<T>(work: Work<T>): Promise<T>;
+  release(): Promise<void>;
+}
+
+/** Iteration yields the current value, and then each new one. */
+export interface View<T> extends AsyncIterable<T>, AsyncDisposable {
+  /** The last known value, which is stale while no member answers. */
+  readonly current: T;
+  close(): Promise<void>;
+}
+
+/** Keeps an instance registered until it is closed. */
+export interface Registration extends AsyncDisposable {
+  close(): Promise<void>;
+}
+
+export interface Holder {
+  /** The name of its client. */
+  readonly name: string;
+  /** When it asked for the lock, by its own clock. */
+  readonly since: Date | null;
+  readonly token: bigint;
+}
+
+export interface Leader {
+  readonly value: string;
+  readonly token: bigint;
+}
+
+export class LeaseholdError extends Error {}
+/** The lock is at risk or lost. Stop the work that it guards. */
+export class LockLost extends LeaseholdError {}
+/** Other clients held the lock for the whole wait. */
+export class NotAcquired extends LeaseholdError {}
+/** No member answered in time. */
+export class Unavailable extends LeaseholdError {}
+/** The cluster rejected the request, and would do so again. */
+export class Refused extends LeaseholdError {}

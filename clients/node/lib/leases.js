@@ -1,0 +1,174 @@
+// Renews leases, and tells their state by the clock.
+import { randomBytes } from "node:crypto";
+import { SILENCE_SECONDS } from "./cluster.js";
+import { Refused, Unavailable, warn } from "./errors.js";
+import { clock, Signal } from "./time.js";
+
+/** @typedef {{leases: Set<Lease>, due: number, changed: Signal}} Group the leases of one TTL, renewed together */
+
+const BATCH_MAX = 4096;
+
+/** Returns a positive number of 63 bits. */
+export const randomId = () => (randomBytes(8).readBigUInt64BE() >> 1n) | 1n;
+
+export function wholeSeconds(ttl = 10) {
+  if (!Number.isFinite(ttl) || ttl <= 0) throw new RangeError(`ttl must be a number of seconds above 0: ${ttl}`);
+  return Math.ceil(ttl);
+}
+
+/** Tracks one lease. Create it before the request that grants it is sent. */
+export class Lease {
+  id = randomId();
+  isGranted = false;
+  /** If it is set, only renewals in this history count. */
+  history = "";
+  loss = "";
+  changed = new Signal();
+  #group;
+  // The TTL counts from when the last acknowledged request was sent, since the cluster counts from a later time.
+  #sent = clock();
+
+  /**
+   * @param {number} ttl
+   * @param {Group} group
+   */
+  constructor(ttl, group) {
+    this.ttl = ttl;
+    this.#group = group;
+  }
+
+  get #lifetime() {
+    // The margin covers a clock that is slower than the cluster's.
+    return this.ttl - Math.max(0.03, this.ttl / 100);
+  }
+
+  /**
+   * Reads the clock. A lease that was lost once stays lost.
+   * @returns {import("../index.js").State}
+   */
+  state() {
+    const age = clock() - this.#sent;
+    if (age >= this.#lifetime && !this.loss) this.end("its lease was not renewed in time");
+    return this.loss ? "lost" : age >= (this.ttl * 2) / 3 ? "at_risk" : "alive";
+  }
+
+  /** Waits for a notification, or until the state changes with time. */
+  async wait(seconds = Infinity) {
+    const ageAtChange = this.state() === "alive" ? (this.ttl * 2) / 3 : this.#lifetime;
+    if (!this.loss) await this.changed.wait(Math.min(seconds, this.#sent + ageAtChange - clock()));
+  }
+
+  /**
+   * Notes that the lease exists. The cluster may have raised its TTL.
+   * @param {number} ttl
+   */
+  granted(ttl, history = "") {
+    if (clock() - this.#sent > this.ttl / 3 || (this.history && this.history !== history)) {
+      this.#group.due = 0;
+      this.#group.changed.notify();
+    }
+    [this.isGranted, this.ttl, this.history] = [true, ttl || this.ttl, history];
+  }
+
+  /**
+   * @param {number} sent
+   * @param {string} history
+   */
+  renewed(sent, history) {
+    if (this.state() === "lost" || (this.history && this.history !== history)) return;
+    this.#sent = sent;
+    this.changed.notify();
+  }
+
+  /**
+   * Stops the renewals.
+   * @param {string} loss
+   */
+  end(loss) {
+    this.loss ||= loss;
+    this.#group.leases.delete(this);
+    this.changed.notify();
+  }
+}
+
+export class Leases {
+  #cluster;
+  /** @type {Map<number, Group>} */
+  #groups = new Map();
+
+  /** @param {import("./cluster.js").Cluster} cluster */
+  constructor(cluster) {
+    this.#cluster = cluster;
+  }
+
+  /**
+   * Returns a lease with a new ID, which is renewed until it ends.
+   * @param {number} ttl
+   */
+  add(ttl) {
+    const group = this.#groups.get(ttl) ?? { leases: new Set(), due: clock() + ttl / 3, changed: new Signal() };
+    const lease = new Lease(ttl, group);
+    group.leases.add(lease);
+    if (!this.#groups.has(ttl)) void this.#keep(ttl, group);
+    return lease;
+  }
+
+  close() {
+    for (const group of this.#groups.values()) {
+      for (const lease of group.leases) lease.end("the client is closed");
+      group.changed.notify();
+    }
+  }
+
+  /**
+   * @param {number} ttl
+   * @param {Group} group
+   */
+  async #keep(ttl, group) {
+    const { members, renewals } = this.#cluster;
+    this.#groups.set(ttl, group);
+    for (let failures = 0; group.leases.size;) {
+      if (clock() < group.due) {
+        // Timers stand still while the machine is suspended.
+        await group.changed.wait(Math.min(group.due - clock(), 0.5));
+        continue;
+      }
+      group.due = clock() + ttl / 3;
+      // Three members can be tried before a lease is at risk. Later rounds allow for a slow network.
+      const round = Math.min(Math.floor(failures / members.all.length), 2);
+      const seconds = Math.min(Math.max(0.3, ttl / 9), SILENCE_SECONDS) * (1 + round);
+      try {
+        for (const leases = [...group.leases]; leases.length;) {
+          await renewals.slots.run(() => this.#renew(leases.splice(0, BATCH_MAX), seconds));
+        }
+        failures = 0;
+      } catch (error) {
+        if (!failures++ && error instanceof Refused && group.leases.size) {
+          warn(`the cluster refuses renewals: ${error.message}`);
+        }
+        group.due = 0;
+        await members.pause();
+      }
+    }
+    this.#groups.delete(ttl);
+  }
+
+  /**
+   * @param {Lease[]} batch
+   * @param {number} seconds
+   */
+  async #renew(batch, seconds) {
+    const leases = batch.filter((lease) => lease.state() !== "lost");
+    const granted = new Set(leases.filter((lease) => lease.isGranted));
+    const request = { lease_ids: leases.map((lease) => `${lease.id}`) };
+    const [cluster, target, sent] = [this.#cluster, this.#cluster.target, clock()];
+    const answer = await cluster.send(cluster.renewals, target, "/leasehold/v1/renewals", request, seconds);
+    const [missing, undecided] = [new Set(answer.not_found), new Set(answer.undecided)];
+    for (const lease of leases) {
+      const id = `${lease.id}`;
+      if (missing.has(id) && granted.has(lease)) lease.end("its lease has ended");
+      else if (!missing.has(id) && !undecided.has(id)) lease.renewed(sent, target.history);
+    }
+    if (undecided.size) throw new Unavailable();
+  }
+}

@@ -1,0 +1,178 @@
+// Keeps keys in the queues of locks, through the service leasehold.v1.Locks.
+import { encode, expectUnavailable, SILENCE_SECONDS } from "./cluster.js";
+import { Refused, textOf, Unavailable } from "./errors.js";
+import { randomId } from "./leases.js";
+import { Signal } from "./time.js";
+
+/**
+ * @typedef {"EXCLUSIVE" | "READ" | "WRITE" | "PERMIT" | "CANDIDATE"} Mode
+ * @typedef {{mode: Mode, name: string, value: string, ttl: number, permits: number, wait_millis: number}} Request
+ */
+
+/** Holds what all locks of a client share. */
+export class Queues {
+  /** @type {Map<number, Entry>} the entries by their latest attempt */
+  attempts = new Map();
+  lastAttempt = 0;
+  /** @type {Stream | undefined} */
+  #stream;
+
+  /**
+   * @param {import("./cluster.js").Cluster} cluster
+   * @param {import("./leases.js").Leases} leases
+   */
+  constructor(cluster, leases) {
+    this.cluster = cluster;
+    this.leases = leases;
+  }
+
+  async stream() {
+    const stream = this.#stream && !this.#stream.isEnded ? this.#stream : (this.#stream = new Stream(this));
+    while (!stream.isOpen && !stream.isEnded) await stream.changed.wait();
+    if (stream.refusal) throw stream.refusal;
+    return stream;
+  }
+}
+
+/** Reads the grants and losses of all locks from one member. It ends when it is silent, or of no use. */
+class Stream {
+  id = `${randomId()}`;
+  isOpen = false;
+  isEnded = false;
+  /** @type {Refused | undefined} */
+  refusal;
+  changed = new Signal();
+  #queues;
+
+  /** @param {Queues} queues */
+  constructor(queues) {
+    this.#queues = queues;
+    this.target = queues.cluster.target;
+    void this.#read();
+  }
+
+  async #read() {
+    const { cluster, attempts } = this.#queues;
+    const request = { stream: this.id, heartbeats: true };
+    try {
+      for await (const message of cluster.stream(this.target, "/leasehold/v1/locks/follow", request, SILENCE_SECONDS)) {
+        if (this.isEnded || (this.isOpen && !attempts.size && !message.responses)) return;
+        this.isOpen = true;
+        this.changed.notify();
+        for (const { status, error } of message.responses ?? []) {
+          const entry = attempts.get(Number(status?.attempt));
+          if (entry && error) return;
+          entry?.told(status ?? {}, this.target.history);
+        }
+      }
+      cluster.members.failed(this.target.member, "its stream is silent");
+    } catch (error) {
+      if (error instanceof Refused) this.refusal = error;
+    } finally {
+      this.close();
+    }
+  }
+
+  close() {
+    if (this.isEnded) return;
+    this.isEnded = true;
+    this.changed.notify();
+    for (const entry of this.#queues.attempts.values()) entry.lease.changed.notify();
+  }
+}
+
+/** Keeps one key in the queue of a lock, under a lease of its own. */
+export class Entry {
+  token = 0n;
+  state = "";
+  /** @type {unknown} */
+  refusal;
+  #queues;
+  #request;
+  #attempt = 0;
+  #grantedAttempt = 0;
+
+  /**
+   * @param {Queues} queues
+   * @param {Request} request
+   */
+  constructor(queues, request) {
+    this.#queues = queues;
+    this.#request = request;
+    this.lease = queues.leases.add(request.ttl);
+    void this.#follow();
+  }
+
+  /** Repeats the acquire for each new stream. That also checks a held lock in another history. */
+  async #follow() {
+    const { calls, members } = this.#queues.cluster;
+    try {
+      while (this.lease.state() !== "lost") {
+        const stream = await calls.slots.run(() => this.#acquire());
+        while (stream && !stream.isEnded && !this.lease.loss) await this.lease.wait();
+        if (!this.lease.loss) await members.pause();
+      }
+    } catch (error) {
+      this.refusal = error;
+      this.lease.end(textOf(error));
+    }
+  }
+
+  /** Returns the stream that follows the key from now on, if the attempt has succeeded. */
+  async #acquire() {
+    const queues = this.#queues;
+    const stream = await queues.stream();
+    if (stream.isEnded || this.lease.loss) return null;
+    queues.attempts.delete(this.#attempt);
+    queues.attempts.set((this.#attempt = ++queues.lastAttempt), this);
+    const request = {
+      ...this.#request,
+      name: encode(this.#request.name),
+      lease: `${this.lease.id}`,
+      attempt: this.#attempt,
+      token: `${this.token}`,
+      stream: stream.id,
+    };
+    try {
+      const { cluster } = queues;
+      const status = await cluster.send(cluster.calls, stream.target, "/leasehold/v1/locks/acquire", request);
+      this.told(status, stream.target.history);
+      return stream;
+    } catch (error) {
+      expectUnavailable(error);
+      if (error instanceof Unavailable && error.cause) stream.close();
+      return null;
+    }
+  }
+
+  /**
+   * Takes an answer to the latest attempt. The stream's HELD may overtake the call's QUEUED.
+   * @param {import("./http.js").LockStatus} status
+   * @param {string} history
+   */
+  told({ state = "", token = "0", ttl }, history) {
+    if (state === "HELD" || (state === "QUEUED" && !this.#grantedAttempt)) {
+      [this.state, this.token] = [state, BigInt(token)];
+      this.#grantedAttempt = state === "HELD" ? this.#attempt : 0;
+      this.lease.granted(Number(ttl ?? 0), history);
+      this.lease.changed.notify();
+    } else if (state !== "QUEUED" || this.#grantedAttempt !== this.#attempt) {
+      this.state = state;
+      const isRestored = this.lease.history && this.lease.history !== history;
+      this.lease.end(isRestored ? "the cluster was restored without it" : "its key is gone");
+    }
+  }
+
+  /** Deletes the key and its lease. If no member answers, both end within a TTL. */
+  async leave() {
+    this.#queues.attempts.delete(this.#attempt);
+    this.lease.end("it was released");
+    if (!this.#attempt || this.state === "NOT_ACQUIRED") return;
+    const [{ name, mode }, lease] = [this.#request, this.lease.id.toString(16)];
+    const keys = { READ: `read/${lease}-0`, WRITE: `write/${lease}-0`, PERMIT: `${lease}-0` };
+    // Without the token, which may be of another history, this also covers an acquire that is on its way.
+    const key = encode(`${name}/${{ ...keys, EXCLUSIVE: lease, CANDIDATE: lease }[mode]}`);
+    const request = { key, attempt: this.#attempt };
+    await this.#queues.cluster.call("/leasehold/v1/locks/release", request, this.lease.ttl).catch(() => {});
+  }
+}

@@ -1,0 +1,90 @@
+// Reads the settings of a client from its arguments and from the variables LEASE_CLIENT_*.
+import { readFileSync } from "node:fs";
+import tls from "node:tls";
+import { textOf } from "./errors.js";
+
+/** @typedef {{host: string, port: number, text: string}} Endpoint */
+
+const ENDPOINT = /^(?:(https?):\/\/)?(\[([0-9a-f:.]+)\]|[\w.-]+)(?::([0-9]{1,5}))?\/?$/i;
+const TEXTS = /** @type {const} */ (["name", "namespace", "user", "password", "cacert", "cert", "key"]);
+
+/**
+ * Throws for an option that would otherwise be ignored.
+ * @param {object} options
+ * @param {readonly string[]} known
+ */
+export function checkOptions(options, known) {
+  if (typeof options !== "object") throw new TypeError(`expected an object with the options ${known.join(", ")}`);
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown) throw new TypeError(`unknown option ${unknown}; there are ${known.join(", ")}`);
+}
+
+export class Settings {
+  /** @type {Endpoint[]} */
+  endpoints = [];
+  #files;
+  #hasTls;
+
+  /**
+   * @param {string | readonly string[] | undefined} endpoints
+   * @param {import("../index.js").Options} options
+   */
+  constructor(endpoints, options) {
+    checkOptions(options, [...TEXTS, "timeout"]);
+    /** @param {typeof TEXTS[number]} name */
+    const text = (name) => options[name] ?? process.env[`LEASE_CLIENT_${name.toUpperCase()}`] ?? "";
+    this.name = text("name");
+    this.namespace = text("namespace");
+    this.user = text("user");
+    this.password = text("password");
+    this.timeout = options.timeout ?? 10;
+    if (!(this.timeout > 0)) throw new RangeError(`timeout must be more than 0 seconds: ${this.timeout}`);
+    this.#files = { ca: text("cacert").trim(), cert: text("cert").trim(), key: text("key").trim() };
+    const words = String(endpoints ?? process.env["LEASE_CLIENT_ENDPOINTS"] ?? "").match(/[^\s,"']+/g) ?? [];
+    const schemes = words.map((word) => this.#addEndpoint(word));
+    if (!words.length) throw new TypeError("no endpoints: pass them to connect, or set LEASE_CLIENT_ENDPOINTS");
+    this.#hasTls = schemes.includes("https") || Object.values(this.#files).some(Boolean);
+    if (this.#hasTls && schemes.includes("http")) {
+      throw new TypeError("an endpoint begins with http://, but another one or a certificate file asks for TLS");
+    }
+    if (this.#files.key && !this.#files.cert) {
+      throw new TypeError("a key needs its certificate: set cert or LEASE_CLIENT_CERT");
+    }
+    this.#files.key ||= this.#files.cert;
+    this.tls();
+  }
+
+  /** @param {string} word */
+  #addEndpoint(word) {
+    if (word.includes("=")) {
+      throw new TypeError(`endpoint ${word}: this client has no key prefixes; connect once for each cluster`);
+    }
+    const [, scheme, host, ipv6, digits] = ENDPOINT.exec(word) ?? [];
+    const port = Number(digits ?? 2379);
+    if (!host || port < 1 || port > 65535) {
+      throw new TypeError(`endpoint ${word}: expected host:port, [IPv6]:port, or either after https://`);
+    }
+    this.endpoints.push({ host: ipv6 ?? host, port, text: `${host}:${port}` });
+    return scheme?.toLowerCase();
+  }
+
+  /** Returns the context for a new connection. It reads the files, so replaced ones take effect. */
+  tls() {
+    if (!this.#hasTls) return null;
+    const files = Object.entries(this.#files).filter(([, path]) => path);
+    try {
+      return tls.createSecureContext(Object.fromEntries(files.map(([name, path]) => [name, readPem(path)])));
+    } catch (cause) {
+      const paths = files.map(([, path]) => path).join(", ");
+      throw new TypeError(`cannot use the PEM files ${paths} (a key must be unencrypted): ${textOf(cause)}`, { cause });
+    }
+  }
+}
+
+/** @param {string} path */
+function readPem(path) {
+  const text = readFileSync(path, "utf8");
+  // Node would take any other file for a list of no authorities.
+  if (!text.includes("-----BEGIN ")) throw new Error(`${path} is no PEM file`);
+  return text;
+}

@@ -1,0 +1,204 @@
+// Reads holders, observes leaders and instances, and registers instances.
+import { isDeepStrictEqual } from "node:util";
+import { decode, encode, expectUnavailable, SILENCE_SECONDS, under } from "./cluster.js";
+import { Refused, warn } from "./errors.js";
+import { Signal } from "./time.js";
+
+/**
+ * @typedef {import("./cluster.js").Cluster} Cluster
+ * @typedef {ReadonlyMap<string, import("./http.js").Entry>} Entries by the part of the key after the prefix
+ */
+
+// A quiet watch cannot be told from a member that hangs, so the keys are read again after this long.
+const QUIET_SECONDS = 5;
+
+/**
+ * @param {Cluster} cluster
+ * @param {string} prefix
+ * @returns {Promise<import("../index.js").Holder | null>}
+ */
+export async function findHolder(cluster, prefix) {
+  for (let limit = 1; ; limit *= 64) {
+    const request = { ...under(prefix), sort_target: "CREATE", sort_order: "ASCEND", limit };
+    const { kvs, more } = await cluster.call("/v3/kv/range", request);
+    // A key with a further slash belongs to another lock.
+    const first = kvs?.find((entry) => !decode(entry.key).includes("/", prefix.length));
+    if (first) {
+      const [value, token] = [decode(first.value), BigInt(first.create_revision)];
+      const [, since, name] = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) (.*)$/s.exec(value) ?? [];
+      return { name: name ?? value, since: since ? new Date(since) : null, token };
+    }
+    if (!more) return null;
+  }
+}
+
+/** @param {Entries} entries */
+export function leaderOf(entries) {
+  let leader = null;
+  for (const [name, entry] of entries) {
+    const token = BigInt(entry.create_revision);
+    if (!name.includes("/") && (!leader || token < leader.token)) leader = { value: decode(entry.value), token };
+  }
+  return leader;
+}
+
+/** @param {Entries} entries */
+export const instancesOf = (entries) => new Map(Array.from(entries, ([name, entry]) => [name, decode(entry.value)]));
+
+/** Repeats a step until it is closed. */
+class Repeater {
+  isClosed = false;
+  changed = new Signal();
+  /** Runs after the close. */
+  ended = () => {};
+
+  /**
+   * @param {string} what is refused if a step is
+   * @param {() => Promise<void>} step
+   */
+  async repeat(what, step) {
+    while (!this.isClosed) {
+      await step().catch(async (error) => {
+        if (!(error instanceof Refused) || this.isClosed) return;
+        warn(`the cluster refuses ${what}: ${error.message}`);
+        await this.changed.wait(QUIET_SECONDS);
+      });
+    }
+  }
+
+  async close() {
+    this.isClosed = true;
+    this.changed.notify();
+    this.ended();
+  }
+
+  [Symbol.asyncDispose]() {
+    return this.close();
+  }
+}
+
+/**
+ * Keeps the keys under a prefix in memory.
+ * @template T
+ */
+export class View extends Repeater {
+  #cluster;
+  #prefix;
+  #summarize;
+  /** @type {Map<string, import("./http.js").Entry>} */
+  #entries = new Map();
+  #revision = 0n;
+
+  /**
+   * @param {Cluster} cluster
+   * @param {string} prefix
+   * @param {(entries: Entries) => T} summarize
+   */
+  constructor(cluster, prefix, summarize) {
+    super();
+    this.#cluster = cluster;
+    this.#prefix = prefix;
+    this.#summarize = summarize;
+  }
+
+  get current() {
+    return this.#summarize(this.#entries);
+  }
+
+  async *[Symbol.asyncIterator]() {
+    for (let seen; !this.isClosed;) {
+      const current = this.current;
+      if (isDeepStrictEqual(current, seen)) await this.changed.wait();
+      else yield (seen = current);
+    }
+  }
+
+  async open() {
+    await this.#read();
+    void this.repeat(`to show the keys under ${this.#prefix}`, async () => {
+      await this.#watch().catch(expectUnavailable);
+      await this.#cluster.members.pause();
+      if (!this.isClosed) await this.#read();
+    });
+  }
+
+  /** @param {import("./http.js").Entry} entry */
+  #name = (entry) => decode(entry.key).slice(this.#prefix.length);
+
+  async #read() {
+    const { kvs, header } = await this.#cluster.call("/v3/kv/range", under(this.#prefix));
+    this.#entries = new Map(kvs?.map((entry) => [this.#name(entry), entry]));
+    this.#revision = BigInt(header?.revision ?? 0);
+    this.changed.notify();
+  }
+
+  async #watch() {
+    const request = { create_request: { ...under(this.#prefix), start_revision: `${this.#revision + 1n}` } };
+    for await (const message of this.#cluster.stream(this.#cluster.target, "/v3/watch", request, QUIET_SECONDS)) {
+      if (message.canceled || this.isClosed) return;
+      for (const { type, kv } of message.events ?? []) {
+        if (type === "DELETE") this.#entries.delete(this.#name(kv));
+        else this.#entries.set(this.#name(kv), kv);
+      }
+      this.changed.notify();
+    }
+  }
+}
+
+/** Keeps a key under a lease. It writes the key again when that is deleted or the lease is lost. */
+export class Registration extends Repeater {
+  #cluster;
+  #newLease;
+  #put;
+  /** @type {import("./leases.js").Lease | undefined} */
+  #lease;
+  #isWritten = false;
+
+  /**
+   * @param {Cluster} cluster
+   * @param {() => import("./leases.js").Lease} newLease
+   * @param {string} key
+   * @param {string} value
+   */
+  constructor(cluster, newLease, key, value) {
+    super();
+    this.#cluster = cluster;
+    this.#newLease = newLease;
+    this.#put = { key: encode(key), value: encode(value) };
+  }
+
+  async open() {
+    await this.#ensure();
+    void this.repeat("a registration", async () => {
+      if (this.#isWritten) await this.#lease?.wait();
+      if (!this.isClosed) await this.#ensure();
+    });
+  }
+
+  async #ensure() {
+    const cluster = this.#cluster;
+    if (!this.#lease?.isGranted || this.#lease.state() === "lost") {
+      this.#lease?.end("it was not granted");
+      const lease = (this.#lease = this.#newLease());
+      this.#isWritten = false;
+      const answer = await cluster.call("/v3/lease/grant", { ID: `${lease.id}`, TTL: lease.ttl }).catch((error) => {
+        // An earlier attempt has granted it.
+        if (!String(error).includes("lease already exists")) throw error;
+      });
+      lease.granted(Number(answer?.TTL ?? 0));
+    }
+    // A key that another instance has written stays: the two would overwrite each other for ever.
+    if (this.#isWritten && (await cluster.call("/v3/kv/range", { key: this.#put.key, count_only: true })).count) return;
+    if (!this.isClosed) await cluster.call("/v3/kv/put", { ...this.#put, lease: `${this.#lease.id}` });
+    this.#isWritten = true;
+  }
+
+  /** @override */
+  async close() {
+    const lease = this.isClosed ? undefined : this.#lease;
+    this.isClosed = true;
+    lease?.end("it was closed");
+    if (lease) await this.#cluster.call("/v3/lease/revoke", { ID: `${lease.id}` }, SILENCE_SECONDS).catch(() => {});
+    await super.close();
+  }
+}

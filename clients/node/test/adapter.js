@@ -1,0 +1,57 @@
+// Lets the conformance suite drive this client; docs/use/locks.md lists the commands.
+import { createInterface } from "node:readline";
+import { connect, NotAcquired } from "../lib/index.js";
+
+const NAME = process.env.LEASE_CLIENT_NAME;
+const holds = new Map();
+const views = {};
+let connected;
+const client = () => (connected ??= connect());
+
+async function hold(mode, name, options) {
+  const locks = await client();
+  if (mode === "permit") return locks.semaphore(name, 2, options);
+  if (mode === "campaign") return locks.campaign(name, NAME, options);
+  return locks[mode === "lock" ? mode : `${mode}Lock`](name, options);
+}
+
+const commands = {
+  acquire(mode, name, ttl, wait) {
+    holds.set(name, "waiting");
+    hold(mode, name, { ttl: Number(ttl), wait: Number(wait) })
+      .catch((error) => (error instanceof NotAcquired ? "not_acquired" : `error ${error.message}`))
+      .then((result) => holds.set(name, result));
+  },
+  state(name) {
+    const held = holds.get(name);
+    return typeof held === "string" ? held : `${held.state} ${held.token}${held.signal.aborted ? " signalled" : ""}`;
+  },
+  release: (name) => holds.get(name).release(),
+  async register(service, ttl) {
+    await (await client()).register(service, NAME, `at ${NAME}`, { ttl: Number(ttl) });
+  },
+  async holder(name) {
+    const found = await (await client()).holder(name);
+    return found ? `${found.name} ${found.token}` : "";
+  },
+  async leader(name) {
+    views[name] ??= await (await client()).observe(name);
+    return views[name].current?.value ?? "";
+  },
+  async instances(service) {
+    views[service] ??= await (await client()).discover(service);
+    return Array.from(views[service].current, (instance) => instance.join(" "))
+      .sort()
+      .join();
+  },
+};
+
+for await (const line of createInterface(process.stdin)) {
+  const [command, ...words] = line.split(" ");
+  try {
+    console.log((await commands[command](...words)) ?? "ok");
+  } catch (error) {
+    console.log(`error ${error.message}`);
+  }
+}
+process.exit(0);

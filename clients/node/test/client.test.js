@@ -1,0 +1,111 @@
+// Tests what is particular to Node, on the cluster at LEASE_CLIENT_ENDPOINTS. The conformance suite runs it.
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import os from "node:os";
+import { test } from "node:test";
+import { setTimeout } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { connect, LockLost } from "../lib/index.js";
+import { Settings } from "../lib/settings.js";
+
+const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
+
+/** Runs a test with a client and a name of its own. */
+function withClient(title, body) {
+  test(title, async (t) => {
+    const client = await connect(undefined, { timeout: 30 });
+    t.after(client.close);
+    await body(client, `node-${randomUUID()}`, t);
+  });
+}
+
+test("endpoints are read as people write them, and mistakes are named", async () => {
+  const { endpoints } = new Settings(' "HTTP://n1:1/, n2 [::1]:3"\r\n', {});
+  assert.deepEqual(
+    endpoints.map(({ text }) => text),
+    ["n1:1", "n2:2379", "[::1]:3"],
+  );
+  for (const [text, options, message] of [
+    ["", {}, /no endpoints/],
+    ["n1:99999", {}, /n1:99999: expected/],
+    ["orders/=n1:2379", {}, /no key prefixes/],
+    ["http://n1,https://n2", {}, /asks for TLS/],
+    ["n1", { cacert: `${PACKAGE}README.md` }, /README.md is no PEM file/],
+    ["n1", { username: "me" }, /unknown option username/],
+  ]) {
+    await assert.rejects(connect(text, options), message);
+  }
+});
+
+withClient("a blocked event loop never makes a lost lock look held", async (client, name) => {
+  const work = (hold) => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2200);
+    assert.throws(() => hold.require(), LockLost);
+    assert.ok(hold.signal.aborted);
+  };
+  await assert.rejects(client.withLock(name, { ttl: 2 }, work), LockLost);
+});
+
+withClient("an aborted waiter leaves the queue, and await using releases", async (client, name) => {
+  const hold = await client.lock(name);
+  const abort = new AbortController();
+  const waiter = client.lock(name, { ttl: 600, signal: abort.signal });
+  assert.equal(await client.tryLock(name), null);
+  abort.abort(new Error("enough"));
+  await assert.rejects(waiter, /enough/);
+  await hold[Symbol.asyncDispose]();
+  assert.ok((await client.withLock(name, { wait: 30 }, (later) => later.require())) > hold.token);
+  await assert.rejects(client.campaign(name, ""), { name: "Refused", message: /needs a value/ });
+});
+
+withClient("many locks share a few connections, and the close releases those without work", async (client, name, t) => {
+  const other = await connect(undefined, { timeout: 30 });
+  t.after(other.close);
+  const files = readdirSync("/dev/fd").length;
+  const holds = await Promise.all(Array.from({ length: 200 }, (_, i) => client.lock(`${name}-${i}`, { ttl: 60 })));
+  assert.ok(readdirSync("/dev/fd").length - files <= 7);
+  await assert.rejects(holds[0].run(client.close), /closed/);
+  assert.equal((await other.holder(holds[0].name)).token, holds[0].token);
+  assert.equal(await other.holder(holds[1].name), null);
+  await assert.rejects(client.lock(name), /closed/);
+});
+
+withClient("a view yields each change until it is closed", async (client, name) => {
+  const view = await client.discover(name);
+  const values = view[Symbol.asyncIterator]();
+  assert.deepEqual((await values.next()).value, new Map());
+  const registration = await client.register(name, "1", "a:80");
+  assert.deepEqual((await values.next()).value, new Map([["1", "a:80"]]));
+  await registration.close();
+  assert.deepEqual((await values.next()).value, new Map());
+  await view.close();
+  assert.ok((await values.next()).done);
+});
+
+test("the README works with the tarball", async (t) => {
+  const cwd = mkdtempSync(`${os.tmpdir()}/leasehold-`);
+  t.after(() => rmSync(cwd, { recursive: true }));
+  const script = `npm pack "$0" && npm install --prefix . --offline --no-audit ./leasehold-*.tgz`;
+  execFileSync("sh", ["-c", script, PACKAGE], { cwd, stdio: "pipe" });
+  const [lock, election] = Array.from(
+    readFileSync(`${PACKAGE}README.md`, "utf8").matchAll(/```js\n(.*?)```/gs),
+    (it) => ["--input-type=module", "--eval", it[1].replace(/"127\.0\.0\.1:.*"/, "undefined")],
+  );
+  assert.match(execFileSync(process.execPath, lock, { cwd, encoding: "utf8" }), /^backup orders \d+\nbackup invoices/);
+  const candidate = spawn(process.execPath, election, { cwd });
+  t.after(() => candidate.kill());
+  assert.match(String(await once(candidate.stdout, "data")), /^leading with token \d+/);
+});
+
+withClient("a suspension of the machine aborts the work", async (client, name, t) => {
+  if (process.platform !== "linux") return t.skip("only Linux reads the uptime");
+  const uptime = os.uptime;
+  const work = (hold) => {
+    t.mock.method(os, "uptime", () => uptime() + 600);
+    return setTimeout(3_600_000, null, { signal: hold.signal });
+  };
+  await assert.rejects(client.withLock(name, { ttl: 600 }, work), LockLost);
+});

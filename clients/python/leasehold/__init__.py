@@ -1,0 +1,25 @@
+"""Locks, elections and service registration on a Leasehold cluster.
+
+This is the blocking API; ``leasehold.aio`` has the same for asyncio.
+"""
+
+from ._errors import Error, LockLost, NotAcquired, Refused, Unavailable
+from ._leases import State
+from ._views import Holder, Leader
+from .blocking import Client, Hold, Registration, View, connect
+
+__all__ = [
+    "Client",
+    "Error",
+    "Hold",
+    "Holder",
+    "Leader",
+    "LockLost",
+    "NotAcquired",
+    "Refused",
+    "Registration",
+    "State",
+    "Unavailable",
+    "View",
+    "connect",
+]

@@ -1,0 +1,21 @@
+"""Defines the exceptions of this package."""
+
+
+class Error(Exception):
+    """Is the base of all exceptions of this package."""
+
+
+class LockLost(Error):
+    """The lock is at risk or lost. Stop the work that it guards."""
+
+
+class NotAcquired(Error):
+    """Other clients held the lock for the whole wait."""
+
+
+class Unavailable(Error):
+    """No member answered in time."""
+
+
+class Refused(Error):
+    """The cluster rejected the request, and would do so again."""

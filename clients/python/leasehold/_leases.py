@@ -1,0 +1,147 @@
+"""Renews leases, and tells their state by the clock."""
+
+import math
+import os
+import secrets
+from typing import Literal
+
+from ._cluster import SILENCE_SECONDS, Cluster
+from ._errors import Refused, Unavailable
+from ._members import log
+from ._tasks import Signal, clock, spawn
+
+State = Literal["alive", "at_risk", "lost"]
+
+_BATCH_MAX = 4096
+
+
+def whole_seconds(ttl: float) -> int:
+    if not 0 < ttl < math.inf:
+        raise ValueError(f"ttl must be more than 0 seconds: {ttl}")
+    return math.ceil(ttl)
+
+
+class Lease:
+    """Tracks one lease. Create it before the request that grants it is sent."""
+
+    def __init__(self, ttl: int, group: "_Group") -> None:
+        self.id = 1 + secrets.randbelow(2**63 - 1)
+        self.ttl = ttl
+        self.is_granted = False
+        # If it is set, only renewals in this history count.
+        self.history = ""
+        self.loss = ""
+        self.changed = Signal()
+        self._group = group
+        self._process = os.getpid()
+        # The TTL counts from when the last acknowledged request was sent, since the cluster counts from a later time.
+        self._sent = clock()
+
+    @property
+    def _lifetime(self) -> float:
+        # The margin covers a clock that is slower than the cluster's.
+        return self.ttl - max(0.03, self.ttl / 100)
+
+    @property
+    def state(self) -> State:
+        """Read the clock. Any thread; a lease that was lost once stays lost."""
+        sent = self._sent
+        age = clock() - sent
+        if age >= self._lifetime:
+            self.loss = self.loss or "its lease was not renewed in time"
+        if os.getpid() != self._process:
+            self.loss = "it belongs to the parent of this process"
+        return "lost" if self.loss else "at_risk" if age >= self.ttl * 2 / 3 else "alive"
+
+    async def wait(self, seconds: float = math.inf) -> None:
+        """Wait for a notification, or until the state changes with time."""
+        age_at_change = self.ttl * 2 / 3 if self.state == "alive" else self._lifetime
+        await self.changed.wait(min(seconds, self._sent + age_at_change - clock()))
+
+    def granted(self, ttl: int, history: str = "") -> None:
+        """Note that the lease exists. The cluster may have raised its TTL."""
+        is_urgent = clock() - self._sent > self.ttl / 3 or self.history not in ("", history)
+        self.is_granted, self.ttl, self.history = True, ttl or self.ttl, history
+        if is_urgent:
+            self._group.renew_now()
+
+    def renewed(self, sent: float, history: str) -> None:
+        if self.state != "lost" and self.history in ("", history):
+            self._sent = sent
+            self.changed.notify()
+
+    def end(self, loss: str) -> None:
+        """Stop the renewals."""
+        self.loss = self.loss or loss
+        self._group.leases.discard(self)
+        self.changed.notify()
+
+
+class _Group:
+    """Holds the leases of one TTL, which are renewed together."""
+
+    def __init__(self, ttl: int) -> None:
+        self.leases: set[Lease] = set()
+        self.due = clock() + ttl / 3
+        self.changed = Signal()
+
+    def renew_now(self) -> None:
+        self.due = 0
+        self.changed.notify()
+
+
+class Leases:
+    def __init__(self, cluster: Cluster) -> None:
+        self._cluster = cluster
+        self._groups: dict[int, _Group] = {}
+
+    def add(self, ttl: int) -> Lease:
+        """Return a lease with a new ID, which is renewed until it ends."""
+        if ttl not in self._groups:
+            self._groups[ttl] = _Group(ttl)
+            spawn(self._keep(ttl, self._groups[ttl]))
+        lease = Lease(ttl, self._groups[ttl])
+        self._groups[ttl].leases.add(lease)
+        return lease
+
+    async def _keep(self, ttl: int, group: _Group) -> None:
+        members, failures = self._cluster.members, 0
+        while group.leases:
+            if clock() < group.due:
+                # Timers stand still while the machine is suspended.
+                await group.changed.wait(min(group.due - clock(), 0.5))
+                continue
+            group.due = clock() + ttl / 3
+            # Three members can be tried before a lease is at risk. Later rounds allow for a slow network.
+            seconds = min(max(0.3, ttl / 9), SILENCE_SECONDS) * (1 + min(failures // len(members.all), 2))
+            leases = list(group.leases)
+            try:
+                for start in range(0, len(leases), _BATCH_MAX):
+                    await self._renew(leases[start : start + _BATCH_MAX], seconds)
+                failures = 0
+            except (Unavailable, Refused) as e:
+                if isinstance(e, Refused) and not failures:
+                    log.warning("the cluster refuses renewals: %s", e)
+                failures += 1
+                group.due = 0
+                await members.pause()
+        del self._groups[ttl]
+
+    async def _renew(self, leases: list[Lease], seconds: float) -> None:
+        cluster = self._cluster
+        async with cluster.renewals.slots:
+            for lease in leases:
+                if lease.state == "lost":
+                    lease.end(lease.loss)
+            was_granted = {lease: lease.is_granted for lease in leases if not lease.loss}
+            request = {"lease_ids": [str(lease.id) for lease in was_granted]}
+            member, history, sent = cluster.members.current, cluster.members.history, clock()
+            answer = await cluster.send(cluster.renewals, member, history, "/leasehold/v1/renewals", request, seconds)
+        missing, undecided = (set(map(int, answer.get(name, []))) for name in ("not_found", "undecided"))
+        for lease in was_granted:
+            if lease.id in missing and was_granted[lease]:
+                lease.end("its lease has ended")
+            elif lease.id not in missing and lease.id not in undecided:
+                lease.renewed(sent, history)
+        if undecided:
+            raise Unavailable

@@ -1,0 +1,257 @@
+"""Acquires, follows and releases locks through the service leasehold.v1.Locks."""
+
+import asyncio
+import itertools
+import math
+import secrets
+from concurrent.futures import Future
+from contextlib import aclosing, suppress
+from datetime import datetime, timezone
+from typing import Literal
+
+from ._cluster import SILENCE_SECONDS, Cluster, encode
+from ._errors import Error, LockLost, NotAcquired, Refused, Unavailable
+from ._http import Json
+from ._leases import Lease, Leases, State, whole_seconds
+from ._tasks import Signal, clock, spawn, within
+
+Mode = Literal["EXCLUSIVE", "READ", "WRITE", "PERMIT", "CANDIDATE"]
+
+_KEYS = {"READ": "/read/{:x}-0", "WRITE": "/write/{:x}-0", "PERMIT": "/{:x}-0"}
+
+
+class _Stream:
+    """Reads the grants and losses of all locks from one member. It ends when it is silent, or of no use."""
+
+    def __init__(self, locks: "Locks") -> None:
+        self.id = str(secrets.randbits(63) + 1)
+        self.member = locks.cluster.members.current
+        self.history = locks.cluster.members.history
+        self.refusal: Refused | None = None
+        # Both are set if it never opens.
+        self.opened = asyncio.Event()
+        self.ended = asyncio.Event()
+        self._task = spawn(self._read(locks))
+
+    async def _read(self, locks: "Locks") -> None:
+        cluster, request = locks.cluster, {"stream": self.id, "heartbeats": True}
+        messages = cluster.stream(self.member, self.history, "/leasehold/v1/locks/follow", request, SILENCE_SECONDS)
+        try:
+            async with aclosing(messages):
+                async for message in messages:
+                    self.opened.set()
+                    for response in message.get("responses", []):
+                        entry = locks.attempts.get(int(response.get("status", {}).get("attempt", 0)))
+                        if entry and "error" in response:
+                            self.close()
+                        elif entry:
+                            entry.told(response["status"], self.history)
+                    if not locks.claims and "responses" not in message:
+                        return
+            cluster.members.failed(self.member, "its stream is silent")
+        except Refused as refusal:
+            self.refusal = refusal
+        except Unavailable:
+            pass
+        finally:
+            self.opened.set()
+            self.ended.set()
+
+    def close(self) -> None:
+        self.ended.set()
+        self._task.cancel()
+
+
+class _Entry:
+    """Keeps one key in the queue of a lock, under a lease of its own."""
+
+    def __init__(self, locks: "Locks", request: Json, name: bytes) -> None:
+        self.lease: Lease = locks.leases.add(request["ttl"])
+        self.token = 0
+        self.state = ""
+        self.refusal: Refused | None = None
+        self._locks = locks
+        self._request = {**request, "name": encode(name), "lease": str(self.lease.id)}
+        self._key = encode(name + _KEYS.get(request["mode"], "/{:x}").format(self.lease.id).encode())
+        self._attempt = 0
+        self._granted_attempt = 0
+        self._task = spawn(self._follow())
+
+    async def _follow(self) -> None:
+        """Repeat the acquire for each new stream. That also checks a held lock in another history."""
+        cluster = self._locks.cluster
+        try:
+            while self.lease.state != "lost":
+                async with cluster.calls.slots:
+                    stream = await self._locks.stream()
+                    is_followed = not stream.ended.is_set() and await self._acquire(stream)
+                if is_followed:
+                    await stream.ended.wait()
+                await cluster.members.pause()
+        except Refused as refusal:
+            self.refusal = refusal
+            self.lease.end(str(refusal))
+
+    async def _acquire(self, stream: _Stream) -> bool:
+        locks, cluster = self._locks, self._locks.cluster
+        locks.attempts.pop(self._attempt, None)
+        self._attempt = next(locks.counter)
+        locks.attempts[self._attempt] = self
+        request = {**self._request, "attempt": self._attempt, "token": str(self.token), "stream": stream.id}
+        try:
+            status = await cluster.send(
+                cluster.calls, stream.member, stream.history, "/leasehold/v1/locks/acquire", request
+            )
+        except Unavailable as e:
+            if e.__cause__:
+                stream.close()
+            return False
+        self.told(status, stream.history)
+        return True
+
+    def told(self, status: Json, history: str) -> None:
+        """Take an answer to the latest attempt. The stream's HELD may overtake the call's QUEUED."""
+        state = status.get("state", "")
+        if state == "HELD" or (state == "QUEUED" and not self._granted_attempt):
+            self.state, self.token = state, int(status["token"])
+            self._granted_attempt = self._attempt if state == "HELD" else 0
+            self.lease.granted(int(status.get("ttl", 0)), history)
+            self.lease.changed.notify()
+        elif state != "QUEUED" or self._granted_attempt != self._attempt:
+            self.state = state
+            is_restored = self.lease.history not in ("", history)
+            self.lease.end("the cluster was restored without it" if is_restored else "its key is gone")
+
+    async def leave(self) -> None:
+        """Delete the key and its lease. If no member answers, both end within a TTL."""
+        self._task.cancel()
+        self._locks.attempts.pop(self._attempt, None)
+        self.lease.end("it was released")
+        if self._attempt and self.state != "NOT_ACQUIRED":
+            # Without the token, which may be of another history, this also covers an acquire that is on its way.
+            request = {"key": self._key, "attempt": self._attempt}
+            with suppress(TimeoutError, Refused):
+                await within(self.lease.ttl, self._locks.cluster.call("/leasehold/v1/locks/release", request))
+
+
+class Claim:
+    """Waits for a lock and holds it. Any thread may create it and read it; its coroutines run on the client's."""
+
+    def __init__(self, locks: "Locks", mode: Mode, name: str, ttl: float, value: str = "", permits: int = 0) -> None:
+        if not name:
+            raise ValueError("a lock needs a name")
+        self.name = name
+        # Whether a with statement guards work with it.
+        self.is_in_use = False
+        self.is_released = False
+        # Completes when the lock is first at risk, lost or released.
+        self.risk: Future[None] = Future()
+        self.risk.set_running_or_notify_cancel()
+        holder = locks.cluster.settings.name
+        if holder and mode != "CANDIDATE":
+            value = f"{datetime.now(timezone.utc):%Y-%m-%dT%H:%M:%S.%fZ} {holder}"
+        self._request = {"mode": mode, "ttl": whole_seconds(ttl), "value": encode(value.encode()), "permits": permits}
+        self._locks = locks
+        self._entry: _Entry | None = None
+        self._release: asyncio.Task[None] | None = None
+
+    @property
+    def token(self) -> int:
+        return self._entry.token if self._entry else 0
+
+    @property
+    def state(self) -> State:
+        return self._entry.lease.state if self._entry else "lost"
+
+    def loss(self) -> LockLost:
+        reason = self._entry.lease.loss if self._entry else ""
+        return LockLost(f"lock {self.name} is " + (f"lost: {reason}" if reason else "at risk: a renewal is overdue"))
+
+    async def acquire(self, wait: float | None) -> None:
+        """Wait for the lock. If this fails or is cancelled, the caller must release."""
+        if wait is not None and not wait >= 0:
+            raise ValueError(f"wait must be 0 or more seconds, or None: {wait}")
+        cluster, begun = self._locks.cluster, clock()
+        limit = math.inf if wait is None else wait
+        # A short wait still gets the first answer.
+        limit_unanswered = max(limit, 1) if limit else cluster.settings.timeout
+        self._locks.claims.add(self)
+        entry = self._join(wait)
+        while entry.state != "HELD" or entry.lease.state != "alive":
+            remaining = begun + (limit if entry.state == "QUEUED" else limit_unanswered) - clock()
+            if self._locks.is_closed or self.is_released:
+                raise Error("the client is closed")
+            if entry.refusal:
+                raise entry.refusal
+            if entry.state == "NOT_ACQUIRED" or (remaining <= 0 and entry.state == "QUEUED"):
+                raise NotAcquired(f"lock {self.name} was not free within {limit:g} s")
+            if remaining <= 0:
+                raise cluster.unavailable()
+            if entry.lease.state == "lost":
+                spawn(entry.leave())
+                entry = self._join(wait)
+            else:
+                await entry.lease.wait(remaining)
+        spawn(self._guard(entry.lease))
+
+    def _join(self, wait: float | None) -> _Entry:
+        request = {**self._request, "wait_millis": 0 if wait == 0 else -1}
+        self._entry = _Entry(self._locks, request, self._locks.cluster.key(self.name))
+        return self._entry
+
+    async def _guard(self, lease: Lease) -> None:
+        try:
+            while lease.state == "alive":
+                await lease.wait()
+        finally:
+            self.risk.set_result(None)
+
+    def lose(self, reason: str) -> None:
+        if self._entry:
+            self._entry.lease.end(reason)
+
+    async def release(self) -> None:
+        """Leave the queue. Wait for that only briefly; it goes on in the background."""
+        self.is_released = True
+        self._release = self._release or spawn(self._leave())
+        await asyncio.wait([self._release], timeout=SILENCE_SECONDS)
+
+    async def _leave(self) -> None:
+        if self._entry:
+            await self._entry.leave()
+        self._locks.claims.discard(self)
+        self._locks.released.notify()
+
+
+class Locks:
+    """Holds what all locks of a client share."""
+
+    def __init__(self, cluster: Cluster, leases: Leases) -> None:
+        self.cluster = cluster
+        self.leases = leases
+        self.claims: set[Claim] = set()
+        self.released = Signal()
+        self.counter = itertools.count(1)
+        # The entries by their latest attempt.
+        self.attempts: dict[int, _Entry] = {}
+        self.is_closed = False
+        self._stream: _Stream | None = None
+
+    async def stream(self) -> _Stream:
+        if not self._stream or self._stream.ended.is_set():
+            self._stream = _Stream(self)
+        stream = self._stream
+        await stream.opened.wait()
+        if stream.refusal:
+            raise stream.refusal
+        return stream
+
+    async def close(self) -> None:
+        """Release all locks. One that still guards work is left to expire, so that no successor starts beside it."""
+        self.is_closed = True
+        for claim in self.claims:
+            claim.lose("the client is closed")
+        deadline = clock() + 1
+        await asyncio.gather(*(claim.release() for claim in self.claims if not claim.is_in_use))
+        while self.claims and clock() < deadline:
+            await self.released.wait(deadline - clock())

@@ -1,0 +1,141 @@
+"""Chooses the member that gets the requests, and the history that the client follows."""
+
+import asyncio
+import logging
+import random
+from typing import NamedTuple
+
+from ._errors import Refused
+from ._http import FAILURES, Member, Pool, resolve
+from ._settings import Endpoint, Settings
+from ._tasks import clock, spawn, within
+
+HISTORY = "grpc-metadata-leasehold-history"
+
+# Outlasts an election, during which a healthy cluster shows no leader either.
+_LEADERLESS_SECONDS = 2
+
+log = logging.getLogger("leasehold")
+
+
+class _Report(NamedTuple):
+    history: str
+    has_leader: bool
+    predecessors: list[str]
+
+    def succeeds(self, history: str) -> bool:
+        return not set(self.predecessors).isdisjoint(history.split("-"))
+
+
+class Members:
+    def __init__(self, settings: Settings) -> None:
+        self.history = ""
+        self.all: list[Member] = []
+        self._settings = settings
+        self._addresses: dict[Endpoint, list[Member]] = {}
+        self._index = 0
+        self._failures = 0
+        self._problems: dict[str, str] = {}
+        self._surveying: asyncio.Task[None] | None = None
+        self._candidate = ("", 0.0)
+        self._has_warned = False
+
+    @property
+    def current(self) -> Member:
+        return self.all[self._index % len(self.all)]
+
+    def problems(self) -> str:
+        return "; ".join(f"{member}: {problem}" for member, problem in self._problems.items())
+
+    def answered(self, member: Member) -> None:
+        self._failures = 0
+        self._has_warned = False
+        self._problems.pop(str(member), None)
+
+    def failed(self, member: Member, problem: str) -> None:
+        """Move on to the next member. After a round of failures, look for new addresses and another history."""
+        self._problems[str(member)] = problem
+        if member != self.current:
+            return
+        self._index += 1
+        self._failures += 1
+        if self._failures >= len(self.all) and (not self._surveying or self._surveying.done()):
+            self._surveying = spawn(self._survey())
+        if self._failures >= 4 * len(self.all) and not self._has_warned:
+            self._has_warned = True
+            log.warning("no member serves requests: %s", self.problems())
+
+    async def pause(self) -> None:
+        """Wait before the next attempt."""
+        await asyncio.sleep(min(0.02 * (1 + self._failures), 0.3) * random.uniform(0.5, 1.5))
+
+    async def join(self) -> None:
+        """Wait until the client has chosen its first history."""
+        await self._survey()
+        while not self.history:
+            await asyncio.sleep(0.1)
+            await self._survey()
+
+    async def _survey(self) -> None:
+        await asyncio.gather(*map(self._resolve, self._settings.endpoints))
+        self.all = list(dict.fromkeys(member for found in self._addresses.values() for member in found))
+        # A name may have addresses that never answer, such as localhost's for IPv6.
+        answers = dict(zip(self.all, await asyncio.gather(*map(self._ask, self.all)), strict=True))
+        reports = {member: report for member, report in answers.items() if report}
+        led = {report.history: report for report in reports.values() if report.has_leader}
+        found = "; ".join(f"{member} has history {report.history}" for member, report in reports.items())
+        if len(led) > 1 and not self.history:
+            raise Refused(f"the endpoints belong to different clusters: {found}. Name the members of one cluster only")
+        chosen = self._choose(reports, led)
+        if chosen and chosen != self.history:
+            if self.history:
+                log.warning("the client moves from history %s to %s, and checks its locks", self.history, chosen)
+            if any(report.history != chosen for report in reports.values()):
+                log.warning("the client uses history %s, but %s", chosen, found)
+            self.history = chosen
+            self._index = next(i for i, member in enumerate(self.all) if reports.get(member) == led[chosen])
+
+    def _choose(self, reports: dict[Member, _Report], led: dict[str, _Report]) -> str:
+        """Return the history to use from now on; empty for no decision."""
+        histories = {report.history for report in reports.values()}
+        endpoints = {member.endpoint for member in reports}
+        is_unanimous = len(histories) == 1 and endpoints == set(self._settings.endpoints)
+        choices = [] if self.history in led else list(led)
+        if self.history and not is_unanimous:
+            choices = [history for history in choices if led[history].succeeds(self.history)]
+        choice = choices[0] if len(choices) == 1 else ""
+        if choice != self._candidate[0]:
+            self._candidate = (choice, clock())
+        if self.history:
+            # A single address may be a load balancer, whose next connection reaches another member.
+            is_certain = is_unanimous and len(reports) > 1
+        else:
+            is_certain = all(other == choice or (choice in led and led[choice].succeeds(other)) for other in histories)
+        return choice if is_certain or clock() - self._candidate[1] >= _LEADERLESS_SECONDS else ""
+
+    async def _resolve(self, endpoint: Endpoint) -> None:
+        try:
+            self._addresses[endpoint] = await within(3, resolve(endpoint))
+        except FAILURES as e:
+            self._problems[str(endpoint)] = f"the name has no address: {e}"
+
+    async def _ask(self, member: Member) -> _Report | None:
+        pool = Pool(self._settings, 1)
+        try:
+            # A member describes its history when it refuses a request that expects none.
+            headers, _ = await within(
+                1 if self.history or str(member) not in self._problems else 3,
+                pool.post(member, "/v3/maintenance/status", {HISTORY: "none"}, {}),
+            )
+        except FAILURES as e:
+            self._problems[str(member)] = str(e) or type(e).__name__
+            return None
+        finally:
+            pool.close()
+        if headers.get(HISTORY, "-0").endswith("-0"):
+            self._problems[str(member)] = "has no leader yet, or not all members run Leasehold 0.3 or newer"
+            return None
+        has_leader = headers.get("grpc-metadata-leasehold-has-leader") == "true"
+        if not has_leader:
+            self._problems[str(member)] = "has no leader"
+        return _Report(headers[HISTORY], has_leader, headers.get("grpc-metadata-leasehold-predecessors", "").split(","))

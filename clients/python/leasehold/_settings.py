@@ -1,0 +1,89 @@
+"""Reads the settings of a client from its arguments and from the variables LEASE_CLIENT_*."""
+
+import os
+import re
+import ssl
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple, TypedDict, cast
+
+_ENDPOINT = re.compile(r"(?:(https?)://)?(?:\[([0-9a-f:.]+)\]|([\w.-]+))(?::([0-9]{1,5}))?/?", re.IGNORECASE)
+
+
+class Options(TypedDict, total=False):
+    """Lists the options of ``connect``. Each text defaults to its variable, such as LEASE_CLIENT_USER."""
+
+    name: str
+    namespace: str
+    user: str
+    password: str
+    cacert: str | os.PathLike[str]
+    cert: str | os.PathLike[str]
+    key: str | os.PathLike[str]
+    timeout: float
+
+
+class Endpoint(NamedTuple):
+    host: str
+    port: int
+
+    def __str__(self) -> str:
+        return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
+
+
+class Settings:
+    def __init__(self, endpoints: str | Sequence[str] | None, options: Options) -> None:
+        if unknown := options.keys() - Options.__annotations__.keys():
+            raise TypeError(f"unknown option {min(unknown)}")
+
+        def text(name: str) -> str:
+            given = cast("Mapping[str, str | None]", options).get(name)
+            return os.environ.get(f"LEASE_CLIENT_{name.upper()}", "") if given is None else os.fspath(given)
+
+        self.name, self.namespace, self.user, self.password = map(text, ("name", "namespace", "user", "password"))
+        self._files = [text(name).strip() for name in ("cacert", "cert", "key")]
+        self.timeout = options.get("timeout", 10.0)
+        if not self.timeout > 0:
+            raise ValueError(f"timeout must be more than 0 seconds: {self.timeout}")
+        if endpoints is None:
+            endpoints = os.environ.get("LEASE_CLIENT_ENDPOINTS", "")
+        self.endpoints, schemes = _parse(endpoints if isinstance(endpoints, str) else ",".join(endpoints))
+        self._has_tls = "https" in schemes or any(self._files)
+        if self._has_tls and "http" in schemes:
+            raise ValueError("an endpoint begins with http://, but another one or a certificate file asks for TLS")
+        if self._files[2] and not self._files[1]:
+            raise ValueError("a key needs its certificate: set cert or LEASE_CLIENT_CERT")
+        self.tls()
+
+    def tls(self) -> ssl.SSLContext | None:
+        """Return the context for a new connection. It reads the files, so replaced ones take effect."""
+        if not self._has_tls:
+            return None
+        cacert, cert, key = self._files
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        try:
+            if cacert:
+                context.load_verify_locations(cacert)
+            else:
+                context.load_default_certs()
+            if cert:
+                # With an empty password, an encrypted key fails instead of prompting.
+                context.load_cert_chain(cert, key or None, "")
+        except OSError as e:
+            files = ", ".join(filter(None, self._files))
+            raise ValueError(f"cannot use the PEM files {files} (a key must be unencrypted): {e}") from e
+        return context
+
+
+def _parse(text: str) -> tuple[list[Endpoint], set[str]]:
+    endpoints, schemes = [], set()
+    for word in re.findall(r"""[^\s,"']+""", text):
+        if "=" in word:
+            raise ValueError(f"endpoint {word}: this client has no key prefixes; connect once for each cluster")
+        match = _ENDPOINT.fullmatch(word)
+        if not match or not 0 < (port := int(match[4] or 2379)) < 65536:
+            raise ValueError(f"endpoint {word}: expected host:port, [IPv6]:port, or either after https://")
+        schemes.add((match[1] or "").lower())
+        endpoints.append(Endpoint(match[2] or match[3], port))
+    if not endpoints:
+        raise ValueError("no endpoints: pass them to connect, or set LEASE_CLIENT_ENDPOINTS")
+    return endpoints, schemes

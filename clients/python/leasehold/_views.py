@@ -1,0 +1,200 @@
+"""Reads holders, observes leaders and instances, and registers instances."""
+
+import asyncio
+import re
+from collections.abc import Callable, Mapping
+from contextlib import aclosing, suppress
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Generic, TypeVar
+
+from ._cluster import SILENCE_SECONDS, Cluster, decode, encode, under
+from ._errors import Refused, Unavailable
+from ._http import Json
+from ._leases import Lease, Leases, whole_seconds
+from ._members import log
+from ._tasks import Signal, spawn, within
+
+T = TypeVar("T")
+
+# A quiet watch cannot be told from a member that hangs, so the keys are read again after this long.
+_QUIET_SECONDS = 5
+
+
+@dataclass(frozen=True)
+class Holder:
+    """Describes the holder of a lock: its client's name, since when it asked for the lock, and its fencing token."""
+
+    name: str
+    since: datetime | None
+    token: int
+
+
+@dataclass(frozen=True)
+class Leader:
+    """Describes the leader of an election: the value of its campaign, and its fencing token."""
+
+    value: str
+    token: int
+
+
+def _name(prefix: bytes, entry: Json) -> str:
+    return decode(entry["key"]).removeprefix(prefix.decode())
+
+
+async def find_holder(cluster: Cluster, lock: str) -> Holder | None:
+    prefix, limit = cluster.key(lock + "/"), 1
+    while True:
+        request = {**under(prefix), "sort_target": "CREATE", "sort_order": "ASCEND", "limit": limit}
+        answer = await cluster.in_time(cluster.call("/v3/kv/range", request))
+        for entry in answer.get("kvs", []):
+            # A key with a further slash belongs to another lock.
+            if "/" not in _name(prefix, entry):
+                value, token = decode(entry.get("value", "")), int(entry["create_revision"])
+                if match := re.match(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)[.\d]*Z ", value):
+                    with suppress(ValueError):
+                        return Holder(value[match.end() :], datetime.fromisoformat(match[1] + "+00:00"), token)
+                return Holder(value, None, token)
+        if not answer.get("more"):
+            return None
+        limit *= 64
+
+
+def leader_of(entries: Mapping[str, Json]) -> Leader | None:
+    candidates = (entry for name, entry in entries.items() if "/" not in name)
+    first = min(candidates, key=lambda entry: int(entry["create_revision"]), default=None)
+    return Leader(decode(first.get("value", "")), int(first["create_revision"])) if first else None
+
+
+def instances_of(entries: Mapping[str, Json]) -> dict[str, str]:
+    return {name: decode(entry.get("value", "")) for name, entry in entries.items()}
+
+
+def service_prefix(service: str) -> str:
+    if not service or "/" in service:
+        raise ValueError(f"a service needs a name without a slash: {service!r}")
+    return f"services/{service}/"
+
+
+class Observer(Generic[T]):
+    """Keeps the keys under a prefix in memory. Any thread may read ``current``."""
+
+    def __init__(self, cluster: Cluster, prefix: str, summarize: Callable[[Mapping[str, Json]], T]) -> None:
+        self._cluster = cluster
+        self._prefix = cluster.key(prefix)
+        self._summarize = summarize
+        # Replaced, never changed.
+        self._entries: dict[str, Json] = {}
+        self._changed = Signal()
+        self._task: asyncio.Task[None] | None = None
+
+    @property
+    def current(self) -> T:
+        return self._summarize(self._entries)
+
+    async def open(self) -> None:
+        self._task = spawn(self._follow(await self._cluster.in_time(self._read())))
+        self._task.add_done_callback(lambda _: self._changed.notify())
+
+    async def other_than(self, seen: list[T]) -> list[T]:
+        """Wait for a value that is not in a list, and return it in a list; an empty one after the close."""
+        while self._task and not self._task.done():
+            if (current := self.current) not in seen:
+                return [current]
+            await self._changed.wait()
+        return []
+
+    async def close(self) -> None:
+        if self._task:
+            self._task.cancel()
+
+    async def _read(self) -> int:
+        answer = await self._cluster.call("/v3/kv/range", under(self._prefix))
+        self._entries = {_name(self._prefix, entry): entry for entry in answer.get("kvs", [])}
+        self._changed.notify()
+        return int(answer["header"]["revision"])
+
+    async def _follow(self, revision: int) -> None:
+        while True:
+            try:
+                with suppress(Unavailable):
+                    await self._watch(revision)
+                await self._cluster.members.pause()
+                revision = await self._read()
+            except Refused as e:
+                log.warning("the cluster refuses to show the keys under %s: %s", self._prefix.decode(), e)
+                await asyncio.sleep(_QUIET_SECONDS)
+
+    async def _watch(self, revision: int) -> None:
+        members, request = self._cluster.members, {**under(self._prefix), "start_revision": str(revision + 1)}
+        messages = self._cluster.stream(
+            members.current, members.history, "/v3/watch", {"create_request": request}, _QUIET_SECONDS
+        )
+        async with aclosing(messages):
+            async for message in messages:
+                if message.get("canceled"):
+                    return
+                entries = dict(self._entries)
+                for event in message.get("events", []):
+                    name = _name(self._prefix, event["kv"])
+                    entries[name] = event["kv"]
+                    if event.get("type") == "DELETE":
+                        del entries[name]
+                self._entries = entries
+                self._changed.notify()
+
+
+class Registrar:
+    """Keeps a key under a lease. It writes the key again when that is deleted or the lease is lost."""
+
+    def __init__(self, cluster: Cluster, leases: Leases, key: str, value: str, ttl: float) -> None:
+        self._cluster = cluster
+        self._leases = leases
+        self._key = {"key": encode(cluster.key(key))}
+        self._value = encode(value.encode())
+        self._ttl = whole_seconds(ttl)
+        self._lease: Lease | None = None
+        self._task: asyncio.Task[None] | None = None
+
+    async def open(self) -> None:
+        await self._cluster.in_time(self._ensure())
+        self._task = spawn(self._keep())
+
+    async def _ensure(self) -> Lease:
+        call, lease = self._cluster.call, self._lease
+        if not lease or lease.state == "lost":
+            lease = self._lease = self._leases.add(self._ttl)
+            try:
+                granted = await call("/v3/lease/grant", {"ID": str(lease.id), "TTL": self._ttl})
+                lease.granted(int(granted["TTL"]))
+            except Refused as e:
+                # An earlier attempt has granted it.
+                if "lease already exists" not in str(e):
+                    raise
+                lease.granted(self._ttl)
+        elif (await call("/v3/kv/range", {**self._key, "count_only": True})).get("count"):
+            # Also if another instance has written it: the two would overwrite each other for ever.
+            return lease
+        await call("/v3/kv/put", {**self._key, "value": self._value, "lease": str(lease.id)})
+        return lease
+
+    async def _keep(self) -> None:
+        while True:
+            try:
+                lease = await self._ensure()
+                if lease.state != "lost":
+                    await lease.wait()
+            except Refused as e:
+                log.warning("the cluster refuses a registration: %s", e)
+                if self._lease:
+                    self._lease.end(str(e))
+                await asyncio.sleep(1)
+
+    async def close(self) -> None:
+        if self._task:
+            self._task.cancel()
+        lease, self._lease = self._lease, None
+        if lease:
+            lease.end("it was closed")
+            with suppress(TimeoutError, Refused):
+                await within(SILENCE_SECONDS, self._cluster.call("/v3/lease/revoke", {"ID": str(lease.id)}))

@@ -1,0 +1,69 @@
+"""Lets the conformance suite drive this client; docs/use/locks.md lists the commands."""
+
+import functools
+import os
+import sys
+from concurrent.futures import ThreadPoolExecutor
+
+import leasehold
+
+NAME = os.environ["LEASE_CLIENT_NAME"]
+threads = ThreadPoolExecutor(100)
+holds = {}
+client = functools.cache(leasehold.connect)
+observe = functools.cache(lambda name: client().observe(name))
+discover = functools.cache(lambda service: client().discover(service))
+
+
+def hold(mode, name, **options):
+    if mode == "permit":
+        return client().semaphore(name, 2, **options)
+    if mode == "campaign":
+        return client().campaign(name, NAME, **options)
+    return getattr(client(), "lock" if mode == "lock" else f"{mode}_lock")(name, **options)
+
+
+def acquire(mode, name, ttl, wait):
+    holds[name] = threads.submit(hold, mode, name, ttl=int(ttl), wait=int(wait))
+
+
+def state(name):
+    if not holds[name].done():
+        return "waiting"
+    try:
+        held = holds[name].result()
+    except leasehold.NotAcquired:
+        return "not_acquired"
+    return f"{held.state} {held.token}" + (" signalled" if held._claim.risk.done() else "")
+
+
+def release(name):
+    holds.pop(name).result().release()
+
+
+def register(service, ttl):
+    client().register(service, NAME, f"at {NAME}", ttl=int(ttl))
+
+
+def holder(name):
+    found = client().holder(name)
+    return f"{found.name} {found.token}" if found else ""
+
+
+def leader(name):
+    found = observe(name).current
+    return found.value if found else ""
+
+
+def instances(service):
+    return ",".join(sorted(" ".join(instance) for instance in discover(service).current.items()))
+
+
+for line in sys.stdin.buffer:
+    command, *words = line.decode().split()
+    try:
+        answer = globals()[command](*words)
+    except leasehold.Error as e:
+        answer = f"error {e}"
+    print("ok" if answer is None else answer, flush=True)
+os._exit(0)

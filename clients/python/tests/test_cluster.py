@@ -1,0 +1,132 @@
+"""Tests what is particular to Python, on the cluster at LEASE_CLIENT_ENDPOINTS. The conformance suite runs it."""
+
+import asyncio
+import ctypes
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+import uuid
+from pathlib import Path
+from unittest import mock
+
+import leasehold
+import leasehold.aio
+from leasehold import _leases
+
+PACKAGE = Path(__file__).parent.parent
+ENDPOINTS = os.environ["LEASE_CLIENT_ENDPOINTS"]
+
+
+def suspended(seconds):
+    """Moves the clock of the leases forward, as a suspension of the machine does."""
+    clock = _leases.clock
+    return mock.patch.object(_leases, "clock", lambda: clock() + seconds)
+
+
+class BlockingTest(unittest.TestCase):
+    def setUp(self):
+        self.name = f"python-{uuid.uuid4()}"
+        self.client = leasehold.connect(timeout=30)
+        self.addCleanup(self.client.close)
+
+    def test_a_held_gil_never_makes_a_lost_lock_look_held(self):
+        with self.assertRaises(leasehold.LockLost), self.client.lock(self.name, ttl=2) as hold:
+            ctypes.PyDLL(None).usleep(2_200_000)
+            self.assertRaises(leasehold.LockLost, hold.require)
+            self.assertTrue(hold.wait_for_risk(0))
+
+    def test_a_lock_is_at_risk_before_it_is_lost_and_then_stays_lost(self):
+        hold = self.client.lock(self.name, ttl=600)
+        self.assertFalse(hold.wait_for_risk(0.01))
+        with suspended(595):
+            self.assertEqual(hold.state, "lost")
+        self.assertEqual(hold.state, "lost")
+        hold.release()
+        hold = self.client.try_lock(self.name, ttl=600)
+        with mock.patch.object(_leases.Lease, "renewed"), suspended(400):
+            self.assertRaisesRegex(leasehold.LockLost, "at risk", hold.require)
+
+    def test_a_forked_child_neither_holds_nor_releases(self):
+        script = """if True:
+            import os, sys, leasehold
+            with leasehold.connect(timeout=30) as client, client.lock(sys.argv[1]) as hold:
+                if not os.fork():
+                    print("child:", hold.state, flush=True)
+                    sys.exit()
+                os.wait()
+                print("parent:", hold.state, client.holder(sys.argv[1]).token == hold.token)
+            """
+        output = subprocess.check_output([sys.executable, "-B", "-c", script, self.name], cwd=PACKAGE, text=True)
+        self.assertEqual(output, "child: lost\nparent: alive True\n")
+
+    def test_many_locks_share_a_few_connections_and_the_close_releases_them(self):
+        files = len(os.listdir("/dev/fd"))
+        holds = [self.client.lock(f"{self.name}-{i}", ttl=60) for i in range(50)]
+        self.assertLessEqual(len(os.listdir("/dev/fd")) - files, 7)
+        self.client.close()
+        self.assertEqual({hold.state for hold in holds}, {"lost"})
+        self.assertRaisesRegex(leasehold.Error, "closed", self.client.lock, self.name)
+        with leasehold.connect(timeout=30) as other:
+            self.assertIsNone(other.holder(holds[-1].name))
+
+    def test_the_close_leaves_a_lock_that_still_guards_work(self):
+        with self.assertRaisesRegex(leasehold.LockLost, "closed"), self.client.lock(self.name, ttl=60) as hold:
+            self.client.close()
+        with leasehold.connect(timeout=30) as other:
+            self.assertEqual(other.holder(self.name).token, hold.token)
+
+    def test_a_view_yields_each_change_until_it_is_closed(self):
+        with self.client.discover(self.name) as view:
+            values = iter(view)
+            self.assertEqual(next(values), {})
+            with self.client.register(self.name, "1", "a:80"):
+                self.assertEqual(next(values), {"1": "a:80"})
+            self.assertEqual(next(values), {})
+        self.assertEqual(list(values), [])
+
+    def test_a_refusal_has_the_clusters_text(self):
+        self.assertRaisesRegex(leasehold.Refused, "needs a value", self.client.campaign, self.name, "")
+
+    def test_the_readme_works_with_the_wheel(self):
+        readme = (PACKAGE / "README.md").read_text("utf-8")
+        with tempfile.TemporaryDirectory() as home:
+            wheel = subprocess.check_output([sys.executable, PACKAGE / "backend.py", home], text=True).strip()
+            examples = re.findall(r"```python\n(.*?)```", readme, re.DOTALL)
+            for example, line in zip(examples, ["backup orders", "leading with token"], strict=True):
+                command = [sys.executable, "-u", "-c", re.sub('"127.0.0.1:.*?"', repr(ENDPOINTS), example)]
+                with subprocess.Popen(command, cwd=home, env={"PYTHONPATH": wheel}, stdout=subprocess.PIPE) as run:
+                    self.assertRegex(run.stdout.readline().decode(), rf"^{line} \d+$")
+                    run.terminate()
+
+
+class AsyncioTest(unittest.IsolatedAsyncioTestCase):
+    async def asyncSetUp(self):
+        self.name = f"python-{uuid.uuid4()}"
+        self.client = await leasehold.aio.connect(timeout=30)
+        self.addAsyncCleanup(self.client.close)
+
+    async def test_the_task_is_cancelled_when_the_lock_is_at_risk(self):
+        with self.assertRaises(leasehold.LockLost):
+            async with self.client.lock(self.name, ttl=600):
+                with suspended(600):
+                    await asyncio.Event().wait()
+        self.assertIsNone(await self.client.holder(self.name))
+
+    async def test_a_cancelled_waiter_leaves_the_queue_and_a_release_cancels_nothing(self):
+        async with self.client.lock(self.name) as hold:
+            waiter = asyncio.ensure_future(self.client.lock(self.name, ttl=600))
+            self.assertIsNone(await self.client.try_lock(self.name))
+            waiter.cancel()
+            with self.assertRaises(asyncio.CancelledError):
+                await waiter
+            await hold.release()
+            await hold.wait_for_risk()
+        async with self.client.lock(self.name, wait=30) as later:
+            self.assertGreater(later.require(), hold.token)
+
+    async def test_an_observer_sees_the_leader(self):
+        async with self.client.campaign(self.name, "me") as term, self.client.observe(self.name) as view:
+            self.assertEqual(await anext(aiter(view)), leasehold.Leader("me", term.token))

@@ -1,0 +1,63 @@
+"""Tests what needs no cluster."""
+
+import asyncio
+import json
+import random
+import unittest
+
+import leasehold
+from leasehold._http import FAILURES, Response
+from leasehold._settings import Settings
+
+
+async def parse(data):
+    reader = asyncio.StreamReader()
+    reader.feed_data(data)
+    reader.feed_eof()
+    response = Response(reader)
+    await response.begin()
+    return [message async for message in response.messages()]
+
+
+def chunked(body, rng):
+    data = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
+    while body:
+        part = body[: rng.randint(1, 20)]
+        data, body = data + b"%x\r\n%s\r\n" % (len(part), part), body[len(part) :]
+    return data + b"0\r\n\r\n"
+
+
+class ResponseTest(unittest.IsolatedAsyncioTestCase):
+    async def test_messages_survive_any_chunks_and_damage_is_an_ordinary_failure(self):
+        for seed in range(1000):
+            rng = random.Random(seed)
+            messages = [{"text": "é\n" * rng.randrange(9)} for _ in range(rng.randrange(4))]
+            data = bytearray(chunked("\n".join(json.dumps(m, ensure_ascii=False) for m in messages).encode(), rng))
+            self.assertEqual(await parse(bytes(data)), messages, seed)
+            with self.assertRaises(FAILURES):
+                await parse(bytes(data[: rng.randrange(len(data))]))
+            for _ in range(3):
+                data[rng.randrange(len(data))] = rng.choice(b"\r\n-0f:{}\xff ")
+            try:
+                self.assertTrue(all(isinstance(m, dict) for m in await parse(bytes(data))), seed)
+            except FAILURES:
+                continue
+
+
+class SettingsTest(unittest.TestCase):
+    def test_endpoints_are_read_as_people_write_them(self):
+        endpoints = Settings(' "HTTP://n1:1/, n2 [::1]:3"\r\n', {}).endpoints
+        self.assertEqual(list(map(str, endpoints)), ["n1:1", "n2:2379", "[::1]:3"])
+
+    def test_mistakes_are_named(self):
+        for endpoints, options, text in [
+            ("", {}, "no endpoints"),
+            ("n1:99999", {}, "n1:99999: expected"),
+            ("orders/=n1:2379", {}, "no key prefixes"),
+            ("http://n1,https://n2", {}, "asks for TLS"),
+            ("n1", {"cacert": __file__}, "cannot use the PEM files .*test_offline"),
+            ("n1", {"key": __file__}, "needs its certificate"),
+            ("n1", {"username": "me"}, "unknown option username"),
+        ]:
+            with self.subTest(text), self.assertRaisesRegex((ValueError, TypeError), text):
+                leasehold.connect(endpoints, **options)

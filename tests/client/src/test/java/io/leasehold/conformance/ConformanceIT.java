@@ -1,0 +1,380 @@
+package io.leasehold.conformance;
+
+import static io.leasehold.conformance.Adapter.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.leasehold.client.Bytes;
+import io.leasehold.client.KeyRange;
+import io.leasehold.client.LeaseClient;
+import io.leasehold.client.Operation.Read;
+import io.leasehold.conformance.Adapter.Language;
+import io.leasehold.harness.ChildProcess;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Etcdctl;
+import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OptionalPrograms;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests all clients against the same rules, each with a client of another language as its rival.
+ */
+@Timeout(600)
+final class ConformanceIT {
+  private static final Duration TTL = Duration.ofSeconds(5);
+
+  /** For locks that must outlast an election on a busy machine. */
+  private static final Duration SAFE_TTL = Duration.ofSeconds(9);
+
+  /** Holds a client that is tested through its network, and a rival that is connected directly. */
+  private record Pair(Language language, Adapter client, Network network, Adapter rival) {
+    static Pair start(Language language, Language other) {
+      Network network = new Network(cluster.members().stream().map(List::of).toList());
+      return new Pair(
+          language,
+          new Adapter(language, "client", network.endpoints(), Map.of()),
+          network,
+          new Adapter(other, "rival", cluster.endpoints(), Map.of()));
+    }
+
+    /** Has the client hold a new lock, and the rival wait for it. Returns the name. */
+    String queueUp(String purpose, Duration ttl) {
+      String lock = this + "-" + purpose;
+      long unused = client.hold("lock", lock, ttl);
+      rival.acquire("lock", lock, SAFE_TTL);
+      awaitKeys(lock, 2);
+      return lock;
+    }
+
+    void close() throws IOException {
+      client.close();
+      rival.close();
+      network.close();
+    }
+
+    @Override
+    public String toString() {
+      return language.name();
+    }
+  }
+
+  @TempDir static Path home;
+  private static LoopbackCluster cluster;
+  private static LeaseClient observer;
+  private static List<Pair> pairs;
+
+  @BeforeAll
+  static void start() {
+    cluster = LoopbackCluster.start(home.resolve("cluster"));
+    observer = LeaseClient.connect(cluster.endpoints());
+    List<Language> all = Language.all();
+    pairs =
+        IntStream.range(0, all.size())
+            .mapToObj(i -> Pair.start(all.get(i), all.get((i + 1) % all.size())))
+            .toList();
+    Parallel.each(pairs, pair -> pair.client.await("holder none", ""));
+    Parallel.each(pairs, pair -> pair.rival.await("holder none", ""));
+  }
+
+  @AfterAll
+  static void stop() {
+    Parallel.each(pairs, Pair::close);
+    observer.close();
+    cluster.close();
+  }
+
+  private static void awaitKeys(String lock, int count) {
+    Read all = Read.of(KeyRange.prefix(Bytes.of(lock + "/")));
+    Conditions.await(
+        count + " keys of " + lock, SOON, () -> observer.keys().read(all).count() == count);
+  }
+
+  @Test
+  void aTakenLockIsRefusedOrAwaitedAndNamesItsHolder() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          String lock = pair + "-größe";
+          long nested = pair.rival.hold("lock", lock + "/nested", SAFE_TTL);
+          long first = pair.rival.hold("lock", lock, SAFE_TTL);
+          assertThat(first).isGreaterThan(nested);
+          assertThat(pair.client.ask("holder " + lock)).isEqualTo(pair.rival.name + " " + first);
+          pair.rival.run("release " + lock + "/nested");
+          for (int wait : List.of(0, 1)) {
+            pair.client.run("acquire lock " + lock + " 60 " + wait);
+            pair.client.await("state " + lock, "not_acquired");
+            awaitKeys(lock, 1);
+          }
+          pair.client.acquire("lock", lock, Duration.ofMinutes(5));
+          pair.rival.run("release " + lock);
+          assertThat(pair.client.awaitHeld(lock)).isGreaterThan(first);
+
+          assertThat(observer.breakLock(lock)).isTrue();
+          pair.client.await("state " + lock, "lost .* signalled");
+          pair.client.run("release " + lock);
+        });
+  }
+
+  @Test
+  void readersShareAndWritersAndPermitsQueue() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          for (String[] modes : new String[][] {{"read", "write"}, {"permit", "permit"}}) {
+            String lock = pair + "-" + modes[0];
+            try (Adapter third =
+                new Adapter(pair.language, "third", cluster.endpoints(), Map.of())) {
+              long unused = pair.client.hold(modes[0], lock, SAFE_TTL);
+              long last = pair.rival.hold(modes[0], lock, SAFE_TTL);
+              third.acquire(modes[1], lock, SAFE_TTL);
+              awaitKeys(lock, 3);
+              assertThat(third.state(lock)).isEqualTo("waiting");
+              pair.client.run("release " + lock);
+              pair.rival.run("release " + lock);
+              assertThat(third.awaitHeld(lock)).isGreaterThan(last);
+              third.run("release " + lock);
+              awaitKeys(lock, 0);
+            }
+          }
+        });
+  }
+
+  @Test
+  void aCutOffHolderStopsBeforeItsSuccessorStarts() {
+    Parallel.each(pairs, ConformanceIT::cutOff);
+  }
+
+  @Test
+  @Tag("long")
+  void aCutOffHolderStopsInTwentyOfTwentyRuns() {
+    IntStream.range(0, 20).forEach(run -> aCutOffHolderStopsBeforeItsSuccessorStarts());
+  }
+
+  private static void cutOff(Pair pair) throws IOException {
+    String lock = pair.queueUp("cut-" + System.nanoTime(), TTL);
+    long token = pair.client.awaitHeld(lock);
+    long earliestEndNanos = pair.network.cutAfterNextRequest() + TTL.toNanos();
+    try {
+      Conditions.await(
+          "the successor starts",
+          SOON,
+          () -> {
+            boolean hasSuccessor = pair.rival.state(lock).startsWith("alive");
+            if (hasSuccessor || System.nanoTime() - earliestEndNanos >= 0) {
+              assertThat(pair.client.state(lock))
+                  .as("a TTL after its last renewal")
+                  .startsWith("lost");
+            }
+            return hasSuccessor;
+          });
+      assertThat(pair.rival.awaitHeld(lock)).isGreaterThan(token);
+      pair.client.await("state " + lock, "lost .* signalled");
+    } finally {
+      pair.network.heal();
+    }
+    pair.client.run("release " + lock);
+    assertThat(pair.rival.state(lock)).startsWith("alive");
+    pair.rival.run("release " + lock);
+  }
+
+  @Test
+  void aClientThatCountsFromTheAnswerFails() throws IOException {
+    OptionalPrograms.assume(Language.hasPython(), "Python 3.10 is not installed");
+    Path copy = Files.createDirectory(home.resolve("clients"));
+    HostPrograms.run("cp", "-r", Adapter.CLIENTS.resolve("python").toString(), copy.toString());
+    Path file = copy.resolve("python/leasehold/_leases.py");
+    Files.writeString(file, Files.readString(file).replace(".renewed(sent,", ".renewed(clock(),"));
+    Pair pair = Pair.start(Language.python(copy), Language.python(Adapter.CLIENTS));
+    try {
+      // On a busy machine, the late answer may come after the client's timeout.
+      assertThat(
+              IntStream.range(0, 5)
+                  .mapToObj(run -> catchThrowable(() -> cutOff(pair)))
+                  .filter(e -> e != null)
+                  .findFirst())
+          .hasValueSatisfying(
+              e -> assertThat(e).hasMessageContaining("a TTL after its last renewal"));
+    } finally {
+      pair.close();
+    }
+  }
+
+  @Test
+  void aFrozenHolderKnowsItsLossAtOnceAndItsInstanceReturns() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          String instance = pair.client.name + " at " + pair.client.name;
+          pair.client.run("register " + pair + " 3");
+          pair.rival.await("instances " + pair, instance);
+          String lock = pair.queueUp("frozen", Duration.ofSeconds(3));
+          pair.client.signal("STOP");
+          long unused = pair.rival.awaitHeld(lock);
+          pair.rival.await("instances " + pair, "");
+          assertThat(pair.client.thawAndAsk("state " + lock)).startsWith("lost");
+          pair.client.await("state " + lock, "lost .* signalled");
+          pair.client.run("release " + lock);
+          pair.rival.run("release " + lock);
+          pair.rival.await("instances " + pair, instance);
+        });
+  }
+
+  @Test
+  void aKilledLeaderBehindALoadBalancerIsSucceeded() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          String election = pair + "-election";
+          try (Network balancer = new Network(List.of(cluster.members()));
+              Adapter killed =
+                  new Adapter(pair.language, "killed", balancer.endpoints(), Map.of())) {
+            long first = killed.hold("campaign", election, Duration.ofSeconds(3));
+            pair.client.await("leader " + election, killed.name);
+            pair.rival.acquire("campaign", election, SAFE_TTL);
+            killed.close();
+            assertThat(pair.rival.awaitHeld(election)).isGreaterThan(first);
+          }
+          pair.client.await("leader " + election, pair.rival.name);
+          pair.rival.run("release " + election);
+          pair.client.await("leader " + election, "");
+        });
+  }
+
+  @Test
+  void locksOutlastAKilledLeader() {
+    MemberProcess leader = cluster.leader();
+    try {
+      keepAndHandOver("leader", leader::kill);
+    } finally {
+      cluster.startAgain(leader);
+    }
+  }
+
+  @Test
+  void locksOutlastAMemberThatHangs() {
+    List<Pair> untested = new ArrayList<>(pairs);
+    while (!untested.isEmpty()) {
+      List<MemberProcess> frozen = new ArrayList<>();
+      try {
+        keepAndHandOver(
+            "hung-" + untested.size(),
+            () -> {
+              MemberProcess member = untested.get(0).network.lastAsked();
+              untested.removeIf(pair -> pair.network.lastAsked() == member);
+              frozen.add(member);
+              member.freeze();
+            });
+      } finally {
+        frozen.forEach(MemberProcess::thaw);
+        cluster.awaitReady();
+      }
+    }
+  }
+
+  /** Checks that each client keeps one lock through a fault, and gets another that it waits for. */
+  private static void keepAndHandOver(String purpose, Runnable fault) {
+    Parallel.each(
+        pairs,
+        pair -> {
+          String awaited = pair.queueUp(purpose, SAFE_TTL) + "-awaited";
+          long unused = pair.rival.hold("lock", awaited, SAFE_TTL);
+          pair.client.acquire("lock", awaited, SAFE_TTL);
+          awaitKeys(awaited, 2);
+        });
+    fault.run();
+    long endNanos = System.nanoTime() + SAFE_TTL.toNanos();
+    Parallel.each(
+        pairs,
+        pair -> {
+          String kept = pair + "-" + purpose;
+          pair.rival.run("release " + kept + "-awaited");
+          long unused = pair.client.awaitHeld(kept + "-awaited");
+          pair.client.run("release " + kept + "-awaited");
+          Conditions.letPass(Duration.ofNanos(endNanos - System.nanoTime()));
+          long token = pair.client.awaitHeld(kept);
+          assertThat(pair.rival.state(kept)).isEqualTo("waiting");
+          pair.client.run("release " + kept);
+          assertThat(pair.rival.awaitHeld(kept)).isGreaterThan(token);
+          pair.rival.run("release " + kept);
+        });
+  }
+
+  @Test
+  void allClientsAndEtcdctlTakeTurnsWithGrowingTokens() {
+    Etcdctl.assumeInstalled();
+    List<Adapter> clients = pairs.stream().map(Pair::client).toList();
+    long lastToken = 0;
+    for (int round = 0; round < 5; round++) {
+      try (ChildProcess etcdctl = Etcdctl.start(cluster.endpoints(), "lock", "shared")) {
+        List<Adapter> waiting = new ArrayList<>(clients);
+        waiting.forEach(client -> client.acquire("lock", "shared", SAFE_TTL));
+        for (int keys = clients.size() + 1; keys > 0; keys--) {
+          awaitKeys("shared", keys);
+          Map<Adapter, String> held =
+              Conditions.awaitValue(
+                  "a holder",
+                  SOON,
+                  () -> {
+                    Map<Adapter, String> states =
+                        waiting.stream()
+                            .collect(Collectors.toMap(it -> it, it -> it.state("shared")));
+                    states.values().removeIf("waiting"::equals);
+                    boolean isOfEtcdctl = etcdctl.isRunning() && !etcdctl.output().isEmpty();
+                    assertThat(states.size() + (isOfEtcdctl ? 1 : 0)).as("holders").isLessThan(2);
+                    return isOfEtcdctl || !states.isEmpty() ? states : null;
+                  });
+          long token = observer.holder("shared").orElseThrow().fencingToken();
+          assertThat(token).isGreaterThan(lastToken);
+          lastToken = token;
+          if (held.isEmpty()) {
+            etcdctl.signal("TERM");
+            int unused = etcdctl.awaitExit();
+          }
+          held.forEach(
+              (client, state) -> {
+                assertThat(state).isEqualTo("alive " + token);
+                client.run("release shared");
+                waiting.remove(client);
+              });
+        }
+      }
+    }
+  }
+
+  @Test
+  void thePythonClientPassesItsOwnTests() {
+    OptionalPrograms.assume(Language.hasPython(), "Python 3.10 is not installed");
+    runTests("cd '%s/python' && python3 -B -m unittest discover -s tests");
+  }
+
+  @Test
+  void theNodeClientPassesItsOwnTests() {
+    OptionalPrograms.assume(Language.hasNode(), "Node 20 is not installed");
+    runTests("cd '%s/node' && node --test test/*.test.js");
+  }
+
+  private static void runTests(String script) {
+    HostPrograms.Ended ended =
+        ChildProcess.start(
+                Map.of("LEASE_CLIENT_ENDPOINTS", cluster.endpoints()),
+                List.of("sh", "-c", script.formatted(Adapter.CLIENTS)))
+            .finish();
+    assertThat(ended.exitCode()).as(ended.output()).isZero();
+  }
+}

@@ -1,0 +1,134 @@
+package io.leasehold.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.api.etcdserverpb.AuthGrpc;
+import io.leasehold.api.etcdserverpb.AuthUserAddRequest;
+import io.leasehold.api.etcdserverpb.AuthUserGrantRoleRequest;
+import io.leasehold.cli.it.Operator;
+import io.leasehold.conformance.Adapter.Language;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.FirstUsers;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
+import io.leasehold.harness.TlsFixtures;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that all clients know which cluster they talk to, and prove who they are. */
+@Timeout(300)
+final class IdentityConformanceIT {
+  private static final Duration LONG_TTL = Duration.ofMinutes(3);
+
+  /** Less than a restore adds to the revision. */
+  private static final long BUMPED = 1_000_000_000;
+
+  private final List<Adapter> started = new CopyOnWriteArrayList<>();
+
+  @TempDir Path home;
+
+  @AfterEach
+  void stop() {
+    started.forEach(Adapter::close);
+  }
+
+  private List<Adapter> start(String role, String endpoints, Map<String, String> variables) {
+    List<Adapter> all =
+        Language.all().stream().map(it -> new Adapter(it, role, endpoints, variables)).toList();
+    started.addAll(all);
+    return all;
+  }
+
+  @Test
+  void aClientKeepsOnlyWhatARestoredClusterKnowsAndRefusesTwoClusters() {
+    try (LoopbackCluster own = LoopbackCluster.start(home.resolve("own"), "256m", 1);
+        LoopbackCluster other = LoopbackCluster.start(home.resolve("other"), "256m", 1)) {
+      String both = own.endpoints() + "," + other.endpoints();
+      Parallel.each(
+          start("confused", both, Map.of()),
+          client -> {
+            client.acquire("lock", "any", LONG_TTL);
+            client.await("state any", "error .*different clusters.*");
+          });
+
+      other.member(0).kill();
+      List<Adapter> clients = start("client", both, Map.of());
+      Parallel.each(clients, client -> client.hold("lock", client.name + "-kept", LONG_TTL));
+      Path backup = home.resolve("backup.db");
+      Operator.output(
+          own.endpoints(), "--command-timeout=20s", "snapshot", "save", backup.toString());
+      Parallel.each(
+          clients,
+          client -> {
+            long unused = client.hold("lock", client.name + "-late", LONG_TTL);
+            client.run("register " + client.name + " 5");
+            client.await("instances " + client.name, client.name + " at .*");
+          });
+
+      own.member(0).kill();
+      MemberProcess successor = other.member(0);
+      successor.wipe();
+      Operator.output("", Operator.restore(successor, backup));
+      successor.start();
+      Parallel.each(
+          clients,
+          client -> {
+            client.await("state " + client.name + "-late", "lost .* signalled");
+            long kept = client.awaitHeld(client.name + "-kept");
+            assertThat(client.ask("holder " + client.name + "-kept")).endsWith(" " + kept);
+            assertThat(client.hold("lock", client.name + "-late", LONG_TTL)).isGreaterThan(BUMPED);
+            client.await("holder services/" + client.name, "at " + client.name + " \\d{10,}");
+          });
+    }
+  }
+
+  @Test
+  void aClientProvesItsUserByCertificateOrByTokensThatExpire() {
+    TlsFixtures tls = new TlsFixtures(home.resolve("tls"));
+    String[] flags =
+        Stream.concat(Stream.of(tls.flags()), Stream.of("--auth-token-ttl=2", "--bcrypt-cost=4"))
+            .toArray(String[]::new);
+    try (LoopbackCluster cluster =
+        LoopbackCluster.startSecured(Server.LEASEHOLD, home, "256m", 1, tls.client(), flags)) {
+      var auth = AuthGrpc.newBlockingStub(cluster.member(0).channel());
+      var unusedUser =
+          auth.userAdd(
+              AuthUserAddRequest.newBuilder().setName("billing").setPassword("pass word").build());
+      var unusedRole =
+          auth.userGrantRole(
+              AuthUserGrantRoleRequest.newBuilder().setUser("billing").setRole("root").build());
+      FirstUsers.add(cluster.member(0).channel(), "client");
+      Map<String, String> variables = new HashMap<>();
+      variables.put("LEASE_CLIENT_CACERT", tls.file("ca.pem").toString());
+      variables.put("LEASE_CLIENT_CERT", tls.file("client.pem").toString());
+      variables.put("LEASE_CLIENT_KEY", tls.file("client.key").toString());
+      variables.put("LEASE_CLIENT_NAMESPACE", "team/");
+      List<Adapter> certified = start("certified", cluster.endpoints(), variables);
+      Parallel.each(certified, client -> client.hold("lock", client.name, LONG_TTL));
+      variables.putAll(
+          Map.of("LEASE_CLIENT_USER", "billing", "LEASE_CLIENT_PASSWORD", "pass word"));
+      Parallel.each(
+          start("user", "https://localhost:" + cluster.member(0).clientPort(), variables),
+          client -> {
+            client.await("holder " + certified.get(0).name, certified.get(0).name + " \\d+");
+            long token = client.hold("lock", client.name, Duration.ofSeconds(7));
+            Conditions.letPass(Duration.ofSeconds(7));
+            assertThat(client.state(client.name)).isEqualTo("alive " + token);
+          });
+      variables.put("LEASE_CLIENT_PASSWORD", "wrong");
+      Parallel.each(
+          start("stranger", cluster.endpoints(), variables),
+          client -> client.await("holder any", "error .*(authentication failed|too many).*"));
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.leasehold.conformance;
+
+import io.leasehold.client.Hold;
+import io.leasehold.client.Leader;
+import io.leasehold.client.LeaderElection;
+import io.leasehold.client.LeaderView;
+import io.leasehold.client.LeaseClient;
+import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.ServiceInstance;
+import io.leasehold.client.ServiceRegistry;
+import io.leasehold.client.ServiceView;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+
+/** Lets the conformance suite drive the Java client. */
+public final class JavaAdapter {
+  // The suite cuts the links that it names, so the client must not find others.
+  private final LeaseClient client = LeaseClient.fromEnvironment().discoverMembers(false).build();
+  private final ServiceRegistry registry = client.registry("services/");
+  private final Map<String, FutureTask<Optional<Hold>>> holds = new HashMap<>();
+  private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();
+  private final Map<Hold, Future<?>> risks = new HashMap<>();
+  private final Map<String, LeaderView> leaders = new HashMap<>();
+  private final Map<String, ServiceView> services = new HashMap<>();
+
+  public static void main(String[] args) throws Exception {
+    JavaAdapter adapter = new JavaAdapter();
+    BufferedReader in =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = in.readLine(); line != null; line = in.readLine()) {
+      try {
+        System.out.println(adapter.answer(line.split(" ", -1)));
+      } catch (RuntimeException | ExecutionException e) {
+        System.out.println("error " + e.getMessage());
+      }
+    }
+    System.exit(0);
+  }
+
+  private String answer(String[] words) throws Exception {
+    String name = words[1];
+    switch (words[0]) {
+      case "acquire" -> {
+        FutureTask<Optional<Hold>> hold =
+            new FutureTask<>(
+                () -> acquire(words[1], words[2], seconds(words[3]), seconds(words[4])));
+        holds.put(words[2], hold);
+        new Thread(hold).start();
+      }
+      case "release" -> {
+        Optional.ofNullable(elections.remove(name)).ifPresent(LeaderElection::close);
+        holds.remove(name).get().orElseThrow().close();
+      }
+      case "register" -> {
+        var instance = new ServiceInstance(name, client.name(), "at " + client.name());
+        var unused = registry.register(instance, seconds(words[2]));
+      }
+      case "state" -> {
+        var hold = holds.get(name);
+        return hold.isDone() ? hold.get().map(this::state).orElse("not_acquired") : "waiting";
+      }
+      case "holder" -> {
+        return client.holder(name).map(it -> it.name() + " " + it.fencingToken()).orElse("");
+      }
+      case "leader" -> {
+        LeaderView view = leaders.computeIfAbsent(name, it -> client.observe(it, leader -> {}));
+        return view.leader().map(Leader::value).orElse("");
+      }
+      case "instances" -> {
+        ServiceView view = services.computeIfAbsent(name, it -> registry.discover(it, all -> {}));
+        return view.instances().stream()
+            .map(it -> it.id() + " " + it.value())
+            .sorted()
+            .collect(Collectors.joining(","));
+      }
+      default -> throw new IllegalArgumentException("unknown command " + words[0]);
+    }
+    return "ok";
+  }
+
+  private static Duration seconds(String word) {
+    return Duration.ofSeconds(Long.parseLong(word));
+  }
+
+  private Optional<Hold> acquire(String mode, String name, Duration ttl, Duration wait)
+      throws InterruptedException {
+    return switch (mode) {
+      case "lock" -> client.tryHold(name, wait, ttl);
+      case "read" -> client.openSession(ttl).readWriteLock(name).tryRead(wait);
+      case "write" -> client.openSession(ttl).readWriteLock(name).tryWrite(wait);
+      case "permit" -> client.openSession(ttl).semaphore(name, 2).tryAcquire(wait);
+      default -> {
+        LeaderElection election = client.campaign(name, client.name(), ttl, event -> {});
+        elections.put(name, election);
+        yield election.awaitLeadership(wait) ? election.leadership() : Optional.empty();
+      }
+    };
+  }
+
+  private String state(Hold hold) {
+    boolean isSignalled = risks.computeIfAbsent(hold, Hold::atRisk).isDone();
+    String rest = " " + hold.fencingToken() + (isSignalled ? " signalled" : "");
+    try {
+      long unused = hold.requireHeld();
+      return "alive" + rest;
+    } catch (LeaseLostException e) {
+      return (hold.isHeld() ? "at_risk" : "lost") + rest;
+    }
+  }
+}
