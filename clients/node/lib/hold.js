@@ -102,6 +102,7 @@ export class Hold {
   async run(work) {
     this.isInUse = true;
     try {
+      this.require();
       const result = await work(this);
       if (this.state === "lost" && !this.#release) throw this.#loss();
       return result;

@@ -2,7 +2,7 @@
 import { Cluster, encode } from "./cluster.js";
 import { NotAcquired, Refused } from "./errors.js";
 import { Hold } from "./hold.js";
-import { Leases, wholeSeconds } from "./leases.js";
+import { Lease, Leases, wholeSeconds } from "./leases.js";
 import { Queues } from "./queue.js";
 import { checkOptions, Settings } from "./settings.js";
 import { clock, Signal } from "./time.js";
@@ -84,8 +84,9 @@ class Client {
   /** @type {Api["register"]} */
   register = async (service, instance, value, options = {}) => {
     checkOptions(options, ["ttl"]);
+    if (typeof instance !== "string" || !instance) throw new TypeError("an instance needs a name");
     const [key, ttl] = [this.#servicePrefix(service) + instance, wholeSeconds(options.ttl)];
-    return this.#open(new Registration(this.#cluster, () => this.#queues.leases.add(ttl), key, value));
+    return this.#open(new Registration(this.#cluster, () => new Lease(ttl).start(this.#queues.leases), key, value));
   };
 
   close = () => (this.#closing ??= this.#close());

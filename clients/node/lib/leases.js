@@ -16,7 +16,7 @@ export function wholeSeconds(ttl = 10) {
   return Math.ceil(ttl);
 }
 
-/** Tracks one lease. Create it before the request that grants it is sent. */
+/** Tracks one lease with a new ID. */
 export class Lease {
   id = randomId();
   isGranted = false;
@@ -24,17 +24,23 @@ export class Lease {
   history = "";
   loss = "";
   changed = new Signal();
+  /** @type {Group | undefined} */
   #group;
   // The TTL counts from when the last acknowledged request was sent, since the cluster counts from a later time.
-  #sent = clock();
+  #sent = Infinity;
+
+  /** @param {number} ttl */
+  constructor(ttl) {
+    this.ttl = ttl;
+  }
 
   /**
-   * @param {number} ttl
-   * @param {Group} group
+   * Begins to count and to renew. Call it before each request that may grant the lease.
+   * @param {Leases} leases
    */
-  constructor(ttl, group) {
-    this.ttl = ttl;
-    this.#group = group;
+  start(leases) {
+    if (!this.#group) [this.#sent, this.#group] = [clock(), leases.add(this)];
+    return this;
   }
 
   get #lifetime() {
@@ -63,8 +69,8 @@ export class Lease {
    * @param {number} ttl
    */
   granted(ttl, history = "") {
-    if (clock() - this.#sent > this.ttl / 3 || (this.history && this.history !== history)) {
-      this.#group.due = 0;
+    if (this.#group && (clock() - this.#sent > this.ttl / 3 || (this.history && this.history !== history))) {
+      this.#group.due = Math.min(this.#group.due, clock() + 0.1);
       this.#group.changed.notify();
     }
     [this.isGranted, this.ttl, this.history] = [true, ttl || this.ttl, history];
@@ -86,7 +92,7 @@ export class Lease {
    */
   end(loss) {
     this.loss ||= loss;
-    this.#group.leases.delete(this);
+    this.#group?.leases.delete(this);
     this.changed.notify();
   }
 }
@@ -101,16 +107,13 @@ export class Leases {
     this.#cluster = cluster;
   }
 
-  /**
-   * Returns a lease with a new ID, which is renewed until it ends.
-   * @param {number} ttl
-   */
-  add(ttl) {
+  /** @param {Lease} lease */
+  add(lease) {
+    const { ttl } = lease;
     const group = this.#groups.get(ttl) ?? { leases: new Set(), due: clock() + ttl / 3, changed: new Signal() };
-    const lease = new Lease(ttl, group);
     group.leases.add(lease);
     if (!this.#groups.has(ttl)) void this.#keep(ttl, group);
-    return lease;
+    return group;
   }
 
   close() {
@@ -159,6 +162,8 @@ export class Leases {
    */
   async #renew(batch, seconds) {
     const leases = batch.filter((lease) => lease.state() !== "lost");
+    // After a suspension, their own timers are late.
+    for (const lease of leases) if (lease.state() === "at_risk") lease.changed.notify();
     const granted = new Set(leases.filter((lease) => lease.isGranted));
     const request = { lease_ids: leases.map((lease) => `${lease.id}`) };
     const [cluster, target, sent] = [this.#cluster, this.#cluster.target, clock()];

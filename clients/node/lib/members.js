@@ -41,6 +41,10 @@ export class Members {
     return /** @type {Member} */ (this.all[this.#index % this.all.length]);
   }
 
+  get isFailing() {
+    return this.#failures > 0;
+  }
+
   problems() {
     return Array.from(this.#problems, ([member, problem]) => `${member}: ${problem}`).join("; ");
   }

@@ -1,7 +1,7 @@
 // Keeps keys in the queues of locks, through the service leasehold.v1.Locks.
 import { encode, expectUnavailable, SILENCE_SECONDS } from "./cluster.js";
 import { Refused, textOf, Unavailable } from "./errors.js";
-import { randomId } from "./leases.js";
+import { Lease, randomId } from "./leases.js";
 import { Signal } from "./time.js";
 
 /**
@@ -54,6 +54,10 @@ class Stream {
   async #read() {
     const { cluster, attempts } = this.#queues;
     const request = { stream: this.id, heartbeats: true };
+    if (cluster.members.isFailing) {
+      await cluster.members.pause();
+      this.target = cluster.target;
+    }
     try {
       for await (const message of cluster.stream(this.target, "/leasehold/v1/locks/follow", request, SILENCE_SECONDS)) {
         if (this.isEnded || (this.isOpen && !attempts.size && !message.responses)) return;
@@ -99,7 +103,7 @@ export class Entry {
   constructor(queues, request) {
     this.#queues = queues;
     this.#request = request;
-    this.lease = queues.leases.add(request.ttl);
+    this.lease = new Lease(request.ttl);
     void this.#follow();
   }
 
@@ -123,6 +127,7 @@ export class Entry {
     const queues = this.#queues;
     const stream = await queues.stream();
     if (stream.isEnded || this.lease.loss) return null;
+    this.lease.start(queues.leases);
     queues.attempts.delete(this.#attempt);
     queues.attempts.set((this.#attempt = ++queues.lastAttempt), this);
     const request = {

@@ -57,6 +57,7 @@ withClient("an aborted waiter leaves the queue, and await using releases", async
   abort.abort(new Error("enough"));
   await assert.rejects(waiter, /enough/);
   await hold[Symbol.asyncDispose]();
+  await assert.rejects(hold.run(assert.fail), /released/);
   assert.ok((await client.withLock(name, { wait: 30 }, (later) => later.require())) > hold.token);
   await assert.rejects(client.campaign(name, ""), { name: "Refused", message: /needs a value/ });
 });

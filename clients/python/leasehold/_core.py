@@ -31,7 +31,8 @@ class Core:
         self.locks = Locks(self.cluster, Leases(self.cluster))
         self._resources: set[Resource] = set()
         self._process = os.getpid()
-        self._guard = threading.Lock()
+        # Reentrant for signal handlers.
+        self._guard = threading.RLock()
         self._is_stopped = False
         # A forked child would share the state of epoll with its parent.
         self._loop = asyncio.SelectorEventLoop(getattr(selectors, "PollSelector", selectors.SelectSelector)())
@@ -40,6 +41,9 @@ class Core:
     def _run(self) -> None:
         loop = self._loop
         loop.run_forever()
+        with self._guard:
+            # Work that was submitted last must start before it can be cancelled.
+            loop.run_until_complete(asyncio.sleep(0))
         while tasks := asyncio.all_tasks(loop):
             for task in tasks:
                 task.cancel()
@@ -93,16 +97,17 @@ class Core:
         return Observer(self.cluster, service_prefix(service), instances_of)
 
     def registrar(self, service: str, instance: str, value: str, ttl: float) -> Registrar:
+        if not instance:
+            raise ValueError("an instance needs a name")
         return Registrar(self.cluster, self.locks.leases, service_prefix(service) + instance, value, ttl)
 
     def close(self) -> Future[None]:
         async def close() -> None:
             await asyncio.gather(self.locks.close(), *(resource.close() for resource in list(self._resources)))
-            with self._guard:
-                if not self._is_stopped:
-                    self._is_stopped = True
-                    # Later, so that all submitted work has started and can be cancelled.
-                    self._loop.call_soon(self._loop.call_soon, self._loop.stop)
+            if not self._is_stopped:
+                self._is_stopped = True
+                # Later, so that the caller gets its result first.
+                self._loop.call_soon(self._loop.call_soon, self._loop.stop)
 
         return self.submit(close(), lambda: None)
 
@@ -133,6 +138,13 @@ class BaseHold:
         if self.state != "alive":
             raise self._claim.loss()
         return self.token
+
+    def _begin_work(self) -> None:
+        self._claim.is_in_use = True
+        if self.state != "alive":
+            loss = self._claim.loss()
+            self._core.release(self._claim)
+            raise loss
 
     def __repr__(self) -> str:
         return f"<Hold {self.name!r} token={self.token} {self.state}>"

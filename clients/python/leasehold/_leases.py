@@ -22,9 +22,9 @@ def whole_seconds(ttl: float) -> int:
 
 
 class Lease:
-    """Tracks one lease. Create it before the request that grants it is sent."""
+    """Tracks one lease with a new ID."""
 
-    def __init__(self, ttl: int, group: "_Group") -> None:
+    def __init__(self, ttl: int) -> None:
         self.id = 1 + secrets.randbelow(2**63 - 1)
         self.ttl = ttl
         self.is_granted = False
@@ -32,10 +32,16 @@ class Lease:
         self.history = ""
         self.loss = ""
         self.changed = Signal()
-        self._group = group
+        self._group: _Group | None = None
         self._process = os.getpid()
         # The TTL counts from when the last acknowledged request was sent, since the cluster counts from a later time.
-        self._sent = clock()
+        self._sent = math.inf
+
+    def start(self, leases: "Leases") -> None:
+        """Begin to count and to renew. Call it before each request that may grant the lease."""
+        if not self._group:
+            self._sent, self._group = clock(), leases.group(self.ttl)
+            self._group.leases.add(self)
 
     @property
     def _lifetime(self) -> float:
@@ -62,8 +68,8 @@ class Lease:
         """Note that the lease exists. The cluster may have raised its TTL."""
         is_urgent = clock() - self._sent > self.ttl / 3 or self.history not in ("", history)
         self.is_granted, self.ttl, self.history = True, ttl or self.ttl, history
-        if is_urgent:
-            self._group.renew_now()
+        if is_urgent and self._group:
+            self._group.renew_soon()
 
     def renewed(self, sent: float, history: str) -> None:
         if self.state != "lost" and self.history in ("", history):
@@ -73,7 +79,8 @@ class Lease:
     def end(self, loss: str) -> None:
         """Stop the renewals."""
         self.loss = self.loss or loss
-        self._group.leases.discard(self)
+        if self._group:
+            self._group.leases.discard(self)
         self.changed.notify()
 
 
@@ -85,8 +92,8 @@ class _Group:
         self.due = clock() + ttl / 3
         self.changed = Signal()
 
-    def renew_now(self) -> None:
-        self.due = 0
+    def renew_soon(self) -> None:
+        self.due = min(self.due, clock() + 0.1)
         self.changed.notify()
 
 
@@ -95,14 +102,11 @@ class Leases:
         self._cluster = cluster
         self._groups: dict[int, _Group] = {}
 
-    def add(self, ttl: int) -> Lease:
-        """Return a lease with a new ID, which is renewed until it ends."""
+    def group(self, ttl: int) -> _Group:
         if ttl not in self._groups:
             self._groups[ttl] = _Group(ttl)
             spawn(self._keep(ttl, self._groups[ttl]))
-        lease = Lease(ttl, self._groups[ttl])
-        self._groups[ttl].leases.add(lease)
-        return lease
+        return self._groups[ttl]
 
     async def _keep(self, ttl: int, group: _Group) -> None:
         members, failures = self._cluster.members, 0
@@ -133,6 +137,9 @@ class Leases:
             for lease in leases:
                 if lease.state == "lost":
                     lease.end(lease.loss)
+                elif lease.state == "at_risk":
+                    # After a suspension, its own timer is late.
+                    lease.changed.notify()
             was_granted = {lease: lease.is_granted for lease in leases if not lease.loss}
             request = {"lease_ids": [str(lease.id) for lease in was_granted]}
             member, history, sent = cluster.members.current, cluster.members.history, clock()

@@ -35,6 +35,9 @@ class _Stream:
 
     async def _read(self, locks: "Locks") -> None:
         cluster, request = locks.cluster, {"stream": self.id, "heartbeats": True}
+        if cluster.members.is_failing:
+            await cluster.members.pause()
+            self.member, self.history = cluster.members.current, cluster.members.history
         messages = cluster.stream(self.member, self.history, "/leasehold/v1/locks/follow", request, SILENCE_SECONDS)
         try:
             async with aclosing(messages):
@@ -66,7 +69,7 @@ class _Entry:
     """Keeps one key in the queue of a lock, under a lease of its own."""
 
     def __init__(self, locks: "Locks", request: Json, name: bytes) -> None:
-        self.lease: Lease = locks.leases.add(request["ttl"])
+        self.lease = Lease(request["ttl"])
         self.token = 0
         self.state = ""
         self.refusal: Refused | None = None
@@ -84,7 +87,7 @@ class _Entry:
             while self.lease.state != "lost":
                 async with cluster.calls.slots:
                     stream = await self._locks.stream()
-                    is_followed = not stream.ended.is_set() and await self._acquire(stream)
+                    is_followed = not stream.ended.is_set() and not self.lease.loss and await self._acquire(stream)
                 if is_followed:
                     await stream.ended.wait()
                 await cluster.members.pause()
@@ -97,6 +100,7 @@ class _Entry:
         locks.attempts.pop(self._attempt, None)
         self._attempt = next(locks.counter)
         locks.attempts[self._attempt] = self
+        self.lease.start(locks.leases)
         request = {**self._request, "attempt": self._attempt, "token": str(self.token), "stream": stream.id}
         try:
             status = await cluster.send(

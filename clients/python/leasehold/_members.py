@@ -44,6 +44,10 @@ class Members:
     def current(self) -> Member:
         return self.all[self._index % len(self.all)]
 
+    @property
+    def is_failing(self) -> bool:
+        return self._failures > 0
+
     def problems(self) -> str:
         return "; ".join(f"{member}: {problem}" for member, problem in self._problems.items())
 

@@ -52,7 +52,7 @@ class Signal:
         self._event.clear()
 
     async def wait(self, seconds: float = 3600) -> None:
-        timer = asyncio.get_running_loop().call_later(seconds, self.notify)
+        timer = asyncio.get_running_loop().call_later(min(seconds, 3600), self.notify)
         try:
             await self._event.wait()
         finally:

@@ -163,7 +163,8 @@ class Registrar:
     async def _ensure(self) -> Lease:
         call, lease = self._cluster.call, self._lease
         if not lease or lease.state == "lost":
-            lease = self._lease = self._leases.add(self._ttl)
+            lease = self._lease = Lease(self._ttl)
+            lease.start(self._leases)
             try:
                 granted = await call("/v3/lease/grant", {"ID": str(lease.id), "TTL": self._ttl})
                 lease.granted(int(granted["TTL"]))

@@ -35,13 +35,15 @@ class Opening(Generic[C]):
     """Is the result of a call, for ``await`` or ``async with``."""
 
     def __init__(self, open_: Callable[[], Coroutine[Any, Any, C]]) -> None:
-        self._open = open_
+        self._unused = [open_]
 
     def __await__(self) -> Generator[Any, None, C]:
-        return self._open().__await__()
+        if not self._unused:
+            raise RuntimeError("this result was used already; call the client again for each use")
+        return self._unused.pop()().__await__()
 
     async def __aenter__(self) -> C:
-        self._opened = await self._open()
+        self._opened = await self
         await self._opened.__aenter__()
         return self._opened
 
@@ -81,7 +83,7 @@ class Hold(BaseHold):
         await _finished(self._core.release(self._claim))
 
     async def __aenter__(self) -> Self:
-        self._claim.is_in_use = True
+        self._begin_work()
         self._task = asyncio.current_task()
         asyncio.wrap_future(self._claim.risk).add_done_callback(self._cancel)
         return self

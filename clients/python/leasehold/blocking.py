@@ -40,7 +40,7 @@ class Hold(BaseHold):
         self._core.release(self._claim).result()
 
     def __enter__(self) -> Self:
-        self._claim.is_in_use = True
+        self._begin_work()
         return self
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:

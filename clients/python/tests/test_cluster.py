@@ -87,6 +87,12 @@ class BlockingTest(unittest.TestCase):
             self.assertEqual(next(values), {})
         self.assertEqual(list(values), [])
 
+    def test_a_released_hold_guards_no_work(self):
+        with self.client.lock(self.name) as hold:
+            pass
+        with self.assertRaisesRegex(leasehold.LockLost, "released"), hold:
+            self.fail("the block ran")
+
     def test_a_refusal_has_the_clusters_text(self):
         self.assertRaisesRegex(leasehold.Refused, "needs a value", self.client.campaign, self.name, "")
 
@@ -126,6 +132,13 @@ class AsyncioTest(unittest.IsolatedAsyncioTestCase):
             await hold.wait_for_risk()
         async with self.client.lock(self.name, wait=30) as later:
             self.assertGreater(later.require(), hold.token)
+
+    async def test_the_result_of_a_call_serves_one_use(self):
+        lock = self.client.lock(self.name)
+        async with lock:
+            with self.assertRaisesRegex(RuntimeError, "call the client again"):
+                await lock
+        self.assertIsNone(await self.client.holder(self.name))
 
     async def test_an_observer_sees_the_leader(self):
         async with self.client.campaign(self.name, "me") as term, self.client.observe(self.name) as view:

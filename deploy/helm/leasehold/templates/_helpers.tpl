@@ -86,6 +86,13 @@ capabilities:
 {{- end -}}
 {{- end -}}
 
+{{/* Not empty if members replace themselves. Release 0.2 would reject the setting, even as false. */}}
+{{- define "leasehold.replacesMembers" -}}
+{{- $setting := dig "auto-replace-member" true .Values.settings | toString | lower -}}
+{{- if not (has $setting (list "true" "false")) }}{{ fail "settings.auto-replace-member must be true or false" }}{{ end -}}
+{{- if and (eq $setting "true") (not (hasPrefix "0.2." (toString .Values.image.tag))) }}true{{ end -}}
+{{- end -}}
+
 {{/* The value rolloutGuard, as far as this Kubernetes supports it. With --reuse-values, it may be missing. */}}
 {{- define "leasehold.rolloutGuard" -}}
 {{- $guard := .Values.rolloutGuard | default "hold" -}}

@@ -45,7 +45,7 @@ spec:
         oldObject.status.?conditions.orValue([]).exists(it, it.type == 'Ready' && it.status == 'True')
   validations:
     - expression: >-
-        !variables.isReadyMember || params.status.?readyReplicas.orValue(0) >= params.spec.replicas
+        !variables.isReadyMember || params.status.?availableReplicas.orValue(0) >= params.spec.replicas
       message: another member of Leasehold is not ready; the rollout continues once it is
     - expression: >-
         !variables.isReadyMember || params.spec.replicas == 0 ||

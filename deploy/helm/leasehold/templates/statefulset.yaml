@@ -102,7 +102,7 @@ spec:
               value: {{ include "leasehold.initialCluster" . }}
             - name: LEASEHOLD_INITIAL_CLUSTER_TOKEN
               value: {{ .Values.clusterToken | quote }}
-            {{- if not (hasKey .Values.settings "auto-replace-member") }}
+            {{- if include "leasehold.replacesMembers" . }}
             - name: LEASEHOLD_AUTO_REPLACE_MEMBER
               value: "true"
             {{- end }}
@@ -140,7 +140,7 @@ spec:
             - name: LEASEHOLD_AUTH_TOKEN
               value: {{ . | quote }}
             {{- end }}
-            {{- range $setting, $value := .Values.settings }}
+            {{- range $setting, $value := omit .Values.settings "auto-replace-member" }}
             - name: LEASEHOLD_{{ $setting | upper | replace "-" "_" }}
               value: {{ if kindIs "float64" $value }}{{ int64 $value | quote }}{{ else }}{{ $value | toString | quote }}{{ end }}
             {{- end }}

@@ -154,8 +154,7 @@ public final class LeaderLease {
       return false;
     }
     acknowledged.merge(follower, sentNanos, (one, other) -> one - other > 0 ? one : other);
-    long now = clock.nanoTime();
-    acknowledged.values().removeIf(sent -> now - sent > window.nanos());
+    acknowledged.values().removeIf(this::isOlderThanWindow);
     boolean isProven = false;
     for (long since : acknowledged.values()) {
       if (isMajority.test(one -> acknowledged.getOrDefault(one, since - 1) - since >= 0)) {
@@ -166,6 +165,11 @@ public final class LeaderLease {
       }
     }
     return isProven;
+  }
+
+  /** Returns whether a heartbeat was sent so long ago that its answer proves nothing. */
+  public boolean isOlderThanWindow(long sentNanos) {
+    return clock.nanoTime() - sentNanos > window.nanos();
   }
 
   private boolean mayHold(long term) {

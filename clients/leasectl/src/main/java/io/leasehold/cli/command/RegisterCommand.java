@@ -55,6 +55,9 @@ final class RegisterCommand {
   }
 
   private void run() {
+    if (!key.contains("/")) {
+      call.note("Warning: clients discover only keys of the form services/SERVICE/INSTANCE");
+    }
     Signals.hear(signal -> signalled.complete(true));
     try (LeaseClient client = call.client()) {
       do {
@@ -74,8 +77,11 @@ final class RegisterCommand {
   /** Waits for a signal, but only until a timeout or the completion of something else. */
   private boolean isSignalledWithin(Duration timeout, CompletableFuture<?> other) {
     var unused =
-        CompletableFuture.anyOf(signalled, other)
-            .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.anyOf(
+                signalled,
+                other
+                    .thenApply(done -> true)
+                    .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS))
             .join();
     return signalled.isDone();
   }

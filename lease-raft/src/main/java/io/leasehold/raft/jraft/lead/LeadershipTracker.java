@@ -77,6 +77,9 @@ public final class LeadershipTracker {
       stickiness.leadershipProven(lease.window().nanos());
       // JRaft counts its interval from the answer, so on a slow network heartbeats are too rare.
       renewIfDue(term);
+    } else if (lease.isOlderThanWindow(sentNanos) && leadsStill(term)) {
+      // Only a round can widen the window.
+      renewIfDue(term);
     }
   }
 
