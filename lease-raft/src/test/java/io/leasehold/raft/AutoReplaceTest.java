@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
 import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +9,7 @@ import io.leasehold.core.member.MemberChange;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -104,6 +106,25 @@ class AutoReplaceTest {
     cluster.forget("n3", "n4");
     assertThatThrownBy(() -> cluster.start("n3")).hasMessageContaining("was removed");
     cluster.awaitVoters("n1", "n2", "n4");
+  }
+
+  @Test
+  void aReplacementThatLeadsBeforeItKnowsThatItVotesCompletes() throws IOException {
+    found();
+    cluster.makeLeader("n1");
+    cluster.stop("n2");
+    cluster.assertGrants(2);
+    cluster.stop("n3");
+    cluster.stop("n1");
+    Path joining = Files.createFile(cluster.dataDirectory("n3").resolve("joining"));
+    Files.createFile(joining.resolveSibling("recorded"));
+
+    // Only n3 has the whole log.
+    CompletableFuture<Void> other = begin("n2");
+    cluster.start("n3");
+    resultOf(other);
+    assertThat(cluster.awaitLeader()).isEqualTo("n3");
+    await("the replacement completes").until(() -> !Files.exists(joining));
   }
 
   private void found() {

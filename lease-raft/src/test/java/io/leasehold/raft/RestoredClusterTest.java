@@ -99,6 +99,9 @@ class RestoredClusterTest {
         assertThat(cluster.member(name).clusterId()).isNotEqualTo(clusterId);
         assertThat(cluster.replica(name).state().history().id()).isNotIn(0L, history);
         assertThat(cluster.replica(name).state().history().predecessors()).containsExactly(history);
+        try (StateCopy again = cluster.replica(name).maintenance().copyState()) {
+          assertThat(again.summary().servedClusterId()).isEqualTo(cluster.member(name).clusterId());
+        }
         assertThat(key(cluster.replica(name), LOCK).createRevision()).isEqualTo(token);
         assertThat(cluster.replica(name).state().leases().get(LEASE)).isNotNull();
       }

@@ -42,7 +42,10 @@ record JraftMaintenance(
   @Override
   public StateCopy copyState() {
     long clusterId = ClusterIdentity.ofNew(cluster.token(), cluster.raftAddresses()).id();
-    return state.local().store().copy(clusterId, state.directory().space().freeBytes());
+    return state
+        .local()
+        .store()
+        .copy(clusterId, cluster.id(), state.directory().space().freeBytes());
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.leasehold.raft.proto.v1.RegisterReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -185,7 +186,8 @@ public final class ClusterJoin implements MembershipService.Self {
     isAdmitted = true;
     try {
       if (directory.isJoining()) {
-        while (!ask(peers(), true, true)) {
+        // By now this member may be the leader that has to answer.
+        while (!ask(peersAndSelf(), true, true)) {
           report("member {} is waiting to be added to the voters", config.name());
           pause();
         }
@@ -352,9 +354,7 @@ public final class ClusterJoin implements MembershipService.Self {
   }
 
   private boolean registered() throws RaftStartException, DataDirectoryException {
-    List<String> members = new ArrayList<>(peers());
-    members.add(config.name());
-    return ask(members, false, true);
+    return ask(peersAndSelf(), false, true);
   }
 
   /**
@@ -470,6 +470,10 @@ public final class ClusterJoin implements MembershipService.Self {
   /** Returns the names of the other members that have a name. */
   private List<String> peers() {
     return named().stream().filter(name -> !name.equals(config.name())).toList();
+  }
+
+  private List<String> peersAndSelf() {
+    return Stream.concat(peers().stream(), Stream.of(config.name())).toList();
   }
 
   private List<String> named() {

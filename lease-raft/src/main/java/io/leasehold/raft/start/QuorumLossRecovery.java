@@ -169,7 +169,9 @@ public final class QuorumLossRecovery implements AutoCloseable {
   public StateCopy copyState() throws RaftStartException {
     try (RocksStateStore whole = RocksStateStore.open(wholeState())) {
       return whole.copy(
-          ClusterIdentity.ofNew(cluster.token(), cluster.raftAddresses()).id(), Long.MAX_VALUE);
+          ClusterIdentity.ofNew(cluster.token(), cluster.raftAddresses()).id(),
+          cluster.id(),
+          Long.MAX_VALUE);
     } catch (StateStoreException e) {
       throw new RaftStartException(directory.root() + ": " + e.getMessage(), e);
     }

@@ -118,7 +118,7 @@ public record RestoredMember(
 
   /** Clients know a history without an ID by its cluster ID, and follow it to its successor. */
   private String fullOrigin(StateSource source) throws IOException {
-    long formerCluster = source.summary().clusterId();
+    long formerCluster = source.summary().servedClusterId();
     return formerCluster == 0 || RestoredStateWriter.hasHistoryId(source)
         ? origin
         : ClusterIdentity.originInCluster(origin, formerCluster);

@@ -13,11 +13,18 @@ public interface StateSource {
    * Identifies the state's cluster and its position in history.
    *
    * @param clusterId the ID that follows from the token and the members of the cluster
+   * @param servedClusterId the ID that its clients saw, which differs after a restore
    * @param revision of the key space
    * @param keysHash of everything that was ever written to it; 0 if that is not known
    * @param clusterVersion the version that a member has to understand to read the records
    */
-  record Summary(long clusterId, long revision, long keysHash, int clusterVersion) {}
+  record Summary(
+      long clusterId, long servedClusterId, long revision, long keysHash, int clusterVersion) {
+    /** Describes the state of a cluster that was never restored. */
+    public Summary(long clusterId, long revision, long keysHash, int clusterVersion) {
+      this(clusterId, clusterId, revision, keysHash, clusterVersion);
+    }
+  }
 
   Summary summary();
 

@@ -491,9 +491,10 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
    * Copies the state, to be closed by the caller. Any thread; blocks until done. Commits continue.
    *
    * @param clusterId the ID that follows from the token and the members of the cluster
+   * @param servedClusterId the ID that clients see
    * @param usableBytes how many bytes may still be written to the disk
    */
-  public StateCopy copy(long clusterId, long usableBytes) {
+  public StateCopy copy(long clusterId, long servedClusterId, long usableBytes) {
     long stateBytes = sizeBytes();
     if (usableBytes <= stateBytes) {
       throw new StateStoreException(
@@ -503,7 +504,8 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
               + " more bytes, but the disk has only "
               + usableBytes);
     }
-    return BackupStateCopy.of(database, StateFiles.copy(dir, copies.incrementAndGet()), clusterId);
+    return BackupStateCopy.of(
+        database, StateFiles.copy(dir, copies.incrementAndGet()), clusterId, servedClusterId);
   }
 
   /** Returns the size of the state on disk and in memtables, in bytes. Any thread. */

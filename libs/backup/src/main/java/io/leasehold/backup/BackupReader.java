@@ -68,6 +68,9 @@ public final class BackupReader implements StateSource, Closeable {
       this.summary =
           new Summary(
               description.getClusterId(),
+              description.getServedClusterId() != 0
+                  ? description.getServedClusterId()
+                  : description.getClusterId(),
               description.getRevision(),
               description.getKeysHash(),
               description.getClusterVersion());

@@ -138,6 +138,7 @@ public final class BackupWriter {
             .setLayout(LAYOUT)
             .setSavedMillis(savedMillis)
             .setClusterId(summary.clusterId())
+            .setServedClusterId(summary.servedClusterId())
             .setRevision(summary.revision())
             .setKeysHash(summary.keysHash())
             .setClusterVersion(summary.clusterVersion())

@@ -78,7 +78,12 @@ final class RandomState implements StateSource {
     revision++;
     changes.add(new KeyEvent.Deleted(ByteArray.utf8("gone"), revision));
     summary =
-        new Summary(random.nextLong(), revision + bump, random.nextLong(), ClusterVersion.NEWEST);
+        new Summary(
+            random.nextLong(),
+            random.nextLong(),
+            revision + bump,
+            random.nextLong(),
+            ClusterVersion.NEWEST);
   }
 
   List<LeaseRecord> leases() {

@@ -97,7 +97,8 @@ public final class BackupStateCopy implements StateCopy {
    * @param dir a directory that does not exist
    * @param clusterId see {@link Summary#clusterId}
    */
-  public static BackupStateCopy of(Database database, Path dir, long clusterId) {
+  public static BackupStateCopy of(
+      Database database, Path dir, long clusterId, long servedClusterId) {
     try (DatabaseSnapshot snapshot = database.snapshot()) {
       StoredKeys stored = new StoredKeys(snapshot);
       Numbers numbers = stored.numbers();
@@ -109,7 +110,9 @@ public final class BackupStateCopy implements StateCopy {
               });
       BackupStateCopy copy =
           new BackupStateCopy(
-              dir, new Summary(clusterId, numbers.revision(), numbers.hash(), clusterVersion));
+              dir,
+              new Summary(
+                  clusterId, servedClusterId, numbers.revision(), numbers.hash(), clusterVersion));
       try {
         copy.takeRecords(stored);
         copy.takeChanges(

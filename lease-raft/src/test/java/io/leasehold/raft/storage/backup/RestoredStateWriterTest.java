@@ -112,7 +112,7 @@ class RestoredStateWriterTest {
         commit(store);
         Path one;
         Path other;
-        try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE)) {
+        try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
           assertThat(copy.summary().revision()).isEqualTo(machine.revision());
           one = restored("one-" + seed, copy);
           other = restored("other-" + seed, copy);
@@ -160,7 +160,7 @@ class RestoredStateWriterTest {
       machine.apply(1, new Command.ChangeMembers(new MemberChange.Found(List.of(founder))));
       machine.apply(1, new Command.SetAlarm(3, Alarm.NO_SPACE, true));
       commit(store);
-      try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE);
+      try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);
           RocksStateStore restored = RocksStateStore.open(restored("restored", copy))) {
         LeaseStateMachine next = machine(restored);
         assertThat(next.members()).isEmpty();
@@ -187,7 +187,7 @@ class RestoredStateWriterTest {
             .isInstanceOf(Outcome.AuthAnswered.class);
       }
       commit(store);
-      try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE);
+      try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);
           RocksStateStore restored = RocksStateStore.open(restored("restored", copy))) {
         AuthState auth = machine(restored).auth();
         assertThat(auth.mode()).isEqualTo(AuthMode.ON);
@@ -206,7 +206,7 @@ class RestoredStateWriterTest {
       store.putLease(8, 60_000, 90_000, 5);
       store.putLease(9, 60_000, 90_000);
       commit(store);
-      try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE);
+      try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);
           RocksStateStore restored = RocksStateStore.open(restored("restored", copy))) {
         List<List<Long>> leases = new ArrayList<>();
         restored.forEachLease(
@@ -233,12 +233,12 @@ class RestoredStateWriterTest {
       apply(machine, 9, new Command.Revoke(LeaseIds.of(8), RevokeCause.EXPIRED, 1));
       commit(store);
       Path first;
-      try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE)) {
+      try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
         first = restored("first", copy);
       }
       // Once more, since the events have different indexes in a restored state.
       try (RocksStateStore again = RocksStateStore.open(first);
-          StateCopy copy = again.copy(CLUSTER_ID, Long.MAX_VALUE);
+          StateCopy copy = again.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);
           RocksStateStore second = RocksStateStore.open(restored("second", copy))) {
         LeaseStateMachine restored = machine(second);
         assertThat(restored.leases().get(7).holder()).isEqualTo(web);
@@ -297,11 +297,11 @@ class RestoredStateWriterTest {
       machine(store).apply(1, new Command.Grant(7, 60_000));
       commit(store);
       Path first;
-      try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE)) {
+      try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
         first = restored("first", copy);
       }
       try (RocksStateStore again = RocksStateStore.open(first);
-          StateCopy copy = again.copy(CLUSTER_ID, Long.MAX_VALUE)) {
+          StateCopy copy = again.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
         Path dir = temp.resolve("second");
         RestoredStateWriter.write(
             dir, temp.resolve("second-snapshot"), copy, new RestoreMarker(Long.MAX_VALUE, 5), 1, 1);
@@ -325,7 +325,7 @@ class RestoredStateWriterTest {
               Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(key), false))));
       commit(store);
       List<KeyEvent> changes = new ArrayList<>();
-      try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE)) {
+      try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
         copy.forEachChange(changes::add);
       }
       assertThat(changes).containsExactly(new KeyEvent.Deleted(key, 3));
@@ -337,7 +337,7 @@ class RestoredStateWriterTest {
     Path dir = temp.resolve("state");
     try (RocksStateStore store = RocksStateStore.open(dir)) {
       commit(store);
-      try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE)) {
+      try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
         assertThat(copy.summary().revision()).isEqualTo(1);
         assertThat(files()).hasSize(2);
       }
