@@ -52,6 +52,7 @@ import io.leasehold.server.lease.RenewalContext;
 import io.leasehold.server.lease.RenewalsService;
 import io.leasehold.server.lock.ClientKeyAccess;
 import io.leasehold.server.lock.ElectionService;
+import io.leasehold.server.lock.HandOverNotifier;
 import io.leasehold.server.lock.KeyAccess;
 import io.leasehold.server.lock.LockClaims;
 import io.leasehold.server.lock.LockContext;
@@ -332,7 +333,14 @@ final class ClientServices implements ClientPort.Services {
             config.watchProgressMillis()),
         new LocksService(
             new LockContext(
-                proposer, lockClaims, keysOf, headers, openStreams, threads.router, auth.watches()),
+                proposer,
+                lockClaims,
+                replica.state().locks(),
+                keysOf,
+                headers,
+                openStreams,
+                threads.router,
+                auth.watches()),
             loops),
         new LockService(keysOf, headers, openStreams),
         new ElectionService(keysOf, headers, openStreams));
@@ -410,19 +418,31 @@ final class ClientServices implements ClientPort.Services {
    * @param servingChanged runs when this member falls behind, and when it keeps up again
    */
   void start(Runnable servingChanged) {
+    HandOverNotifier handOvers =
+        new HandOverNotifier(replica, lockClaims, router, environment.wallClock(), threads.router);
     replica
         .state()
         .onKeyChange(
             new KeyListeners(
                 List.of(
                     lockClaims, keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener()),
-                events::skipped));
+                () -> {
+                  events.skipped();
+                  handOvers.stateChanged();
+                }));
     // Covers revisions applied between the creation of the hub and its first change.
     watchHub.reset(replica.state().revision());
     Consumer<EntryEvents> buffer = events::applied;
-    replica.state().onEvents(buffer.andThen(leaseEnds).andThen(holders::applied));
+    replica
+        .state()
+        .onEvents(
+            buffer
+                .andThen(leaseEnds)
+                .andThen(holders::applied)
+                .andThen(applied -> handOvers.stateChanged()));
     events.start(threads.insight);
     router.start();
+    handOvers.start();
     catchUp.start();
     progress.start(threads.router, config.electionTimeoutMillis(), servingChanged);
     catchUp.whenOver(quota::caughtUp);

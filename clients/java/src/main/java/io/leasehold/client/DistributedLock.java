@@ -314,6 +314,22 @@ public final class DistributedLock implements Lock {
         });
   }
 
+  /**
+   * As {@link Hold#handOverRequested}.
+   *
+   * @throws IllegalMonitorStateException if this thread does not have the lock
+   */
+  public CompletableFuture<HandOverRequest> handOverRequested() {
+    HeldKey key = ownKey();
+    return key.core().told(key.handOver());
+  }
+
+  /** Returns whether the lock is held in this session, and its holder was asked to hand over. */
+  public boolean isHandOverRequested() {
+    HeldKey key = held;
+    return key != null && key.handOver().isDone();
+  }
+
   private HeldKey ownKey() {
     HeldKey key = held;
     if (key == null) {

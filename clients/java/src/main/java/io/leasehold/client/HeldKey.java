@@ -39,6 +39,11 @@ final class HeldKey {
   private final RunningWork works = new RunningWork();
 
   private final CompletableFuture<LossReason> ended = new CompletableFuture<>();
+  private final CompletableFuture<HandOverRequest> handOver;
+
+  /** Whether the holder's code has asked for requests to hand over. */
+  private volatile boolean heedsHandOver;
+
   private final AtomicBoolean isReleased = new AtomicBoolean();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
 
@@ -56,6 +61,7 @@ final class HeldKey {
     this.session = session;
     this.core = session.core();
     this.entry = entry;
+    this.handOver = entry.handOver();
     this.sinceNanos = core.clock().nanoTime();
     this.monitor = new HeldKeyMonitor(core, entry, this::end);
   }
@@ -281,6 +287,21 @@ final class HeldKey {
       alarm.run();
     }
     return risk;
+  }
+
+  /** Completes when the holder is asked to hand over; on a thread that must not be blocked. */
+  CompletableFuture<HandOverRequest> handOver() {
+    return handOver;
+  }
+
+  /** As {@link #handOver}, for the holder's code, which from now on decides when to release. */
+  CompletableFuture<HandOverRequest> heedHandOver() {
+    heedsHandOver = true;
+    return handOver;
+  }
+
+  boolean heedsHandOver() {
+    return heedsHandOver;
   }
 
   /** Counts as released from now on; deletes nothing. */

@@ -170,6 +170,22 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
+   * Returns a future that completes when the holder is asked to hand over: finish the current step,
+   * and release. It never completes otherwise. Call this once and keep the future.
+   *
+   * <p>A leader resigns by itself when it is asked, unless this or {@link #isHandOverRequested} was
+   * called before.
+   */
+  public CompletableFuture<HandOverRequest> handOverRequested() {
+    return held.core().told(held.heedHandOver());
+  }
+
+  /** Returns whether the holder was asked to hand over; see {@link #handOverRequested}. */
+  public boolean isHandOverRequested() {
+    return held.heedHandOver().isDone();
+  }
+
+  /**
    * Asks the cluster whether this is held, and does not rely on a clock.
    *
    * <p>For virtual machines that may be paused or migrated, which stops all their clocks. It costs

@@ -45,6 +45,7 @@ public final class LeaderElection implements AutoCloseable {
   private final WaitQueue queue;
   private final Bytes value;
   private final Duration ttl;
+  private final Priority priority;
   private final ExecutorService standing;
   private final ExecutorService told;
   private final EventQueue<ElectionEvent> events;
@@ -77,11 +78,17 @@ public final class LeaderElection implements AutoCloseable {
   private volatile boolean isClosedByListener;
 
   private LeaderElection(
-      ClientContext core, String name, Bytes value, Duration ttl, ElectionListener listener) {
+      ClientContext core,
+      String name,
+      Bytes value,
+      Duration ttl,
+      Priority priority,
+      ElectionListener listener) {
     this.core = core;
     this.queue = WaitQueue.of(name, Mode.CANDIDATE, 1);
     this.value = value;
     this.ttl = ttl;
+    this.priority = priority;
     this.standing = Executors.newSingleThreadExecutor(daemon("leasehold-election-" + name));
     ThreadFactory listening = daemon("leasehold-election-events-" + name);
     this.told =
@@ -96,11 +103,16 @@ public final class LeaderElection implements AutoCloseable {
   }
 
   static LeaderElection start(
-      ClientContext core, String name, Bytes value, Duration ttl, ElectionListener listener) {
+      ClientContext core,
+      String name,
+      Bytes value,
+      Duration ttl,
+      Priority priority,
+      ElectionListener listener) {
     if (ttl.isNegative() || ttl.isZero()) {
       throw new IllegalArgumentException("a TTL must be longer than nothing: " + ttl);
     }
-    LeaderElection election = new LeaderElection(core, name, value, ttl, listener);
+    LeaderElection election = new LeaderElection(core, name, value, ttl, priority, listener);
     election.standing.execute(election::standAgainAndAgain);
     return election;
   }
@@ -157,7 +169,8 @@ public final class LeaderElection implements AutoCloseable {
 
   private void stand(Session under) throws InterruptedException {
     KeptLease lease = under.lease();
-    QueueWaiter waiter = new QueueWaiter(under, lease, queue, 0, withdrawn -> {}, value);
+    QueueWaiter waiter =
+        new QueueWaiter(under, lease, queue, 0, withdrawn -> {}, value).withPriority(priority);
     QueueEntry entry = requireNonNull(waiter.await(WaitTimeout.endless(core.clock()), true));
     refusals.succeeded();
     CompletableFuture<LossReason> lost = under.whenLost(lease);
@@ -217,6 +230,17 @@ public final class LeaderElection implements AutoCloseable {
     events.tell(new Elected(entry.createRevision()));
     CompletableFuture<Void> listening = under.work().begin(requireNonNull(listenerThread));
     under.addDirect(risks);
+    var unusedRequest =
+        term.handOver()
+            .thenAccept(
+                request -> {
+                  if (!term.heedsHandOver()) {
+                    boolean unused =
+                        resign.complete(
+                            "asked to hand over"
+                                + (request.reason().isEmpty() ? "" : ": " + request.reason()));
+                  }
+                });
     String reason = "closed";
     try {
       Object unused = CompletableFuture.anyOf(term.ended(), resign, closed).get();

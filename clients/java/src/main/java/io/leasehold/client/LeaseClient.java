@@ -194,7 +194,22 @@ public final class LeaseClient implements AutoCloseable {
    */
   public LeaderElection campaign(
       String name, String value, Duration ttl, ElectionListener listener) {
-    return LeaderElection.start(clusters.ofName(name), name, Bytes.of(value), ttl, listener);
+    return campaign(name, value, ttl, Priority.NONE, listener);
+  }
+
+  /**
+   * Campaigns as above, and asks a leader of lower priority to hand over. etcd has no priorities,
+   * which is logged.
+   */
+  public LeaderElection campaign(
+      String name, String value, Duration ttl, Priority priority, ElectionListener listener) {
+    return LeaderElection.start(
+        clusters.ofName(name), name, Bytes.of(value), ttl, priority, listener);
+  }
+
+  /** Begins a request that the holder of a lock, or the leader of an election, release it. */
+  public HandOver handOver(String name) {
+    return new HandOver(clusters.ofName(name).handOvers(), Bytes.of(name));
   }
 
   /**

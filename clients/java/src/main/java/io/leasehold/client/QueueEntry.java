@@ -80,7 +80,7 @@ final class QueueEntry {
       LockService.Request request,
       KeptLease lease,
       LockService.Ticket ticket) {
-    long token = ticket.joined().join().token();
+    long token = ticket.token();
     QueueEntry entry =
         new QueueEntry(
             core, queue, lease, request.key().bytes(), request.history(), token, Rank.UNCLEAR);
@@ -372,6 +372,14 @@ final class QueueEntry {
   /** Completes when the held key is gone; with UNSUPPORTED if only a watch can detect that. */
   CompletableFuture<Outcome> ended() {
     return ticket == null ? CompletableFuture.completedFuture(Outcome.UNSUPPORTED) : ticket.ended();
+  }
+
+  /**
+   * Returns a direct future that completes when the holder is asked to hand over. Only the service
+   * can report that.
+   */
+  CompletableFuture<HandOverRequest> handOver() {
+    return ticket == null ? new CompletableFuture<>() : ticket.handOver();
   }
 
   /** Stops following the key. */

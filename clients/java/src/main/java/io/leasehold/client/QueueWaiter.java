@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Joins a wait queue under a session's lease and waits for its turn. Removes the entry if the wait
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * fencing token exceeds all tokens of the former history.
  */
 final class QueueWaiter {
+  private static final Logger LOG = LoggerFactory.getLogger(QueueWaiter.class);
+
   private final Session session;
   private final ClientContext core;
   private final KeptLease lease;
@@ -25,6 +29,8 @@ final class QueueWaiter {
   private final Bytes key;
   private final Consumer<QueueEntryCleanup> withdrawn;
   private final Bytes value;
+
+  private Priority priority = Priority.NONE;
 
   /** Whether an entry of a former history was given up. */
   private boolean isRejoining;
@@ -65,6 +71,11 @@ final class QueueWaiter {
     this.key = lockKey.bytes();
     this.withdrawn = withdrawn;
     this.value = value;
+  }
+
+  QueueWaiter withPriority(Priority newPriority) {
+    priority = newPriority;
+    return this;
   }
 
   /** As {@link #await}, and records the wait in the client's metrics. */
@@ -123,7 +134,9 @@ final class QueueWaiter {
   private @Nullable QueueEntry awaitService(long history, WaitTimeout timeout, boolean isToWait)
       throws InterruptedException {
     Wait wait = !isToWait ? Wait.NONE : timeout.isEndless() ? Wait.IN_QUEUE : Wait.THROUGH_OUTAGES;
-    LockService.Request request = new LockService.Request(lockKey, value, null, wait, history);
+    LockService.Request request =
+        new LockService.Request(
+            lockKey, value, null, wait, history, priority.level(), priority.afterMillis());
     LockService.Ticket ticket = core.locks().acquire(request);
     boolean isMine = false;
     Outcome outcome;
@@ -198,6 +211,11 @@ final class QueueWaiter {
 
   private @Nullable QueueEntry awaitRecipe(WaitTimeout timeout, boolean isToWait)
       throws InterruptedException {
+    if (priority.level() != 0) {
+      LOG.warn(
+          "{} waits without its priority: the cluster is etcd, has members of 0.2, or was just restored",
+          key);
+    }
     for (QueueEntry entry = take(timeout); entry != null; entry = take(timeout)) {
       session.queueKeys().claim(entry);
       boolean isMine = false;

@@ -234,7 +234,8 @@ final class HeldKeyTest {
   @Test
   void leaderWhoseKeyIsDeletedIsDeposedAndCampaignsAgain() {
     List<ElectionEvent> heard = new CopyOnWriteArrayList<>();
-    LeaderElection leader = LeaderElection.start(cluster, "e", Bytes.of("me"), TTL, heard::add);
+    LeaderElection leader =
+        LeaderElection.start(cluster, "e", Bytes.of("me"), TTL, Priority.NONE, heard::add);
     cluster.awaitThat("it leads", leader::isLeader);
     long token = leader.fencingToken();
     cluster.delete(cluster.queue("e/").get(0).key().text());

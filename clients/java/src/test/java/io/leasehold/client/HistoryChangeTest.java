@@ -240,7 +240,7 @@ final class HistoryChangeTest {
   void aLeaderOfALaterTermIsDeposedAndElectedWithANewToken() throws Exception {
     BlockingQueue<ElectionEvent> events = new LinkedBlockingQueue<>();
     try (LeaderElection election =
-        LeaderElection.start(cluster, "e", Bytes.of("me"), TTL, events::add)) {
+        LeaderElection.start(cluster, "e", Bytes.of("me"), TTL, Priority.NONE, events::add)) {
       assertThat(events.take()).isInstanceOf(ElectionEvent.Elected.class);
       Backup backup = cluster.backup();
       election.resign();

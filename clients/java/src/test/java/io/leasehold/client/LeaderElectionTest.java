@@ -39,7 +39,7 @@ final class LeaderElectionTest {
   }
 
   private LeaderElection candidate(String value, ElectionListener listener) {
-    return LeaderElection.start(cluster, "e", Bytes.of(value), TTL, listener);
+    return LeaderElection.start(cluster, "e", Bytes.of(value), TTL, Priority.NONE, listener);
   }
 
   private LeaderElection leader() {
@@ -263,9 +263,11 @@ final class LeaderElectionTest {
   void aCandidateThatCouldNotResignCanBeClosedWhileItWaits() throws Exception {
     // A lease that outlives the request by which its key is deleted.
     Duration ttl = Duration.ofMinutes(10);
-    LeaderElection first = LeaderElection.start(cluster, "e", Bytes.of("me"), ttl, heard::add);
+    LeaderElection first =
+        LeaderElection.start(cluster, "e", Bytes.of("me"), ttl, Priority.NONE, heard::add);
     cluster.awaitThat("it leads", first::isLeader);
-    LeaderElection second = LeaderElection.start(cluster, "e", Bytes.of("other"), ttl, event -> {});
+    LeaderElection second =
+        LeaderElection.start(cluster, "e", Bytes.of("other"), ttl, Priority.NONE, event -> {});
     cluster.awaitThat("both stand", () -> cluster.queue("e/").size() == 2);
     int commits = cluster.asked(Kind.COMMIT);
     cluster.fallSilent();
@@ -308,7 +310,9 @@ final class LeaderElectionTest {
   @Test
   void aCandidateWithoutATtlIsRefusedAtOnce() {
     assertThatThrownBy(
-            () -> LeaderElection.start(cluster, "e", Bytes.of("me"), Duration.ZERO, heard::add))
+            () ->
+                LeaderElection.start(
+                    cluster, "e", Bytes.of("me"), Duration.ZERO, Priority.NONE, heard::add))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

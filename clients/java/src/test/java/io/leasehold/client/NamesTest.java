@@ -59,9 +59,10 @@ final class NamesTest {
   @Test
   void electionsWithNestedNamesAreIndependent() {
     LeaderElection inner =
-        LeaderElection.start(cluster, "e/eu", Bytes.of("inner"), TTL, event -> {});
+        LeaderElection.start(cluster, "e/eu", Bytes.of("inner"), TTL, Priority.NONE, event -> {});
     cluster.awaitThat("the inner one leads", inner::isLeader);
-    LeaderElection outer = LeaderElection.start(cluster, "e", Bytes.of("outer"), TTL, event -> {});
+    LeaderElection outer =
+        LeaderElection.start(cluster, "e", Bytes.of("outer"), TTL, Priority.NONE, event -> {});
     cluster.awaitThat("the outer one leads", outer::isLeader);
     LeaderView view = LeaderView.start(cluster, "e", leader -> {});
     assertThat(view.leader()).map(Leader::value).contains("outer");

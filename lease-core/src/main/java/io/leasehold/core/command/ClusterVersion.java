@@ -41,7 +41,8 @@ public final class ClusterVersion {
 
   /**
    * Log schema 8, in which locks are acquired and released; rows of the state that record recent
-   * releases, the attempt of a lock's key, and that a lease came with a lock.
+   * releases, the attempt of a lock's key, that a lease came with a lock, priorities and
+   * hand-overs.
    */
   public static final int LOCKS = 5;
 

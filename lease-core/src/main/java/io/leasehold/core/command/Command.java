@@ -48,7 +48,6 @@ public sealed interface Command {
    * @param attempt higher than that of each earlier request for the key; 0 if the client does not
    *     count
    * @param token if not 0, only the key of this create revision is wanted, and none is created
-   * @param waits whether to queue when the lock is taken
    */
   record Acquire(
       QueueRule rule,
@@ -58,7 +57,7 @@ public sealed interface Command {
       @Nullable Grant grant,
       long attempt,
       long token,
-      boolean waits)
+      AcquireOptions options)
       implements Command {
     public Acquire {
       if (leaseId == 0 || (grant != null && grant.leaseId() != leaseId) || rule.isNested()) {
@@ -73,6 +72,44 @@ public sealed interface Command {
       return rule.key(leaseId, number);
     }
   }
+
+  /**
+   * Asks the holder of a lock to release it, and moves waiters behind the one that is to be next.
+   * Needs {@link ClusterVersion#LOCKS}.
+   *
+   * @param leaseId the holder's
+   * @param token the holder's; 0 if the waiter claims its priority, against any holder
+   * @param toToken of the waiter that is to be next; 0 for any
+   * @param withinMillis when {@link StopRenewals} is to follow; 0 for never
+   */
+  record HandOver(
+      ByteArray name, long leaseId, long token, long toToken, String reason, long withinMillis)
+      implements Command {
+    public HandOver {
+      if (token < 0 || toToken < 0 || (token == 0 && (toToken == 0 || withinMillis != 0))) {
+        throw new IllegalArgumentException(
+            "a hand-over needs the token of the holder or of a waiter");
+      }
+      if (withinMillis < 0 || withinMillis > TTL_MAX_MILLIS) {
+        throw new IllegalArgumentException("the deadline is out of range: " + withinMillis);
+      }
+    }
+
+    public static HandOver byPriority(ByteArray name, long waiterToken) {
+      return new HandOver(name, 0, 0, waiterToken, "", 0);
+    }
+
+    /** Returns the prefix of the lock's keys. */
+    public ByteArray prefix() {
+      return new QueueRule(name, QueueRule.Mode.EXCLUSIVE, 1).rivals().get(0);
+    }
+  }
+
+  /**
+   * Ends the renewals of a lease whose holder has missed the deadline of a hand-over. Does nothing
+   * unless the key still has its token and a deadline. Needs {@link ClusterVersion#LOCKS}.
+   */
+  record StopRenewals(long leaseId, ByteArray key, long token) implements Command {}
 
   /**
    * Deletes the key of a lock. Needs {@link ClusterVersion#LOCKS}.

@@ -69,6 +69,27 @@ public sealed interface Outcome {
   record LockDecided(LockState state, long token, long attempt, boolean isNew, long revision)
       implements Outcome {}
 
+  /**
+   * A request to hand over, or its deadline, was decided.
+   *
+   * @param isTold whether the holder's client can be told
+   * @param steppedBack the number of waiters that have a new revision
+   */
+  record HandOverDecided(HandOverResult result, boolean isTold, int steppedBack)
+      implements Outcome {}
+
+  /** Lists the results of a request to hand over. Only the first has changed anything. */
+  enum HandOverResult {
+    DONE,
+    NOT_HELD,
+    NO_SUCH_WAITER,
+    /** A waiter ahead cannot step back. */
+    WAITER_AHEAD,
+    TOO_MANY_AHEAD,
+    /** There is a deadline, and the holder cannot be told. */
+    NOT_TOLD
+  }
+
   /** Lists what an acquire or a release finds; {@code locks.proto} explains each. */
   enum LockState {
     HELD,

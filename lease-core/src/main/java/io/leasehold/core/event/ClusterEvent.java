@@ -1,6 +1,7 @@
 package io.leasehold.core.event;
 
 import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.lease.Holder;
 import java.util.List;
@@ -39,6 +40,15 @@ public sealed interface ClusterEvent {
    * @param by who did that; the holder itself when it releases a lock
    */
   record KeyDetached(long leaseId, Holder holder, Attachment key, EndCause cause, ClientIdentity by)
+      implements ClusterEvent {}
+
+  /**
+   * A holder was asked to hand over.
+   *
+   * @param isOverdue whether this is the end of the request's deadline, and of the lease's renewals
+   */
+  record HandOverAsked(
+      long leaseId, Holder holder, Attachment key, HandOverRecord request, boolean isOverdue)
       implements ClusterEvent {}
 
   /** A member has become leader. */

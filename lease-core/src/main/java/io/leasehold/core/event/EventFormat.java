@@ -21,6 +21,8 @@ final class EventFormat {
   /** Precedes the events of each entry in a merged record. */
   static final int ENTRY = 9;
 
+  static final int HAND_OVER_ASKED = 10;
+
   /** Precedes each item of a list, and follows the last. */
   static final int NEXT = 1;
 

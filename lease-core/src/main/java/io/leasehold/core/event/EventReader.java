@@ -2,6 +2,7 @@ package io.leasehold.core.event;
 
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Description;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Holder;
@@ -89,6 +90,15 @@ public final class EventReader {
         Holder holder = holder();
         tell(ordinal, new ClusterEvent.KeyDetached(leaseId, holder, attachment(), cause, by));
       }
+      case EventFormat.HAND_OVER_ASKED ->
+          tell(
+              ordinal,
+              new ClusterEvent.HandOverAsked(
+                  in.getLong(),
+                  holder(),
+                  attachment(),
+                  new HandOverRecord(number(), text(), client(), bytes(), in.getLong(), number()),
+                  in.get() != 0));
       case EventFormat.LEADER_CHANGED ->
           tell(ordinal, new ClusterEvent.LeaderChanged(number(), text()));
       case EventFormat.MEMBER_REGISTERED ->

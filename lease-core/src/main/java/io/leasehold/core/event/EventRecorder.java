@@ -1,6 +1,7 @@
 package io.leasehold.core.event;
 
 import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.event.EntryEvents.EndedLeases;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.AttachmentListener;
@@ -161,6 +162,16 @@ public final class EventRecorder implements AttachmentListener {
       kept.putLong(leaseId);
       kept.putHolder(holderOf(leaseId));
       kept.putAttachment(attachment);
+    }
+  }
+
+  /** See {@link ClusterEvent.HandOverAsked}. */
+  public void handOverAsked(
+      long leaseId, Attachment key, HandOverRecord request, boolean isOverdue) {
+    if (isRecording) {
+      begin(kept, EventFormat.HAND_OVER_ASKED);
+      kept.putHandOver(
+          new ClusterEvent.HandOverAsked(leaseId, holderOf(leaseId), key, request, isOverdue));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.leasehold.core.event;
 
 import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Holder;
@@ -102,6 +103,20 @@ final class EventWriter {
     putNumber(attachment.createRevision());
     putLong(attachment.sinceMillis());
     putBytes(attachment.value());
+  }
+
+  void putHandOver(ClusterEvent.HandOverAsked asked) {
+    putLong(asked.leaseId());
+    putHolder(asked.holder());
+    putAttachment(asked.key());
+    HandOverRecord request = asked.request();
+    putNumber(request.token());
+    putText(request.reason());
+    putClient(request.by());
+    putBytes(request.to());
+    putLong(request.millis());
+    putNumber(request.withinMillis());
+    putByte(asked.isOverdue() ? 1 : 0);
   }
 
   void putHolder(Holder holder) {

@@ -64,6 +64,9 @@ public final class MergedEvents {
       out.putLong(lost.leaseId());
       out.putHolder(lost.holder());
       out.putAttachment(lost.key());
+    } else if (event instanceof ClusterEvent.HandOverAsked asked) {
+      begin(out, EventFormat.HAND_OVER_ASKED, ordinal);
+      out.putHandOver(asked);
     } else if (event instanceof ClusterEvent.LeaderChanged changed) {
       begin(out, EventFormat.LEADER_CHANGED, ordinal);
       out.putNumber(changed.term());

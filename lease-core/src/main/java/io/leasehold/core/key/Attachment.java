@@ -12,19 +12,26 @@ import java.util.Arrays;
  * @param value the beginning of the value that the key had then
  * @param attempt of a lock: the number of the latest request that created or touched the key; 0 for
  *     none
+ * @param isFollowed whether that request came with a stream, on which its client can be asked to
+ *     hand over
  */
 public record Attachment(
-    ByteArray key, long createRevision, long sinceMillis, ByteArray value, long attempt) {
+    ByteArray key,
+    long createRevision,
+    long sinceMillis,
+    ByteArray value,
+    long attempt,
+    boolean isFollowed) {
   /** Maximum recorded length of a value: enough for a host, a name or an address. */
   public static final int VALUE_BYTES_MAX = 64;
 
   /** Describes a key that no numbered request has touched. */
   public Attachment(ByteArray key, long createRevision, long sinceMillis, ByteArray value) {
-    this(key, createRevision, sinceMillis, value, 0);
+    this(key, createRevision, sinceMillis, value, 0, false);
   }
 
-  Attachment by(long laterAttempt) {
-    return new Attachment(key, createRevision, sinceMillis, value, laterAttempt);
+  Attachment by(long laterAttempt, boolean followed) {
+    return new Attachment(key, createRevision, sinceMillis, value, laterAttempt, followed);
   }
 
   /** Returns an attachment without recorded details. */

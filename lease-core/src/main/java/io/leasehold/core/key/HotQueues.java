@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +103,21 @@ public final class HotQueues implements RangeView {
       }
     }
     return true;
+  }
+
+  /**
+   * Returns the oldest keys directly under a prefix, in order. Reads all of them from the store.
+   */
+  public List<VersionedKeyValue> oldest(ByteArray prefix, int most) {
+    TreeSet<VersionedKeyValue> found = new TreeSet<>(KeyQueue.BY_AGE);
+    scan(
+        prefix,
+        false,
+        one -> {
+          found.add(one.withoutValue());
+          return found.size() <= most || found.pollLast() != null;
+        });
+    return List.copyOf(found);
   }
 
   /** As {@link KeyQueue#countOlder}, for a queue that was too long. */

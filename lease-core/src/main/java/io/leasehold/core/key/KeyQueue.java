@@ -22,7 +22,7 @@ public final class KeyQueue {
   /** The heap of an empty queue. */
   private static final int OVERHEAD_BYTES = 400;
 
-  private static final Comparator<VersionedKeyValue> BY_AGE =
+  static final Comparator<VersionedKeyValue> BY_AGE =
       Comparator.comparingLong(VersionedKeyValue::createRevision)
           .thenComparing(VersionedKeyValue::key);
 

@@ -1,7 +1,10 @@
 package io.leasehold.core.key;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +39,15 @@ public final class KeySpace {
   private final EntryBudget budget = new EntryBudget();
   private PrefixLimits limits = PrefixLimits.NONE;
   private AttachmentListener attachments = AttachmentListener.NONE;
+  private BiConsumer<Long, ByteArray> detachments = (leaseId, key) -> {};
 
   /** When the commands of this entry were proposed; 0 when that must not be recorded. */
   private long entryMillis;
 
   /** The attempt to record with the key that is being attached; 0 for none. */
   private long attempt;
+
+  private boolean isFollowed;
 
   /** Keys that this transaction has detached so far. */
   private int detached;
@@ -119,6 +125,11 @@ public final class KeySpace {
     attachments = newListener;
   }
 
+  /** Reports from now on each key that leaves a live lease. */
+  public void observeDetachments(BiConsumer<Long, ByteArray> newListener) {
+    detachments = newListener;
+  }
+
   /** Starts the next log entry, without recording its time. */
   public void entryBegins() {
     entryBegins(0);
@@ -158,16 +169,37 @@ public final class KeySpace {
    * @param put names a lease that exists, or that {@code beforeWrite} grants
    * @param beforeWrite runs once the key cannot be refused any more
    */
-  public TxnOutcome enqueue(TxnOp.Put put, long byAttempt, Runnable beforeWrite) {
+  public TxnOutcome enqueue(TxnOp.Put put, long byAttempt, boolean followed, Runnable beforeWrite) {
+    return transactBy(byAttempt, followed, Transaction.of(put), beforeWrite);
+  }
+
+  /** Deletes the key of a waiter and creates it again, at the end of its queue. */
+  public TxnOutcome requeue(VersionedKeyValue own) {
+    Attachment known = attachmentOf(own);
+    ByteArray value = requireNonNull(queues.get(own.key(), revision())).value();
+    Transaction again =
+        new Transaction(
+            List.of(),
+            List.of(
+                new TxnOp.DeleteRange(KeyBounds.single(own.key()), false),
+                new TxnOp.Put(own.key(), value, own.leaseId(), false, false, false)),
+            List.of());
+    return transactBy(known.attempt(), known.isFollowed(), again, () -> {});
+  }
+
+  private TxnOutcome transactBy(
+      long byAttempt, boolean followed, Transaction txn, Runnable beforeWrite) {
     attempt = byAttempt;
-    TxnOutcome outcome = transact(Transaction.of(put), leaseId -> true, beforeWrite);
+    isFollowed = followed;
+    TxnOutcome outcome = transact(txn, leaseId -> true, beforeWrite);
     attempt = 0;
     return outcome;
   }
 
-  /** Returns the latest attempt that created or touched the key of a lock; 0 for none. */
-  public long attemptOf(VersionedKeyValue own) {
-    return own.leaseId() == 0 ? 0 : store.attachment(own.leaseId(), own.key()).attempt();
+  public Attachment attachmentOf(VersionedKeyValue own) {
+    return own.leaseId() == 0
+        ? Attachment.of(own.key())
+        : store.attachment(own.leaseId(), own.key());
   }
 
   /** Visits the keys that are attached to a lease. */
@@ -176,13 +208,18 @@ public final class KeySpace {
   }
 
   /** Records a later attempt for the key of a lock, without a new revision. */
-  public void touch(VersionedKeyValue own, long byAttempt) {
+  public void touch(VersionedKeyValue own, long byAttempt, boolean followed) {
     Attachment known = store.attachment(own.leaseId(), own.key());
     store.detach(own.leaseId(), own.key());
     store.attach(
         own.leaseId(),
         new Attachment(
-            own.key(), own.createRevision(), known.sinceMillis(), known.value(), byAttempt));
+            own.key(),
+            own.createRevision(),
+            known.sinceMillis(),
+            known.value(),
+            byAttempt,
+            followed));
   }
 
   private TxnOutcome transact(Transaction txn, LongPredicate isLease, Runnable beforeWrite) {
@@ -239,7 +276,7 @@ public final class KeySpace {
       Attachment attachment =
           entryMillis == 0 ? Attachment.of(key) : Attachment.of(now, entryMillis);
       if (attempt != 0) {
-        attachment = Attachment.of(now, entryMillis).by(attempt);
+        attachment = Attachment.of(now, entryMillis).by(attempt, isFollowed);
       }
       leaseGotKey.accept(now.leaseId());
       store.attach(now.leaseId(), attachment);
@@ -254,6 +291,7 @@ public final class KeySpace {
             ? store.attachment(leaseId, key)
             : Attachment.of(key);
     store.detach(leaseId, key);
+    detachments.accept(leaseId, key);
     attachments.detached(
         leaseId,
         new Attachment(key, change.createRevisionBefore(), known.sinceMillis(), known.value()),

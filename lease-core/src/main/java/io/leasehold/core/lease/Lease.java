@@ -43,8 +43,8 @@ public class Lease {
 
   /*
    * The packed field, written only by the apply thread. The lowest bits hold the checkpointed
-   * expiry, the next hold the TTL bits that do not fit in the TTL field, and one bit records
-   * whether keys were ever attached.
+   * expiry, the next hold the TTL bits that do not fit in the TTL field, and one bit each records
+   * whether keys were ever attached, and whether renewals have stopped.
    */
   private static final int MILLIS_BITS = 44;
 
@@ -56,6 +56,8 @@ public class Lease {
   private static final long TTL_HIGH_MASK =
       ((1L << (MILLIS_BITS - Integer.SIZE)) - 1) << MILLIS_BITS;
   private static final long MAY_HAVE_KEYS = 1L << (2 * MILLIS_BITS - Integer.SIZE);
+
+  private static final long RENEWALS_STOPPED = MAY_HAVE_KEYS << 1;
 
   private static final VarHandle WORD;
 
@@ -157,6 +159,19 @@ public class Lease {
   /** Records that a key is, or may be, attached to the lease. Apply thread only. */
   public final void markKeysAttached() {
     packed = packed | MAY_HAVE_KEYS;
+  }
+
+  /**
+   * Returns whether the holder has missed the deadline of a hand-over, so that the lease is to
+   * expire.
+   */
+  public final boolean areRenewalsStopped() {
+    return (packed & RENEWALS_STOPPED) != 0;
+  }
+
+  /** Apply thread only. */
+  public final void stopRenewals() {
+    packed = packed | RENEWALS_STOPPED;
   }
 
   /**

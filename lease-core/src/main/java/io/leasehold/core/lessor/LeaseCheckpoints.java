@@ -242,7 +242,7 @@ final class LeaseCheckpoints {
       return;
     }
     Lease lease = context.lease(leaseId);
-    if (lease == null) {
+    if (lease == null || lease.areRenewalsStopped()) {
       callback.accept(Lessor.NOT_FOUND);
       return;
     }

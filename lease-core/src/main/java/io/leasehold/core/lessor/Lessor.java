@@ -49,7 +49,7 @@ public final class Lessor implements LeaseChangeListener {
 
   /**
    * Result of {@link #renew} and {@link #remainingMillis}: there is no such lease as far as this
-   * member has applied. Final only after a read barrier.
+   * member has applied, or its renewals have stopped. Final only after a read barrier.
    */
   public static final long NOT_FOUND = -1;
 
@@ -169,7 +169,7 @@ public final class Lessor implements LeaseChangeListener {
       return NOT_LEADING;
     }
     Lease lease = context.lease(leaseId);
-    if (lease == null) {
+    if (lease == null || lease.areRenewalsStopped()) {
       return NOT_FOUND;
     }
     while (true) {

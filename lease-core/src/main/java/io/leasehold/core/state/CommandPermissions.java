@@ -43,7 +43,18 @@ public final class CommandPermissions {
       }
       needs.add(new RequiredPermission.Keys(Verb.WRITE, KeyBounds.single(acquire.key())));
       needs.add(new RequiredPermission.RenewLease(acquire.leaseId()));
+      if (acquire.options().priority() != 0) {
+        needs.add(
+            new RequiredPermission.Keys(
+                Verb.WRITE, KeyBounds.prefix(acquire.rule().rivals().get(0))));
+      }
       return needs;
+    } else if (command instanceof Command.HandOver ask) {
+      RequiredPermission queue =
+          new RequiredPermission.Keys(Verb.WRITE, KeyBounds.prefix(ask.prefix()));
+      return ask.withinMillis() == 0
+          ? List.of(queue)
+          : List.of(queue, new RequiredPermission.RevokeLease(ask.leaseId()));
     } else if (command instanceof Command.Release release) {
       return List.of(
           new RequiredPermission.Keys(Verb.WRITE, KeyBounds.single(release.key())),
@@ -58,6 +69,7 @@ public final class CommandPermissions {
         || command instanceof Command.RegisterMember
         || command instanceof Command.SetClusterVersion
         || command instanceof Command.BindHistory
+        || command instanceof Command.StopRenewals
         || command instanceof Command.CompleteRestore) {
       return List.of();
     }

@@ -51,6 +51,8 @@ public final class LeaseStateMachine {
   private final AccessControl access;
   private final RecentReleases releases;
   private final LockTable locks;
+  private final LockNotes notes;
+  private final HandOvers handOvers;
   private final EventRecorder recorder = new EventRecorder(leases);
   private final EventLog eventLog;
   private @Nullable EntryEvents events;
@@ -103,7 +105,10 @@ public final class LeaseStateMachine {
             deletedOneByOneMax);
     keys.observeAttachments(recorder);
     this.releases = new RecentReleases(store);
-    this.locks = new LockTable(keys, leases, new LeasesOfLocks(), releases);
+    this.notes = new LockNotes(store, leases);
+    keys.observeDetachments(notes::remove);
+    this.locks = new LockTable(keys, leases, new LeasesOfLocks(), releases, notes);
+    this.handOvers = new HandOvers(keys, leases, notes, recorder);
   }
 
   private final class LeasesOfLocks implements LockTable.OwnLeases {
@@ -149,6 +154,7 @@ public final class LeaseStateMachine {
           hash += RecordHash.of(lease);
         });
     keyStore.forEachLeaseWithKeys(this::markKeysAttached);
+    notes.reload();
     members.reload();
     hash += members.hash();
     store.forEachAlarm(
@@ -192,7 +198,7 @@ public final class LeaseStateMachine {
     for (LoggedCommand command : commands) {
       recorder.commandBegins(command.client());
       KeyRefusal why = access.refusal(command);
-      outcomes.add(why == null ? applyNext(entryTerm, command) : refused(why));
+      outcomes.add(why == null ? applyNext(entryTerm, timeMillis, command) : refused(why));
     }
     events = recorder.entryEnds(revision());
     if (events != null && !events.kept().isEmpty()) {
@@ -233,7 +239,7 @@ public final class LeaseStateMachine {
     return keys.bytesTaken();
   }
 
-  private Outcome applyNext(long entryTerm, LoggedCommand logged) {
+  private Outcome applyNext(long entryTerm, long timeMillis, LoggedCommand logged) {
     Command command = logged.command();
     if (command instanceof Command.Grant grant) {
       return grant(grant, logged.client());
@@ -253,6 +259,12 @@ public final class LeaseStateMachine {
           : locks.acquire(acquire, logged.client(), refusal(true));
     } else if (command instanceof Command.Release release) {
       return isRaised(Alarm.CORRUPT) ? refused(KeyRefusal.CORRUPT) : locks.release(release);
+    } else if (command instanceof Command.HandOver ask) {
+      return isRaised(Alarm.CORRUPT)
+          ? refused(KeyRefusal.CORRUPT)
+          : handOvers.ask(ask, logged.client(), timeMillis);
+    } else if (command instanceof Command.StopRenewals stop) {
+      return handOvers.stopRenewals(stop);
     } else if (command instanceof Command.Compact compact) {
       return compact(compact);
     } else if (command instanceof Command.SetAlarm setAlarm) {
@@ -287,7 +299,7 @@ public final class LeaseStateMachine {
    * Returns a hash of the whole replicated state: equal on two members at the same applied index.
    */
   public long stateHash() {
-    return hash + keys.hash() + releases.hash();
+    return hash + keys.hash() + releases.hash() + notes.hash();
   }
 
   public @Nullable MemberRecord member(String name) {
@@ -390,6 +402,7 @@ public final class LeaseStateMachine {
         hash -= RecordHash.of(lease);
         store.deleteLease(lease.id());
         access.ended(lease);
+        notes.leaseEnded(lease.id());
         if (!isRelease && lease.holder().isForOneLock()) {
           releases.ended(lease.id());
         }

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the commands that acquire and release locks, and shows waiters the state of their locks.
  *
- * <p>A lock has no state but its keys, so etcd's recipes share it. Both commands can be repeated: a
- * key carries the latest attempt that touched it, and {@link RecentReleases} the latest that was
- * released.
+ * <p>Only its keys decide who holds a lock, so etcd's recipes share it. Both commands can be
+ * repeated: a key carries the latest attempt that touched it, and {@link RecentReleases} the latest
+ * that was released.
  *
  * <p>Apply thread. Other modules may read it from the listeners that run there after a commit.
  */
@@ -38,8 +38,15 @@ public final class LockTable {
   private final LeaseTable leases;
   private final OwnLeases ownLeases;
   private final RecentReleases releases;
+  private final LockNotes notes;
 
-  LockTable(KeySpace keys, LeaseTable leases, OwnLeases ownLeases, RecentReleases releases) {
+  LockTable(
+      KeySpace keys,
+      LeaseTable leases,
+      OwnLeases ownLeases,
+      RecentReleases releases,
+      LockNotes notes) {
+    this.notes = notes;
     this.keys = keys;
     this.leases = leases;
     this.ownLeases = ownLeases;
@@ -48,6 +55,28 @@ public final class LockTable {
 
   public HotQueues queues() {
     return keys.queues();
+  }
+
+  /** Any thread. */
+  public LockNotes notes() {
+    return notes;
+  }
+
+  /**
+   * Returns the key that has a token, or had it before it stepped back; null if it is gone. A token
+   * of 0 matches any.
+   */
+  public @Nullable VersionedKeyValue find(ByteArray key, long token) {
+    VersionedKeyValue found = queues().find(key, 0);
+    return found != null && (token == 0 || hasOrHad(found, token)) ? found : null;
+  }
+
+  private boolean hasOrHad(VersionedKeyValue own, long token) {
+    if (token >= own.createRevision()) {
+      return token == own.createRevision();
+    }
+    long firstToken = notes.of(own).firstToken();
+    return firstToken != 0 && token >= firstToken;
   }
 
   /** Returns whether a key was deleted by a release, as far as that is remembered. */
@@ -66,7 +95,7 @@ public final class LockTable {
     }
     // Asked first, since it loads the queue in which the key is found.
     boolean isFree = queues().admits(acquire.rule(), Long.MAX_VALUE);
-    VersionedKeyValue own = queues().find(key, acquire.token());
+    VersionedKeyValue own = find(key, acquire.token());
     if (own != null) {
       return repeat(acquire, own);
     } else if (acquire.token() != 0) {
@@ -79,7 +108,7 @@ public final class LockTable {
     Outcome refusal = noSpace != null ? refused(noSpace) : leaseRefusal(acquire);
     if (refusal != null) {
       return refusal;
-    } else if (isFree || acquire.waits()) {
+    } else if (isFree || acquire.options().waits()) {
       return enqueue(acquire, key, client, isFree);
     } else if (acquire.attempt() > 1) {
       // An earlier attempt may still be on its way.
@@ -106,19 +135,30 @@ public final class LockTable {
         keys.enqueue(
             new TxnOp.Put(key, acquire.value(), acquire.leaseId(), false, false, false),
             attempt,
+            acquire.options().isFollowed(),
             () -> {
               if (grant != null) {
                 ownLeases.grant(grant, client);
               }
             });
-    return put instanceof TxnOutcome.Refused refused
-        ? refused(refused.why())
-        : new Outcome.LockDecided(
-            isFree ? LockState.HELD : LockState.QUEUED,
-            keys.revision(),
-            attempt,
-            true,
-            keys.revision());
+    if (put instanceof TxnOutcome.Refused refused) {
+      return refused(refused.why());
+    }
+    notePriority(acquire, key);
+    return new Outcome.LockDecided(
+        isFree ? LockState.HELD : LockState.QUEUED,
+        keys.revision(),
+        attempt,
+        true,
+        keys.revision());
+  }
+
+  private void notePriority(Command.Acquire acquire, ByteArray key) {
+    int priority = acquire.options().priority();
+    if (priority != 0) {
+      LockNote note = notes.of(acquire.leaseId(), key);
+      notes.put(new LockNote(note.leaseId(), key, priority, note.firstToken(), note.request()));
+    }
   }
 
   private Outcome repeat(Command.Acquire acquire, VersionedKeyValue own) {
@@ -127,12 +167,13 @@ public final class LockTable {
     } else if (acquire.grant() != null && !isForOneLock(own.leaseId())) {
       return new Outcome.LeaseExists(own.leaseId());
     }
-    long latest = keys.attemptOf(own);
+    long latest = attemptOf(own);
     long attempt = acquire.attempt() != 0 ? acquire.attempt() : Math.max(latest, latest + 1);
     if (attempt < latest) {
       return decided(LockState.SUPERSEDED, own.createRevision(), attempt);
     }
-    keys.touch(own, attempt);
+    keys.touch(own, attempt, acquire.options().isFollowed());
+    notePriority(acquire, own.key());
     boolean isHeld = queues().admits(acquire.rule(), own.createRevision());
     return decided(isHeld ? LockState.HELD : LockState.QUEUED, own.createRevision(), attempt);
   }
@@ -140,10 +181,10 @@ public final class LockTable {
   Outcome release(Command.Release release) {
     VersionedKeyValue found = queues().find(release.key(), 0);
     ReleaseRecord released = releases.of(release.key());
-    long latest = found == null ? 0 : keys.attemptOf(found);
+    long latest = found == null ? 0 : attemptOf(found);
     long token = release.token();
     // Without a token, a key of etcd's recipe cannot be told from a later acquisition.
-    if (found == null || (token == 0 ? latest == 0 : token != found.createRevision())) {
+    if (found == null || (token == 0 ? latest == 0 : !hasOrHad(found, token))) {
       boolean isRepeated =
           token != 0
               ? token == released.token()
@@ -205,7 +246,7 @@ public final class LockTable {
 
   /** Returns the latest attempt that created or touched the key of a lock; 0 for none. */
   public long attemptOf(VersionedKeyValue own) {
-    return keys.attemptOf(own);
+    return keys.attachmentOf(own).attempt();
   }
 
   private boolean isForOneLock(long leaseId) {

@@ -7,6 +7,7 @@ import io.leasehold.core.auth.Permission;
 import io.leasehold.core.auth.Role;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
@@ -97,6 +98,19 @@ final class RecordHash {
     return spread(
         spread(spread(spread(release.keyHash()) ^ release.sequence()) ^ release.token())
             ^ release.attempt());
+  }
+
+  static long of(LockNote note) {
+    long h =
+        spread(
+            spread(spread(note.leaseId() ^ 0x6e6f7465L) ^ note.key().hashCode()) ^ note.priority());
+    h = spread(h ^ note.firstToken());
+    HandOverRecord request = note.request();
+    return request == null
+        ? h
+        : spread(
+            spread(h ^ request.deadlineMillis())
+                ^ Objects.hash(request.token(), request.reason(), request.to()));
   }
 
   /** {@link History#NONE} adds nothing, to match members that predate histories. */

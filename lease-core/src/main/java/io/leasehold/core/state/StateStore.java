@@ -100,6 +100,14 @@ public interface StateStore {
   /** Calls the visitor for each stored release, in no particular order. */
   void forEachRelease(java.util.function.Consumer<ReleaseRecord> visitor);
 
+  /** Writes the note of a lock's key, replacing that of the same lease and key. */
+  void putLockNote(LockNote note);
+
+  void deleteLockNote(LockNote note);
+
+  /** Calls the visitor for each stored note, in no particular order. */
+  void forEachLockNote(java.util.function.Consumer<LockNote> visitor);
+
   /** Writes the ID and the predecessors of the history. */
   default void putHistory(History history) {}
 

@@ -72,4 +72,13 @@ public final class DiscardingStore implements StateStore {
 
   @Override
   public void forEachRelease(Consumer<ReleaseRecord> visitor) {}
+
+  @Override
+  public void putLockNote(LockNote note) {}
+
+  @Override
+  public void deleteLockNote(LockNote note) {}
+
+  @Override
+  public void forEachLockNote(Consumer<LockNote> visitor) {}
 }

@@ -8,6 +8,7 @@ import static io.leasehold.core.command.Outcome.LockState.RELEASED;
 import static io.leasehold.core.command.Outcome.LockState.SUPERSEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.core.command.AcquireOptions;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
@@ -64,7 +65,7 @@ class LockTableTest {
         lease < 10 ? null : new Command.Grant(lease, 5000),
         attempt,
         0,
-        waits);
+        new AcquireOptions(waits, true, 0));
   }
 
   private LockDecided acquire(QueueRule rule, long lease, long attempt) {
@@ -146,7 +147,14 @@ class LockTableTest {
     revoke(10);
     Command again =
         new Command.Acquire(
-            LOCK, 0, ByteArray.EMPTY, 10, new Command.Grant(10, 5000), 2, token, true);
+            LOCK,
+            0,
+            ByteArray.EMPTY,
+            10,
+            new Command.Grant(10, 5000),
+            2,
+            token,
+            new AcquireOptions(true, true, 0));
     assertThat(((LockDecided) machine.apply(1, again)).state()).isEqualTo(LOST);
     assertThat(machine.leases().get(10)).isNull();
   }
@@ -183,7 +191,15 @@ class LockTableTest {
   void leaseOfOneLockTakesNoOther() {
     acquire(LOCK, 10, 1);
     Command other =
-        new Command.Acquire(rule("b", Mode.EXCLUSIVE, 1), 0, ByteArray.EMPTY, 10, null, 2, 0, true);
+        new Command.Acquire(
+            rule("b", Mode.EXCLUSIVE, 1),
+            0,
+            ByteArray.EMPTY,
+            10,
+            null,
+            2,
+            0,
+            new AcquireOptions(true, true, 0));
     assertThat(((Outcome.KeysRefused) machine.apply(1, other)).why())
         .isEqualTo(KeyRefusal.LEASE_IN_USE);
     assertThat(machine.apply(1, request(rule("b", Mode.EXCLUSIVE, 1), 10, 3, true)))

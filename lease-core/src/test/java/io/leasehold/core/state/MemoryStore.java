@@ -6,7 +6,9 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.member.Membership;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -27,6 +29,7 @@ public final class MemoryStore implements StateStore {
   private final TreeSet<AlarmRecord> alarms = new TreeSet<>();
   private final TreeMap<Long, ByteArray> events = new TreeMap<>();
   private final TreeMap<Long, ReleaseRecord> releases = new TreeMap<>();
+  private final Map<List<Object>, LockNote> notes = new HashMap<>();
   private final MemoryKeyStore keys;
 
   public MemoryStore() {
@@ -107,6 +110,21 @@ public final class MemoryStore implements StateStore {
   @Override
   public void forEachRelease(Consumer<ReleaseRecord> visitor) {
     releases.values().forEach(visitor);
+  }
+
+  @Override
+  public void putLockNote(LockNote note) {
+    notes.put(List.of(note.leaseId(), note.key()), note);
+  }
+
+  @Override
+  public void deleteLockNote(LockNote note) {
+    notes.remove(List.of(note.leaseId(), note.key()));
+  }
+
+  @Override
+  public void forEachLockNote(Consumer<LockNote> visitor) {
+    notes.values().forEach(visitor);
   }
 
   @Override
@@ -199,6 +217,7 @@ public final class MemoryStore implements StateStore {
     copy.restoration = restoration;
     copy.history = history;
     copy.releases.putAll(releases);
+    copy.notes.putAll(notes);
     copy.auth = auth;
     copy.members.putAll(members);
     copy.memberships.putAll(memberships);

@@ -111,7 +111,10 @@ public final class EntryCodec {
       return SCHEMA_OF_EVENTS;
     } else if (command instanceof Command.BindHistory) {
       return SCHEMA_OF_HISTORIES;
-    } else if (command instanceof Command.Acquire || command instanceof Command.Release) {
+    } else if (command instanceof Command.Acquire
+        || command instanceof Command.Release
+        || command instanceof Command.HandOver
+        || command instanceof Command.StopRenewals) {
       return SCHEMA;
     }
     return command instanceof Command.ChangeMembers
@@ -189,6 +192,10 @@ public final class EntryCodec {
       record.setAcquire(LockCodec.record(acquire));
     } else if (command instanceof Command.Release release) {
       record.setRelease(LockCodec.record(release));
+    } else if (command instanceof Command.HandOver ask) {
+      record.setHandOver(LockCodec.record(ask));
+    } else if (command instanceof Command.StopRenewals stop) {
+      record.setStopRenewals(LockCodec.record(stop));
     } else if (command instanceof Command.Revoke revoke) {
       RevokeRecord.Builder builder =
           RevokeRecord.newBuilder()
@@ -284,6 +291,8 @@ public final class EntryCodec {
       case GRANT -> grant(record.getGrant());
       case ACQUIRE -> LockCodec.acquire(record.getAcquire());
       case RELEASE -> LockCodec.release(record.getRelease());
+      case HAND_OVER -> LockCodec.handOver(record.getHandOver());
+      case STOP_RENEWALS -> LockCodec.stopRenewals(record.getStopRenewals());
       case REVOKE -> revoke(record.getRevoke());
       case CHECKPOINT -> checkpoint(record.getCheckpoint());
       case REGISTER_MEMBER -> {

@@ -2,11 +2,14 @@ package io.leasehold.raft.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.leasehold.core.command.AcquireOptions;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.QueueRule;
 import io.leasehold.raft.proto.v1.AcquireRecord;
+import io.leasehold.raft.proto.v1.AskHandOverRecord;
 import io.leasehold.raft.proto.v1.ReleaseLockRecord;
+import io.leasehold.raft.proto.v1.StopRenewalsRecord;
 
 /** Translates between the commands of locks and their records in the log. Stateless. */
 final class LockCodec {
@@ -24,7 +27,9 @@ final class LockCodec {
             .setLeaseId(acquire.leaseId())
             .setAttempt(acquire.attempt())
             .setToken(acquire.token())
-            .setWaits(acquire.waits());
+            .setWaits(acquire.options().waits())
+            .setIsFollowed(acquire.options().isFollowed())
+            .setPriority(acquire.options().priority());
     Command.Grant grant = acquire.grant();
     return grant == null ? record : record.setGrant(EntryCodec.record(grant));
   }
@@ -35,6 +40,39 @@ final class LockCodec {
         .setToken(release.token())
         .setAttempt(release.attempt())
         .setEndedLeaseId(release.endedLeaseId());
+  }
+
+  static AskHandOverRecord.Builder record(Command.HandOver ask) {
+    return AskHandOverRecord.newBuilder()
+        .setName(field(ask.name()))
+        .setLeaseId(ask.leaseId())
+        .setToken(ask.token())
+        .setToToken(ask.toToken())
+        .setReason(ask.reason())
+        .setWithinMillis(ask.withinMillis());
+  }
+
+  static StopRenewalsRecord.Builder record(Command.StopRenewals stop) {
+    return StopRenewalsRecord.newBuilder()
+        .setLeaseId(stop.leaseId())
+        .setKey(field(stop.key()))
+        .setToken(stop.token());
+  }
+
+  static Command handOver(AskHandOverRecord record) throws CorruptEntryException {
+    EntryCodec.requireKnownFields(record);
+    return new Command.HandOver(
+        bytes(record.getName()),
+        record.getLeaseId(),
+        record.getToken(),
+        record.getToToken(),
+        record.getReason(),
+        record.getWithinMillis());
+  }
+
+  static Command stopRenewals(StopRenewalsRecord record) throws CorruptEntryException {
+    EntryCodec.requireKnownFields(record);
+    return new Command.StopRenewals(record.getLeaseId(), bytes(record.getKey()), record.getToken());
   }
 
   static Command acquire(AcquireRecord record) throws CorruptEntryException {
@@ -53,7 +91,7 @@ final class LockCodec {
         record.hasGrant() ? EntryCodec.grant(record.getGrant()) : null,
         record.getAttempt(),
         record.getToken(),
-        record.getWaits());
+        new AcquireOptions(record.getWaits(), record.getIsFollowed(), record.getPriority()));
   }
 
   static Command release(ReleaseLockRecord record) throws CorruptEntryException {

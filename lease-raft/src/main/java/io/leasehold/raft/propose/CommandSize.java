@@ -45,6 +45,11 @@ public record CommandSize(int weight, int bytes) {
           1, 3 * COMMAND_BYTES + acquire.rule().name().length() + acquire.value().length());
     } else if (command instanceof Command.Release release) {
       return new CommandSize(1, 2 * COMMAND_BYTES + release.key().length());
+    } else if (command instanceof Command.HandOver ask) {
+      return new CommandSize(
+          1, 2 * COMMAND_BYTES + ask.name().length() + 3 * ask.reason().length());
+    } else if (command instanceof Command.StopRenewals stop) {
+      return new CommandSize(1, 2 * COMMAND_BYTES + stop.key().length());
     } else if (command instanceof Command.Transact transact) {
       return new CommandSize(
           1 + parts(transact.txn()) / PARTS_PER_WEIGHT, COMMAND_BYTES + bytes(transact.txn()));

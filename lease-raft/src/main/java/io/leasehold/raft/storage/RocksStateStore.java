@@ -11,6 +11,7 @@ import io.leasehold.core.lease.Holder;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.History;
+import io.leasehold.core.state.LockNote;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.ReleaseRecord;
 import io.leasehold.core.state.RestoreMarker;
@@ -37,6 +38,7 @@ import io.leasehold.raft.storage.keys.RocksKeyStore;
 import io.leasehold.raft.storage.keys.SnapshotKeys;
 import io.leasehold.raft.storage.rows.AuthRows;
 import io.leasehold.raft.storage.rows.EventRows;
+import io.leasehold.raft.storage.rows.LockNoteRows;
 import io.leasehold.raft.storage.rows.MembershipRow;
 import io.leasehold.raft.storage.rows.StateCodec;
 import java.nio.file.Path;
@@ -305,6 +307,21 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   @Override
   public void forEachRelease(Consumer<ReleaseRecord> visitor) {
     scan(StateCodec.KIND_RELEASE, (key, value) -> visitor.accept(StateCodec.release(key, value)));
+  }
+
+  @Override
+  public void putLockNote(LockNote note) {
+    put(LockNoteRows.key(note), LockNoteRows.value(note));
+  }
+
+  @Override
+  public void deleteLockNote(LockNote note) {
+    delete(LockNoteRows.key(note));
+  }
+
+  @Override
+  public void forEachLockNote(Consumer<LockNote> visitor) {
+    scan(StateCodec.KIND_LOCK_NOTE, (key, value) -> visitor.accept(LockNoteRows.note(key, value)));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.leasehold.core.auth.AuthChange;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.Limit;
 import io.leasehold.core.auth.Permission;
+import io.leasehold.core.command.AcquireOptions;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.ClusterVersion;
@@ -133,8 +134,21 @@ class EntryCodecTest {
     written(
         "v8-locks",
         new Command.Acquire(
-            permits, 4, ByteArray.utf8("v"), 5, new Command.Grant(5, 6), 7, 8, true),
+            permits,
+            4,
+            ByteArray.utf8("v"),
+            5,
+            new Command.Grant(5, 6),
+            7,
+            8,
+            new AcquireOptions(true, false, 0)),
         new Command.Release(ByteArray.utf8("k"), 8, 7, 5));
+    written(
+        "v8-hand-over",
+        new Command.Acquire(
+            permits, 4, ByteArray.EMPTY, 5, null, 7, 0, new AcquireOptions(true, true, 9)),
+        new Command.HandOver(ByteArray.utf8("n"), -5, 6, 7, "why", 8),
+        new Command.StopRenewals(-5, ByteArray.utf8("k"), 6));
     written("v6-begun-term", new Command.SetClusterVersion(1, "n1"));
     written(
         "v6-described-grant",

@@ -104,6 +104,7 @@ public enum EtcdError {
   BAD_LOCK_REQUEST(Code.INVALID_ARGUMENT, "leasehold: invalid lock request"),
   NO_LOCK_STREAM(
       Code.FAILED_PRECONDITION, "leasehold: this member has no such Follow stream; open it first"),
+  HAND_OVER_REFUSED(Code.FAILED_PRECONDITION, "leasehold: no hand-over"),
   NO_LOCKS_YET(
       Code.UNIMPLEMENTED, "leasehold: the service Locks needs all members to run this release"),
   BAD_MEMBER_URLS(Code.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid"),

@@ -179,6 +179,12 @@ final class RpcRules {
         LocksGrpc.getReleaseMethod(),
         Kind.CHANGE,
         request -> KeyRequestPermissions.readAndWrite(request.getKey()));
+    // The log checks the right to revoke, which a deadline needs.
+    add(
+        LocksGrpc.getHandOverMethod(),
+        Kind.CHANGE,
+        request ->
+            KeyRequestPermissions.readAndWrite(KeyRequestPermissions.below(request.getName())));
     // The streams authorize each key.
     add(LocksGrpc.getFollowMethod(), Kind.READ, USER);
     add(LocksGrpc.getExchangeMethod(), Kind.STREAM, NOTHING);

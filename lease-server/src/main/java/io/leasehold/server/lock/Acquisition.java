@@ -1,6 +1,7 @@
 package io.leasehold.server.lock;
 
 import io.grpc.Status;
+import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
@@ -18,15 +19,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes one attempt of an acquire through the log and the queue to its answer. Any thread.
  *
- * <p>A waiter is answered by whoever removes its claim: the hand-over, the end of its key, a later
- * attempt, or its time limit.
+ * <p>A waiter is answered by whoever removes its claim: its turn, the end of its key, a later
+ * attempt, or its time limit. A waiter that steps back gets a new claim.
  */
 final class Acquisition {
   private final LockContext context;
   private final Caller caller;
   private final Command.Acquire command;
   private final ByteArray key;
+
+  /** Negative for no limit. */
   private final long waitMillis;
+
+  private final @Nullable PriorityClaim priority;
 
   /** Learns of the queue, the grant and the loss; null for a call that waits for its one answer. */
   private final LockStream.@Nullable Request stream;
@@ -34,23 +39,25 @@ final class Acquisition {
   private volatile LockAnswer answer;
   private volatile Outcome.@Nullable LockDecided decision;
   private volatile @Nullable Waiting waiting;
+  private volatile @Nullable Future<?> timeLimit;
   private volatile boolean isAbandoned;
 
-  /**
-   * @param waitMillis negative for no limit
-   */
   Acquisition(
       LockContext context,
       Caller caller,
       Command.Acquire command,
-      long waitMillis,
+      AcquireRequest request,
       LockAnswer answer,
       LockStream.@Nullable Request stream) {
     this.context = context;
     this.caller = caller;
     this.command = command;
     this.key = command.key();
-    this.waitMillis = waitMillis;
+    this.waitMillis = request.getWaitMillis();
+    this.priority =
+        request.getPriority() == 0
+            ? null
+            : new PriorityClaim(context, caller, command, request.getPriorityAfterMillis());
     this.answer = answer;
     this.stream = stream;
   }
@@ -69,12 +76,23 @@ final class Acquisition {
     isAbandoned = true;
     Outcome.LockDecided lock = decision;
     if (lock != null && (lock.state() == LockState.QUEUED || lock.isNew())) {
-      Waiting claim = waiting;
-      if (claim != null && context.claims().remove(claim)) {
-        claim.finish();
-      }
+      boolean unused = stopWaiting();
       leave(lock);
     }
+  }
+
+  /** Removes the claim; returns false if it was decided already. */
+  @SuppressWarnings("ReferenceEquality")
+  private boolean stopWaiting() {
+    Waiting tried = null;
+    for (Waiting claim = waiting; claim != null && claim != tried; claim = waiting) {
+      if (context.claims().remove(claim)) {
+        claim.finish();
+        return true;
+      }
+      tried = claim;
+    }
+    return false;
   }
 
   private void decided(Outcome.LockDecided lock) {
@@ -109,12 +127,29 @@ final class Acquisition {
       answer = stream;
     }
     if (context.claims().await(claim, command.rule())) {
-      if (waitMillis > 0) {
-        claim.startTimer();
+      if (waitMillis > 0 && timeLimit == null) {
+        startTimer(lock);
+      }
+      if (priority != null) {
+        priority.waitsWith(lock.token());
       }
       if (stream != null) {
         stream.track(claim);
       }
+    }
+  }
+
+  private void startTimer(Outcome.LockDecided lock) {
+    Runnable giveUp =
+        () -> {
+          if (stopWaiting()) {
+            leave(lock);
+          }
+        };
+    try {
+      timeLimit = context.timer().schedule(giveUp, waitMillis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      fail(lock.token(), EtcdError.STOPPED.status());
     }
   }
 
@@ -151,26 +186,10 @@ final class Acquisition {
 
   private final class Waiting extends Claim {
     private final Outcome.LockDecided lock;
-    private volatile @Nullable Future<?> timeLimit;
 
     Waiting(Outcome.LockDecided lock) {
       super(Acquisition.this.key, lock.token());
       this.lock = lock;
-    }
-
-    void startTimer() {
-      Runnable giveUp =
-          () -> {
-            if (context.claims().remove(this)) {
-              finish();
-              leave(lock);
-            }
-          };
-      try {
-        timeLimit = context.timer().schedule(giveUp, waitMillis, TimeUnit.MILLISECONDS);
-      } catch (RejectedExecutionException e) {
-        fail(token, EtcdError.STOPPED.status());
-      }
     }
 
     /** Frees what the claim has taken, once it is removed. */
@@ -178,6 +197,9 @@ final class Acquisition {
       Future<?> running = timeLimit;
       if (running != null) {
         running.cancel(false);
+      }
+      if (priority != null) {
+        priority.end();
       }
       if (stream != null) {
         stream.untrack(this);
@@ -200,7 +222,28 @@ final class Acquisition {
 
     @Override
     void gone(boolean isReleased) {
-      end(isReleased ? LockState.RELEASED : LockState.LOST);
+      VersionedKeyValue steppedBack = context.locks().find(key, token);
+      if (steppedBack == null) {
+        end(isReleased ? LockState.RELEASED : LockState.LOST);
+        return;
+      }
+      if (stream != null) {
+        stream.untrack(this);
+      }
+      long revision = steppedBack.createRevision();
+      await(new Outcome.LockDecided(LockState.QUEUED, revision, lock.attempt(), false, revision));
+    }
+
+    @Override
+    boolean hasPriority() {
+      return priority != null;
+    }
+
+    @Override
+    void queueChanged() {
+      if (priority != null) {
+        priority.assertIfDue();
+      }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.leasehold.server.lock;
 
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.VersionedKeyValue;
 import org.jspecify.annotations.Nullable;
@@ -8,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Represents a client's interest in one key of a lock: it waits until the key holds the lock, or
  * holds it and wants to know when the key is gone.
  *
- * <p>{@link LockClaims} calls at most one of the methods, under its lock, and has removed the claim
- * by then. They must not block.
+ * <p>{@link LockClaims} calls the methods under its lock, so they must not block. It calls at most
+ * one of those that end the claim, and has removed the claim by then.
  */
 abstract class Claim {
   /** {@link LockClaims#hold} replaces it by an equal one that the member keeps anyway. */
@@ -42,6 +43,16 @@ abstract class Claim {
   long attempt() {
     return 0;
   }
+
+  boolean hasPriority() {
+    return false;
+  }
+
+  /** A key has left the queue in which this waits with a priority. The claim stays. */
+  void queueChanged() {}
+
+  /** The holder is asked to hand over, possibly not for the first time. The claim stays. */
+  void asked(HandOverRecord request) {}
 
   /** A later attempt waits for the key. */
   void superseded() {}

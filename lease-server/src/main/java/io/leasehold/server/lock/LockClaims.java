@@ -1,6 +1,7 @@
 package io.leasehold.server.lock;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HotQueues;
 import io.leasehold.core.key.KeyEvent;
@@ -24,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells the clients of this member when their keys hold a lock, and when they are gone.
  *
- * <p>A hand-over is the entry that deletes the holder's key. Once it is committed, the apply thread
- * looks at the oldest waiter of each queue that has lost a key, in memory, and at the next only if
- * that one is admitted. It sees the state after whole entries, and checks the waiter's own key
- * there.
+ * <p>A lock passes on with the entry that deletes the holder's key. Once it is committed, the apply
+ * thread looks at the oldest waiter of each queue that has lost a key, in memory, and at the next
+ * only if that one is admitted. It sees the state after whole entries, and checks the waiter's own
+ * key there.
  *
  * <p>Any thread, unless a method says otherwise.
  */
@@ -78,6 +79,7 @@ public final class LockClaims implements KeyListener {
   final class Waiters implements Runnable {
     private final QueueRule rule;
     private final TreeSet<Claim> claims = new TreeSet<>(OLDEST_FIRST);
+    private final Set<Claim> withPriority = new LinkedHashSet<>();
     private final List<KeyQueue> rivals = new ArrayList<>();
 
     private Waiters(QueueRule rule) {
@@ -128,6 +130,9 @@ public final class LockClaims implements KeyListener {
     link(claim, own.leaseId());
     claim.waiters = waiters;
     waiters.claims.add(claim);
+    if (claim.hasPriority()) {
+      waiters.withPriority.add(claim);
+    }
     waiters.observe();
     return true;
   }
@@ -203,6 +208,9 @@ public final class LockClaims implements KeyListener {
       }
     }
     Waiters waiters = claim.waiters;
+    if (waiters != null) {
+      waiters.withPriority.remove(claim);
+    }
     if (waiters != null && waiters.claims.remove(claim) && waiters.claims.isEmpty()) {
       waiters.forget();
       byRule.remove(waiters.rule);
@@ -223,6 +231,15 @@ public final class LockClaims implements KeyListener {
       claims.add(claim);
     }
     return claims;
+  }
+
+  /** Passes a request to hand over to the claims on its key. */
+  synchronized void ask(ByteArray key, HandOverRecord request) {
+    for (Claim claim : claimsOf(key)) {
+      if (claim.token == request.token()) {
+        claim.asked(request);
+      }
+    }
   }
 
   synchronized boolean contains(Claim claim) {
@@ -323,5 +340,6 @@ public final class LockClaims implements KeyListener {
         admit(first, own);
       }
     }
+    waiters.withPriority.forEach(Claim::queueChanged);
   }
 }

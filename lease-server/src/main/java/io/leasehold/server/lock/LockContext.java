@@ -1,5 +1,6 @@
 package io.leasehold.server.lock;
 
+import io.leasehold.core.state.LockTable;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ResponseHeaders;
@@ -16,6 +17,7 @@ import java.util.function.Function;
 public record LockContext(
     LockProposer proposer,
     LockClaims claims,
+    LockTable locks,
     Function<Caller, KeyAccess> keysOf,
     ResponseHeaders headers,
     OpenStreams openStreams,

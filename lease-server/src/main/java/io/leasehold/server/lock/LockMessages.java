@@ -5,6 +5,7 @@ import io.leasehold.api.v1.LockRequest;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.core.auth.RequiredPermission;
+import io.leasehold.core.command.AcquireOptions;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.ByteArray;
@@ -30,14 +31,14 @@ public final class LockMessages {
    */
   public static List<RequiredPermission> permissions(AcquireRequest request) {
     long leaseId = request.getLease() == 0 ? ANY_LEASE : request.getLease();
-    return CommandPermissions.of(acquire(request, leaseId, null));
+    return CommandPermissions.of(acquire(request, leaseId, null, false));
   }
 
   /**
    * @throws IllegalArgumentException with the reason, if the request is invalid
    */
   static Command.Acquire acquire(
-      AcquireRequest request, long leaseId, Command.@Nullable Grant grant) {
+      AcquireRequest request, long leaseId, Command.@Nullable Grant grant, boolean isFollowed) {
     AcquireRequest.Mode mode = request.getMode();
     boolean isPermit = mode == AcquireRequest.Mode.PERMIT;
     boolean hasOneKey =
@@ -59,6 +60,13 @@ public final class LockMessages {
         request.getLease() != 0 || (request.getAttempt() <= 1 && request.getToken() == 0),
         "a repeated request must name its lease");
     require(request.getWaitMillis() >= -1, "wait_millis must be -1, 0 or more");
+    require(
+        hasOneKey || request.getPriority() == 0,
+        "only the modes EXCLUSIVE and CANDIDATE take a priority");
+    require(
+        request.getPriorityAfterMillis() == 0
+            || (request.getPriorityAfterMillis() > 0 && request.getPriority() != 0),
+        "priority_after_millis needs a priority, and must not be negative");
     QueueRule.Mode kind =
         hasOneKey ? QueueRule.Mode.EXCLUSIVE : QueueRule.Mode.valueOf(mode.name());
     return new Command.Acquire(
@@ -70,7 +78,7 @@ public final class LockMessages {
         grant,
         request.getAttempt(),
         request.getToken(),
-        request.getWaitMillis() != 0);
+        new AcquireOptions(request.getWaitMillis() != 0, isFollowed, request.getPriority()));
   }
 
   /** Returns the command without a lease to end. */

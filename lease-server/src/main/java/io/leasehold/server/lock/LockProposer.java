@@ -63,8 +63,13 @@ public final class LockProposer {
     return state.clusterVersion() >= ClusterVersion.LOCKS;
   }
 
-  /** Returns the command for a request, or null after it has refused it. */
-  Command.@Nullable Acquire check(AcquireRequest request, Description holder, LockAnswer answer) {
+  /**
+   * Returns the command for a request, or null after it has refused it.
+   *
+   * @param isFollowed whether a stream reports what follows
+   */
+  Command.@Nullable Acquire check(
+      AcquireRequest request, Description holder, boolean isFollowed, LockAnswer answer) {
     long ttlMillis = request.getTtl() > 0 ? limits.ttl().effectiveMillis(request.getTtl()) : 0;
     long leaseId = request.getLease() != 0 ? request.getLease() : (random.nextLong() >>> 1) | 1;
     Status refusal;
@@ -73,7 +78,8 @@ public final class LockProposer {
           LockMessages.acquire(
               request,
               leaseId,
-              ttlMillis > 0 ? new Command.Grant(leaseId, ttlMillis, holder) : null);
+              ttlMillis > 0 ? new Command.Grant(leaseId, ttlMillis, holder) : null,
+              isFollowed);
       EtcdError error = error(request.getSerializedSize());
       if (ttlMillis == TtlBounds.TOO_LARGE) {
         error = EtcdError.LEASE_TTL_TOO_LARGE;
@@ -93,7 +99,8 @@ public final class LockProposer {
     return null;
   }
 
-  private @Nullable EtcdError error(int requestBytes) {
+  /** Returns why no request of this size is served now; null if it is. */
+  @Nullable EtcdError error(int requestBytes) {
     if (!isAvailable()) {
       return EtcdError.NO_LOCKS_YET;
     }
@@ -108,13 +115,22 @@ public final class LockProposer {
       Command command,
       Consumer<Outcome.LockDecided> decided,
       Consumer<EtcdError> failed) {
+    propose(caller, command, Outcome.LockDecided.class, decided, failed);
+  }
+
+  <T extends Outcome> void propose(
+      Caller caller,
+      Command command,
+      Class<T> expected,
+      Consumer<T> decided,
+      Consumer<EtcdError> failed) {
     router.propose(
         caller.identity(),
         command,
         Reply.of(
             outcome -> {
-              if (outcome instanceof Outcome.LockDecided lock) {
-                decided.accept(lock);
+              if (expected.isInstance(outcome)) {
+                decided.accept(expected.cast(outcome));
               } else {
                 failed.accept(
                     Objects.requireNonNullElse(EtcdError.refusal(outcome), EtcdError.FAILED));
@@ -218,6 +234,12 @@ public final class LockProposer {
         };
     router.readBarrier(
         () -> reads.read(true, check, failed), failure -> failed.accept(EtcdError.of(failure)));
+  }
+
+  /** Returns the name that the holder of a lease has given itself; empty for none. */
+  String holderOf(long leaseId) {
+    Lease lease = state.leases().get(leaseId);
+    return lease == null ? "" : lease.holder().description().name();
   }
 
   /** Returns the TTL of a lease in seconds; 0 if it is gone. */

@@ -13,6 +13,7 @@ import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyView;
@@ -24,6 +25,7 @@ import io.leasehold.server.call.EventLoopWriter;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.PendingCall;
 import io.leasehold.server.call.RequireLeader;
+import io.leasehold.server.keys.HandOverMessages;
 import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.keys.KeyRequestPermissions;
 import io.leasehold.server.lease.HolderInterceptor;
@@ -40,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves one Exchange or Follow stream: takes its requests, and sends its answers, grants and
@@ -115,14 +118,14 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     }
     LockAnswer first = new FirstAnswer(answer, request);
     if (request.hasAcquire()) {
-      Command.Acquire command = context.proposer().check(request.getAcquire(), holder, first);
+      Command.Acquire command = context.proposer().check(request.getAcquire(), holder, true, first);
       if (command != null) {
-        long waitMillis = request.getAcquire().getWaitMillis();
+
         guard.authorize(
             first,
             "Acquire",
             () -> CommandPermissions.of(command),
-            new Acquisition(context, caller, command, waitMillis, first, answer)::begin);
+            new Acquisition(context, caller, command, request.getAcquire(), first, answer)::begin);
       }
     } else if (!request.hasRelease()) {
       first.fail(
@@ -291,6 +294,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
           () -> {
             track(held);
             grant.run();
+            held.askIfRequested();
           };
       context.claims().hold(held, trackAndGrant);
     }
@@ -382,6 +386,12 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
     private volatile boolean isCounted;
 
+    /** The last request that was sent. Under the lock of {@link LockClaims}. */
+    private @Nullable HandOverRecord told;
+
+    /** Whether HELD or FOLLOWED was sent, which a request must follow. Under the same lock. */
+    private boolean isAnswered;
+
     Held(ByteArray key, long token, long id, long attempt) {
       super(key, token);
       this.id = id;
@@ -423,7 +433,10 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
             .confirm(
                 this,
                 view.getWithoutValue(key, view.revision()),
-                () -> report(LockStatus.State.FOLLOWED));
+                () -> {
+                  report(LockStatus.State.FOLLOWED);
+                  askIfRequested();
+                });
       }
     }
 
@@ -441,6 +454,30 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       claims.remove(key, this);
       if (!isReleased || !isReleasing) {
         report(isReleased ? LockStatus.State.RELEASED : LockStatus.State.LOST);
+      }
+    }
+
+    /** Reports a request that is older than this claim. */
+    void askIfRequested() {
+      isAnswered = true;
+      HandOverRecord request = context.locks().notes().of(leaseId, key).request();
+      if (request != null && request.token() == token) {
+        asked(request);
+      }
+    }
+
+    @Override
+    void asked(HandOverRecord request) {
+      if (isAnswered && !request.equals(told)) {
+        told = request;
+        send(
+            LockResponse.newBuilder()
+                .setId(id)
+                .setStatus(
+                    status()
+                        .setState(LockStatus.State.HAND_OVER)
+                        .setLease(leaseId)
+                        .setHandOver(HandOverMessages.pending(request))));
       }
     }
 

@@ -5,6 +5,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.FollowRequest;
+import io.leasehold.api.v1.HandOverRequest;
+import io.leasehold.api.v1.HandOverResponse;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LockResponses;
 import io.leasehold.api.v1.LockStatus;
@@ -47,7 +49,8 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
         request.getStream() == 0
             ? null
             : followers.get(new StreamName(caller.user(), request.getStream()));
-    Command.Acquire command = context.proposer().check(request, HolderInterceptor.current(), call);
+    Command.Acquire command =
+        context.proposer().check(request, HolderInterceptor.current(), stream != null, call);
     if (command == null) {
       return;
     } else if (stream == null && request.getStream() != 0) {
@@ -59,12 +62,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
     }
     Acquisition acquisition =
         new Acquisition(
-            context,
-            caller,
-            command,
-            request.getWaitMillis(),
-            call,
-            stream == null ? null : stream.new Request(0));
+            context, caller, command, request, call, stream == null ? null : stream.new Request(0));
     if (request.getAttempt() == 0) {
       call.missed = acquisition::abandon;
       call.pending.onGivenUp(call.missed);
@@ -75,6 +73,14 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
   @Override
   public void release(ReleaseRequest request, StreamObserver<LockStatus> observer) {
     context.proposer().release(Caller.current(), request, new Call(observer));
+  }
+
+  @Override
+  public void handOver(HandOverRequest request, StreamObserver<HandOverResponse> observer) {
+    PendingCall<HandOverResponse> call =
+        new PendingCall<>(
+            (ServerCallStreamObserver<HandOverResponse>) observer, context.openStreams());
+    new HandOverCall(context, Caller.current(), request, call).begin();
   }
 
   @Override

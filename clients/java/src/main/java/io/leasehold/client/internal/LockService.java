@@ -2,6 +2,7 @@ package io.leasehold.client.internal;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.GrantedLease;
+import io.leasehold.client.HandOverRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,20 @@ public interface LockService {
    *
    * @param ttl null if the key's lease exists; otherwise it is granted with the key
    * @param history the only history in which the request is valid
+   * @param afterMillis how long a key with a priority waits before that counts; 0 for the default
    */
-  record Request(Key key, Bytes value, @Nullable Duration ttl, Wait waiting, long history) {}
+  record Request(
+      Key key,
+      Bytes value,
+      @Nullable Duration ttl,
+      Wait waiting,
+      long history,
+      int priority,
+      long afterMillis) {
+    public Request(Key key, Bytes value, @Nullable Duration ttl, Wait waiting, long history) {
+      this(key, value, ttl, waiting, history, 0, 0);
+    }
+  }
 
   /**
    * Describes a key that has joined its queue.
@@ -58,7 +71,7 @@ public interface LockService {
    * @param lease counted from the first attempt; meaningful if it was granted with the key
    * @param isRepeated whether an earlier attempt had no answer
    */
-  record Position(long token, GrantedLease lease, boolean isRepeated) {}
+  record Position(GrantedLease lease, boolean isRepeated) {}
 
   /** Represents one acquisition from its request to its release. */
   interface Ticket {
@@ -70,6 +83,15 @@ public interface LockService {
 
     /** Completes when the held key is gone, or the service cannot report that any more. */
     CompletableFuture<Outcome> ended();
+
+    /**
+     * Returns the key's create revision, which rises if it steps back while it waits; 0 before it
+     * has joined.
+     */
+    long token();
+
+    /** Completes when the holder is first asked to hand over, and otherwise never. */
+    CompletableFuture<HandOverRequest> handOver();
 
     /** Stops repeating the request and following the key. Removes nothing. */
     void forget();

@@ -101,6 +101,7 @@ public final class RestoredStateWriter {
           StateCodec.KIND_MEMBERSHIP,
           StateCodec.KIND_ALARM,
           StateCodec.KIND_RELEASE,
+          StateCodec.KIND_LOCK_NOTE,
           StateCodec.KIND_LEASE_TIME,
           StateCodec.KIND_CLUSTER_VERSION -> {
         // Of the former cluster.

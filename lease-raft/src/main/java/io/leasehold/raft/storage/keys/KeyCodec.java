@@ -38,6 +38,9 @@ public final class KeyCodec {
   /** The same with the attempt of a lock before the value. */
   private static final byte ATTACHMENT_WITH_ATTEMPT = 3;
 
+  /** The same layout, for a key whose client can be asked to hand over. */
+  private static final byte FOLLOWED_ATTACHMENT = 4;
+
   /** The size of such an attachment, excluding the prefix of the key's value. */
   private static final int ATTACHMENT_BYTES = 1 + 2 * Long.BYTES;
 
@@ -381,7 +384,10 @@ public final class KeyCodec {
     ByteBuffer row =
         ByteBuffer.allocate(
                 ATTACHMENT_BYTES + (hasAttempt ? Long.BYTES : 0) + attachment.value().length())
-            .put(hasAttempt ? ATTACHMENT_WITH_ATTEMPT : DESCRIBED_ATTACHMENT)
+            .put(
+                !hasAttempt
+                    ? DESCRIBED_ATTACHMENT
+                    : attachment.isFollowed() ? FOLLOWED_ATTACHMENT : ATTACHMENT_WITH_ATTEMPT)
             .putLong(attachment.createRevision())
             .putLong(attachment.sinceMillis());
     return (hasAttempt ? row.putLong(attachment.attempt()) : row)
@@ -391,7 +397,8 @@ public final class KeyCodec {
 
   static Attachment attachment(ByteArray key, byte[] value) {
     boolean hasAttempt =
-        value.length >= ATTACHMENT_BYTES + Long.BYTES && value[0] == ATTACHMENT_WITH_ATTEMPT;
+        value.length >= ATTACHMENT_BYTES + Long.BYTES
+            && (value[0] == ATTACHMENT_WITH_ATTEMPT || value[0] == FOLLOWED_ATTACHMENT);
     if (!hasAttempt && (value.length < ATTACHMENT_BYTES || value[0] != DESCRIBED_ATTACHMENT)) {
       return Attachment.of(key);
     }
@@ -404,7 +411,8 @@ public final class KeyCodec {
         createRevision,
         sinceMillis,
         ByteArray.wrap(Arrays.copyOfRange(value, buffer.position(), value.length)),
-        attempt);
+        attempt,
+        value[0] == FOLLOWED_ATTACHMENT);
   }
 
   private static ByteBuffer attached(long leaseId, int keyBytes) {

@@ -54,6 +54,7 @@ public final class StateCodec {
   public static final byte KIND_EVENTS = 17;
   public static final byte KIND_HISTORY_ID = 18;
   public static final byte KIND_RELEASE = 19;
+  public static final byte KIND_LOCK_NOTE = 20;
 
   public static final byte VERSION = 1;
 

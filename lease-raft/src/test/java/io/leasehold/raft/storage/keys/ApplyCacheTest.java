@@ -3,6 +3,7 @@ package io.leasehold.raft.storage.keys;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.core.command.AcquireOptions;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
@@ -100,7 +101,14 @@ class ApplyCacheTest {
         lease -> {
           apply(
               new Command.Acquire(
-                  rule, 0, VALUE, lease, new Command.Grant(lease, 5000), 1, 0, true));
+                  rule,
+                  0,
+                  VALUE,
+                  lease,
+                  new Command.Grant(lease, 5000),
+                  1,
+                  0,
+                  new AcquireOptions(true, true, 0)));
           apply(new Command.Release(rule.key(lease, 0), 0, 1, lease));
         };
     LongConsumer byRecipe =

@@ -13,6 +13,7 @@ import io.leasehold.server.insight.holders.CurrentKeys;
 import io.leasehold.server.insight.holders.HolderMessages;
 import io.leasehold.server.insight.holders.LeasedKey;
 import io.leasehold.server.insight.holders.Visibility;
+import io.leasehold.server.keys.HandOverMessages;
 import io.leasehold.server.keys.KeyMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,6 +84,8 @@ final class EventFeed {
               end.keys().isEmpty() ? LeasedKey.NO_KEY : end.keys().get(0));
       Event.Builder message = ended(begin(timed, type), end.cause(), end.by());
       addLease(message, leased, visibility, events);
+    } else if (event instanceof ClusterEvent.HandOverAsked asked) {
+      addHandOver(timed, asked, visibility, events);
     } else if (event instanceof ClusterEvent.LeaderChanged changed) {
       events.add(
           begin(timed, Event.Type.LEADER_CHANGED)
@@ -100,6 +103,27 @@ final class EventFeed {
     }
     for (QueueEvents.Change change : changes) {
       addChange(timed, change, visibility, events);
+    }
+  }
+
+  private void addHandOver(
+      TimedEvent timed,
+      ClusterEvent.HandOverAsked asked,
+      Visibility visibility,
+      List<Event> events) {
+    LeasedKey leased = new LeasedKey(asked.leaseId(), asked.holder(), asked.key());
+    if (visibility.isVisible(leased)) {
+      events.add(
+          begin(
+                  timed,
+                  asked.isOverdue() ? Event.Type.HAND_OVER_OVERDUE : Event.Type.HAND_OVER_REQUESTED)
+              .setName(KeyMessages.field(CurrentKeys.roleOf(leased).name()))
+              .setHold(
+                  messages.hold(leased, ClusterLastRenewals.NONE).toBuilder()
+                      .setHandOver(HandOverMessages.pending(asked.request())))
+              .setByUser(asked.request().by().user())
+              .setByAddress(asked.request().by().address())
+              .build());
     }
   }
 

@@ -12,6 +12,7 @@ import io.leasehold.raft.ReplicatedState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,13 +55,26 @@ final class EndedKeys {
   List<LeasedKey.End> find(Predicate<LeasedKey> isWanted, int most) {
     // Events move to an earlier record when the log is reduced, and may then be read twice.
     Set<LeasedKey.End> found = new LinkedHashSet<>();
+    Set<Long> overdue = new HashSet<>();
     newestFirst(
         Long.MIN_VALUE,
         event -> {
           addEnds(event, isWanted, found);
+          if (event.event() instanceof ClusterEvent.HandOverAsked asked && asked.isOverdue()) {
+            overdue.add(asked.leaseId());
+          }
           return found.size() < most;
         });
-    return List.copyOf(found);
+    return found.stream()
+        .map(
+            end ->
+                new LeasedKey.End(
+                    end.leased(),
+                    end.cause(),
+                    end.by(),
+                    end.millis(),
+                    overdue.contains(end.leased().leaseId())))
+        .toList();
   }
 
   /**

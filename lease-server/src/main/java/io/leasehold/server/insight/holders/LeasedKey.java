@@ -41,8 +41,13 @@ public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isV
    *
    * @param leased {@link #UNKNOWN} where a restore may have ended anything
    * @param by who revoked the lease, or took the key
+   * @param wasOverdue whether its renewals had been stopped at the deadline of a hand-over
    */
-  record End(LeasedKey leased, EndCause cause, ClientIdentity by, long millis) {
+  record End(LeasedKey leased, EndCause cause, ClientIdentity by, long millis, boolean wasOverdue) {
+    End(LeasedKey leased, EndCause cause, ClientIdentity by, long millis) {
+      this(leased, cause, by, millis, false);
+    }
+
     /**
      * Returns whether the holder itself ended it: over the connection that renewed, or from its
      * host.

@@ -2,6 +2,7 @@ package io.leasehold.server.insight.holders;
 
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HolderStatus;
+import io.leasehold.api.v1.PendingHandOver;
 import io.leasehold.core.text.Words;
 import io.leasehold.raft.proto.v1.ConnectionRecord;
 import io.leasehold.raft.proto.v1.ContactRecord;
@@ -63,6 +64,26 @@ record WhyExplanation(
     }
     sentences.removeIf(String::isEmpty);
     return String.join(" ", sentences);
+  }
+
+  /**
+   * Describes a request that the holder hand over.
+   *
+   * @param isOverdue whether the renewals of its lease have stopped
+   */
+  String handOver(PendingHandOver request, boolean isOverdue) {
+    long deadline = request.getMillis() + request.getWithinMillis();
+    return "%s asked %s at %s to hand over%s.%s"
+        .formatted(
+            request.getBy(),
+            first().name(),
+            time(request.getMillis()),
+            request.getReason().isEmpty() ? "" : " (" + request.getReason() + ")",
+            request.getWithinMillis() == 0
+                ? ""
+                : isOverdue
+                    ? " The deadline has passed, so its lease is no longer renewed."
+                    : " The deadline is " + time(deadline) + ".");
   }
 
   private String absence() {
@@ -219,7 +240,12 @@ record WhyExplanation(
             : found.kind() == HoldKind.ELECTION ? " resigned at " : " released it at ";
     String what =
         switch (end.cause()) {
-          case EXPIRED -> expiry(name, contact, at);
+          case EXPIRED ->
+              end.wasOverdue()
+                  ? name
+                      + " missed the deadline of a hand-over, so its lease was not renewed and expired at "
+                      + at
+                  : expiry(name, contact, at);
           case REVOKED ->
               isOwn && contact != null
                   ? name + " revoked its lease at " + at

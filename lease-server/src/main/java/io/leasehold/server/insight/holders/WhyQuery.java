@@ -4,16 +4,21 @@ import io.grpc.Status;
 import io.leasehold.api.v1.Hold;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.WhyResponse;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.core.state.LockNote;
+import io.leasehold.core.state.LockNotes;
 import io.leasehold.core.text.Words;
 import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.insight.holders.WhySubject.Coverage;
+import io.leasehold.server.keys.HandOverMessages;
+import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +59,7 @@ final class WhyQuery {
       CompletableFuture.delayedExecutor(1100, TimeUnit.MILLISECONDS);
 
   private final LeaseTable leases;
+  private final LockNotes notes;
   private final CurrentKeys present;
   private final EndedKeys past;
   private final LastRenewalQuery contacts;
@@ -64,6 +70,7 @@ final class WhyQuery {
   WhyQuery(
       ReplicatedState state, LastRenewalQuery contacts, RequestRouter router, WallClock clock) {
     this.leases = state.leases();
+    this.notes = state.locks().notes();
     this.present = new CurrentKeys(leases);
     this.past = new EndedKeys(state);
     this.contacts = contacts;
@@ -158,6 +165,7 @@ final class WhyQuery {
         .forEach(leased -> response.addHolds(messages.hold(leased, seen)));
     found.ends().stream().limit(ENDS_MAX).forEach(end -> response.addEnds(messages.end(end, seen)));
     for (Hold.Builder hold : response.getHoldsBuilderList()) {
+      addNote(hold);
       // Without a leader no holder can renew, so none is to blame.
       if (explanation.remainingMillis() >= 0 && hold.getTtlMillis() > 0) {
         long left =
@@ -170,8 +178,26 @@ final class WhyQuery {
     }
     if (KeyRole.isQueue(found.kind()) && !found.queue().isEmpty()) {
       response.getHoldsBuilder(0).setAcquiredMillis(explanation.heldSince());
+      Hold.Builder holder = response.getHoldsBuilder(0);
+      if (holder.hasHandOver()) {
+        Lease lease = leases.get(holder.getLeaseId());
+        response.setSummary(
+            response.getSummary()
+                + " "
+                + explanation.handOver(
+                    holder.getHandOver(), lease != null && lease.areRenewalsStopped()));
+      }
     }
     return response;
+  }
+
+  private void addNote(Hold.Builder hold) {
+    LockNote note = notes.of(hold.getLeaseId(), KeyMessages.bytes(hold.getKey()));
+    hold.setPriority(note.priority());
+    HandOverRecord request = note.request();
+    if (request != null && request.token() == hold.getFencingToken()) {
+      hold.setHandOver(HandOverMessages.pending(request));
+    }
   }
 
   private void remaining(List<LeasedKey> keys, Consumer<Long> done) {

@@ -21,6 +21,7 @@ import io.leasehold.client.internal.grpc.Calls;
 import io.leasehold.client.internal.grpc.ClientTransportLogs;
 import io.leasehold.client.internal.grpc.Endpoints;
 import io.leasehold.client.internal.grpc.GrpcCluster;
+import io.leasehold.client.internal.grpc.GrpcHandOvers;
 import io.leasehold.client.internal.grpc.GrpcKeyValue;
 import io.leasehold.client.internal.grpc.GrpcLeases;
 import io.leasehold.client.internal.grpc.GrpcWatch;
@@ -276,6 +277,10 @@ public final class ClientCore implements ClientContext, AutoCloseable {
   @Override
   public DirectWatch watches() {
     return watches;
+  }
+
+  public GrpcHandOvers handOvers() {
+    return new GrpcHandOvers(calls, namespace);
   }
 
   @Override

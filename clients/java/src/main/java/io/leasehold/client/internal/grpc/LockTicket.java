@@ -6,8 +6,10 @@ import io.leasehold.api.v1.FollowedLock;
 import io.leasehold.api.v1.LockRequest;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.LockStatus.State;
+import io.leasehold.api.v1.PendingHandOver;
 import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.client.Bytes;
+import io.leasehold.client.HandOverRequest;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.internal.LockService;
 import io.leasehold.client.internal.LockService.Outcome;
@@ -17,6 +19,7 @@ import io.leasehold.client.internal.LockService.Wait;
 import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -32,6 +35,7 @@ final class LockTicket extends LockCall implements LockService.Ticket {
   private final CompletableFuture<Position> joined = new CompletableFuture<>();
   private final CompletableFuture<Outcome> decided = new CompletableFuture<>();
   private final CompletableFuture<Outcome> ended = new CompletableFuture<>();
+  private final CompletableFuture<HandOverRequest> handOver = new CompletableFuture<>();
   private volatile boolean isForgotten;
 
   /** The latest attempt that was sent; 0 before the first. */
@@ -41,7 +45,7 @@ final class LockTicket extends LockCall implements LockService.Ticket {
   private long firstSentNanos;
 
   /** 0 until a response has the key's create revision. */
-  private long token;
+  private volatile long token;
 
   private boolean isHeld;
 
@@ -67,6 +71,16 @@ final class LockTicket extends LockCall implements LockService.Ticket {
   @Override
   public CompletableFuture<Outcome> ended() {
     return ended;
+  }
+
+  @Override
+  public long token() {
+    return token;
+  }
+
+  @Override
+  public CompletableFuture<HandOverRequest> handOver() {
+    return handOver;
   }
 
   @Override
@@ -106,7 +120,9 @@ final class LockTicket extends LockCall implements LockService.Ticket {
                 .setTtl(ttlSeconds)
                 .setWaitMillis(request.waiting() == Wait.NONE ? 0 : -1)
                 .setAttempt(attempt)
-                .setToken(token));
+                .setToken(token)
+                .setPriority(request.priority())
+                .setPriorityAfterMillis(request.afterMillis()));
   }
 
   private ByteString stored(Bytes bytes) {
@@ -129,7 +145,10 @@ final class LockTicket extends LockCall implements LockService.Ticket {
 
   @Override
   boolean isOpenAfter(State state) {
-    return state == State.QUEUED || state == State.HELD || state == State.FOLLOWED;
+    return state == State.QUEUED
+        || state == State.HELD
+        || state == State.FOLLOWED
+        || state == State.HAND_OVER;
   }
 
   @Override
@@ -137,6 +156,13 @@ final class LockTicket extends LockCall implements LockService.Ticket {
     switch (status.getState()) {
       case FOLLOWED -> {}
       case QUEUED -> join(status);
+      case HAND_OVER -> {
+        PendingHandOver asked = status.getHandOver();
+        Optional<Duration> within =
+            Optional.of(Duration.ofMillis(asked.getWithinMillis())).filter(time -> !time.isZero());
+        boolean unused =
+            handOver.complete(new HandOverRequest(asked.getReason(), asked.getBy(), within));
+      }
       case HELD -> {
         join(status);
         isHeld = true;
@@ -152,11 +178,11 @@ final class LockTicket extends LockCall implements LockService.Ticket {
   }
 
   private void join(LockStatus status) {
-    if (token == 0) {
-      token = status.getToken();
+    token = status.getToken();
+    if (!joined.isDone()) {
       long seconds = status.getTtl() == 0 ? ttlSeconds : status.getTtl();
       var lease = GrpcLeases.granted(request.key().leaseId(), seconds, firstSentNanos, rule);
-      boolean unused = joined.complete(new Position(token, lease, isInDoubt));
+      boolean unused = joined.complete(new Position(lease, isInDoubt));
     }
   }
 

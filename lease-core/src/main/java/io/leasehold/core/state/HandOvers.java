@@ -1,0 +1,181 @@
+package io.leasehold.core.state;
+
+import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.command.HandOverRecord;
+import io.leasehold.core.command.Outcome;
+import io.leasehold.core.command.Outcome.HandOverResult;
+import io.leasehold.core.event.EventRecorder;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeySpace;
+import io.leasehold.core.key.TxnOutcome;
+import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lease.LeaseTable;
+import java.util.List;
+
+/**
+ * Applies the requests that a holder hand over, and their deadlines. Neither deletes the holder's
+ * key, and the order of a queue stays that of create revisions. Apply thread.
+ */
+final class HandOvers {
+  /** The keys of a queue that a request considers. It must be equal on all members. */
+  static final int QUEUE_MAX = 1000;
+
+  private final KeySpace keys;
+  private final LeaseTable leases;
+  private final LockNotes notes;
+  private final EventRecorder recorder;
+
+  HandOvers(KeySpace keys, LeaseTable leases, LockNotes notes, EventRecorder recorder) {
+    this.keys = keys;
+    this.leases = leases;
+    this.notes = notes;
+    this.recorder = recorder;
+  }
+
+  Outcome ask(Command.HandOver ask, ClientIdentity by, long millis) {
+    List<VersionedKeyValue> queue = keys.queues().oldest(ask.prefix(), QUEUE_MAX);
+    if (queue.isEmpty() || queue.get(0).leaseId() == 0) {
+      return refused(HandOverResult.NOT_HELD);
+    }
+    VersionedKeyValue holder = queue.get(0);
+    if (ask.token() != 0
+        && (ask.token() != holder.createRevision() || ask.leaseId() != holder.leaseId())) {
+      return refused(HandOverResult.NOT_HELD);
+    } else if (ask.withinMillis() != 0 && !isTold(holder)) {
+      return refused(HandOverResult.NOT_TOLD);
+    } else if (ask.toToken() == 0) {
+      record(holder, ask.reason(), by, ByteArray.EMPTY, millis, ask.withinMillis());
+      return done(holder, 0);
+    }
+    int position =
+        queue.stream().map(VersionedKeyValue::createRevision).toList().indexOf(ask.toToken());
+    if (position < 1) {
+      boolean isBeyond =
+          queue.size() == QUEUE_MAX && ask.toToken() > queue.get(QUEUE_MAX - 1).createRevision();
+      return refused(isBeyond ? HandOverResult.TOO_MANY_AHEAD : HandOverResult.NO_SUCH_WAITER);
+    }
+    VersionedKeyValue next = queue.get(position);
+    List<VersionedKeyValue> ahead = queue.subList(1, position);
+    if (ask.token() == 0) {
+      return byPriority(holder, ahead, next, by, millis);
+    } else if (!ahead.stream().allMatch(this::canStepBack)) {
+      return refused(HandOverResult.WAITER_AHEAD);
+    }
+    return stepBack(
+        holder,
+        ahead,
+        () -> record(holder, ask.reason(), by, next.key(), millis, ask.withinMillis()));
+  }
+
+  private Outcome byPriority(
+      VersionedKeyValue holder,
+      List<VersionedKeyValue> ahead,
+      VersionedKeyValue next,
+      ClientIdentity by,
+      long millis) {
+    int priority = notes.of(next).priority();
+    LockNote held = notes.of(holder);
+    HandOverRecord pending = held.request();
+    // A waiter ahead that is as good asks for itself, and an operator's choice goes first.
+    if (ahead.stream()
+        .anyMatch(
+            one ->
+                notes.of(one).priority() >= priority
+                    || (pending != null && pending.to().equals(one.key())))) {
+      return refused(HandOverResult.WAITER_AHEAD);
+    }
+    return stepBack(
+        holder,
+        ahead.stream().filter(this::canStepBack).toList(),
+        () -> {
+          if (pending == null && held.priority() < priority) {
+            record(
+                holder,
+                "a candidate has the higher priority " + priority,
+                by,
+                ByteArray.EMPTY,
+                millis,
+                0);
+          }
+        });
+  }
+
+  /**
+   * Only the member that serves a request of the service Locks can tell the waiter its new token.
+   */
+  private boolean canStepBack(VersionedKeyValue waiter) {
+    return keys.attachmentOf(waiter).attempt() != 0;
+  }
+
+  private Outcome stepBack(
+      VersionedKeyValue holder, List<VersionedKeyValue> waiters, Runnable then) {
+    for (VersionedKeyValue waiter : waiters) {
+      LockNote note = notes.of(waiter);
+      if (keys.requeue(waiter) instanceof TxnOutcome.Refused refused) {
+        return new Outcome.KeysRefused(refused.why(), keys.revision());
+      }
+      long firstToken = note.firstToken() != 0 ? note.firstToken() : waiter.createRevision();
+      notes.put(new LockNote(note.leaseId(), note.key(), note.priority(), firstToken, null));
+    }
+    then.run();
+    return done(holder, waiters.size());
+  }
+
+  /** A later request never postpones or lifts a deadline, since it needs fewer rights. */
+  private void record(
+      VersionedKeyValue holder,
+      String reason,
+      ClientIdentity by,
+      ByteArray to,
+      long millis,
+      long withinMillis) {
+    LockNote note = notes.of(holder);
+    HandOverRecord former = note.request();
+    long within = withinMillis;
+    if (former != null && former.withinMillis() != 0) {
+      long left = Math.max(1, former.deadlineMillis() - millis);
+      within = within == 0 ? left : Math.min(within, left);
+    }
+    HandOverRecord request =
+        new HandOverRecord(
+            holder.createRevision(),
+            reason,
+            by,
+            to.isEmpty() && former != null ? former.to() : to,
+            millis,
+            within);
+    notes.put(
+        new LockNote(note.leaseId(), note.key(), note.priority(), note.firstToken(), request));
+    recorder.handOverAsked(holder.leaseId(), keys.attachmentOf(holder), request, false);
+  }
+
+  Outcome stopRenewals(Command.StopRenewals stop) {
+    VersionedKeyValue holder = keys.queues().find(stop.key(), stop.token());
+    HandOverRecord request = notes.of(stop.leaseId(), stop.key()).request();
+    Lease lease = leases.get(stop.leaseId());
+    if (holder == null
+        || request == null
+        || request.withinMillis() == 0
+        || lease == null
+        || lease.areRenewalsStopped()) {
+      return refused(HandOverResult.NOT_HELD);
+    }
+    notes.put(new LockNote(lease.id(), ByteArray.EMPTY, 0, 0, null));
+    recorder.handOverAsked(lease.id(), keys.attachmentOf(holder), request, true);
+    return done(holder, 0);
+  }
+
+  private boolean isTold(VersionedKeyValue holder) {
+    return keys.attachmentOf(holder).isFollowed();
+  }
+
+  private Outcome done(VersionedKeyValue holder, int steppedBack) {
+    return new Outcome.HandOverDecided(HandOverResult.DONE, isTold(holder), steppedBack);
+  }
+
+  private static Outcome refused(HandOverResult why) {
+    return new Outcome.HandOverDecided(why, false, 0);
+  }
+}
