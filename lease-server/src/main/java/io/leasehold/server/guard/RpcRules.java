@@ -237,6 +237,13 @@ final class RpcRules {
     add(InsightGrpc.getExamineMethod(), Kind.READ, ADMIN);
     add(InsightGrpc.getOverviewMethod(), Kind.READ, USER);
     add(InsightGrpc.getExpiryLoadMethod(), Kind.READ, USER);
+    add(
+        InsightGrpc.getPartitionsMethod(),
+        Kind.READ,
+        request ->
+            request.getName().isEmpty()
+                ? USER
+                : toRead(KeyRequestPermissions.below(request.getNameBytes())));
     add(LeadershipGrpc.getTransferMethod(), Kind.CHANGE, ADMIN);
     add(RightsGrpc.getReportOnlyMethod(), Kind.CHANGE, ADMIN);
     add(RightsGrpc.getStatusMethod(), Kind.READ, ADMIN);

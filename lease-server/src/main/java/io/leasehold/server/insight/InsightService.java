@@ -16,6 +16,8 @@ import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.api.v1.OverviewRequest;
 import io.leasehold.api.v1.OverviewResponse;
+import io.leasehold.api.v1.PartitionsRequest;
+import io.leasehold.api.v1.PartitionsResponse;
 import io.leasehold.api.v1.WhyRequest;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.server.auth.AccessChecker;
@@ -96,6 +98,16 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
     holders.holds(
         visibility(),
         request,
+        response -> answer.send(response.setHeader(headers.current()).build()),
+        answer::fail);
+  }
+
+  @Override
+  public void partitions(PartitionsRequest request, StreamObserver<PartitionsResponse> observer) {
+    UnaryAnswer<PartitionsResponse> answer = new UnaryAnswer<>(observer);
+    holders.partitions(
+        visibility(),
+        request.getName(),
         response -> answer.send(response.setHeader(headers.current()).build()),
         answer::fail);
   }

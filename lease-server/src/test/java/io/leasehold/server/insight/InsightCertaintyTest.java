@@ -18,6 +18,8 @@ import io.leasehold.api.v1.HolderStatus;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.api.v1.InsightGrpc;
+import io.leasehold.api.v1.PartitionSet;
+import io.leasehold.api.v1.PartitionsRequest;
 import io.leasehold.api.v1.WhyRequest;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.server.fake.ClientStream;
@@ -130,6 +132,53 @@ final class InsightCertaintyTest {
     EndingSoonResponse leases = insight(app).endingSoon(EndingSoonRequest.getDefaultInstance());
     assertThat(leases.getIsFiltered()).isTrue();
     assertThat(leases.getTotal()).isZero();
+  }
+
+  private static List<PartitionSet> partitions(Channel channel, String name) {
+    return insight(channel)
+        .partitions(PartitionsRequest.newBuilder().setName(name).build())
+        .getSetsList();
+  }
+
+  @Test
+  void partitionsShowTheirHoldersAndMovesToUsersThatMayReadThem() {
+    List<String> values = List.of("6", "6", "6 away reserved=5", "7");
+    for (int i = 0; i < values.size(); i++) {
+      grant(0xa + i, "");
+      put("app/orders/instances/" + "abcd".charAt(i), "partitions=" + values.get(i), 0xa + i);
+    }
+    for (int partition = 0; partition < 4; partition++) {
+      put("app/orders/partitions/" + partition + "/a", "", 0xa);
+    }
+    put("app/orders/partitions/3/b", "", 0xb);
+    put("app/web/instances/1", "10.0.0.1:80", 0xa);
+    put("secret/instances/a", "partitions=1", 0xa);
+    Users users = new Users(cluster);
+    users.add("app", Permission.Type.READ, "app/");
+    users.enable();
+    Channel app = users.as("app", "n2");
+
+    PartitionSet set = partitions(app, "app/orders").get(0);
+    assertThat(set.getInstancesList())
+        .extracting(one -> one.getName() + one.getHeldList() + one.getCount() + one.getIsAway())
+        .containsExactly("a[0, 1, 2, 3]6false", "b[]6false", "c[]6true", "d[]7false");
+    assertThat(set.getMovesList())
+        .extracting(
+            one ->
+                one.getFrom() + ">" + one.getTo() + one.getPartitionsList() + one.getIsReserved())
+        .containsExactly("a>b[3]false", ">b[4]false", ">c[5]true");
+    assertThat(
+            List.of(
+                set.getUnowned(),
+                set.getMoving(),
+                set.getPresent(),
+                set.getAway(),
+                set.getRefused()))
+        .containsExactly(2, 1, 2, 1, 1);
+    assertThat(partitions(app, ""))
+        .containsExactly(set.toBuilder().clearInstances().clearMoves().build());
+    assertThatThrownBy(() -> partitions(app, "secret")).hasMessageContaining("PERMISSION_DENIED");
+    assertThat(partitions(users.adminChannel(), "")).hasSize(2);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.leasehold.api.v1.EndingSoonResponse;
 import io.leasehold.api.v1.ExpiryLoadResponse;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
+import io.leasehold.api.v1.PartitionsResponse;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.raft.Environment;
@@ -142,6 +143,20 @@ public final class HolderQueries {
       // Otherwise every page of a long list would wait.
       read.accept(true);
     }
+  }
+
+  /** Describes the partitions of a name, or lists all names that have some. */
+  public void partitions(
+      Visibility visibility,
+      String name,
+      Consumer<PartitionsResponse.Builder> answer,
+      Consumer<EtcdError> failed) {
+    afterBarrier(
+        isStale ->
+            scans.read(
+                view -> new PartitionsQuery(view, visibility).answer(name).setIsStale(isStale),
+                answer,
+                failed));
   }
 
   /** Lists the leases that end soonest. */
