@@ -59,6 +59,7 @@ public final class CommandTable {
     all.add(WatchCommand.command());
     all.add(LockCommand.command());
     all.add(ElectCommand.command());
+    all.add(HandOverCommand.command());
     all.add(RegisterCommand.command());
     all.add(TopCommand.command());
     all.add(CompletionCommand.command());

@@ -11,11 +11,15 @@ import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.api.v1.InsightGrpc;
+import io.leasehold.api.v1.PartitionsRequest;
+import io.leasehold.api.v1.PartitionsResponse;
 import io.leasehold.api.v1.WhyRequest;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.output.InsightPrinter;
+import io.leasehold.cli.output.PartitionsPrinter;
 import io.leasehold.cli.wire.EventFollower;
+import io.leasehold.cli.wire.FailoverClient;
 import io.leasehold.core.text.Words;
 import java.time.ZoneId;
 import java.util.List;
@@ -63,6 +67,11 @@ final class InsightCommands {
             "Lists registered service instances",
             call -> list(call, "services", HoldKind.SERVICE),
             CONTAINS),
+        CliCommand.of(
+            "partitions",
+            "[name]",
+            "Lists the names that have partitions, or shows who holds those of one and which are moving",
+            InsightCommands::partitions),
         CliCommand.of(
             "events",
             "",
@@ -133,12 +142,35 @@ final class InsightCommands {
             default -> printer(call).locks(all.getGroupsList());
           });
     }
-    if (all.getIsStale()) {
+    qualify(call, command, all.getIsStale(), all.getIsFiltered());
+  }
+
+  private static void qualify(Invocation call, String listed, boolean isStale, boolean isFiltered) {
+    if (isStale) {
       call.note(InsightPrinter.STALE);
     }
-    if (all.getIsFiltered()) {
-      call.note("Note: only " + command + " that you can read are listed.");
+    if (isFiltered) {
+      call.note("Note: only " + listed + " that you can read are listed.");
     }
+  }
+
+  private static void partitions(Invocation call) throws InterruptedException {
+    String name =
+        String.join("", call.arguments(0, 1, "partitions command takes at most one name"));
+    PartitionsResponse answer =
+        call.sendRecent(
+            InsightGrpc.getPartitionsMethod(),
+            PartitionsRequest.newBuilder().setName(name).build(),
+            FailoverClient.Repeat.SAFE);
+    call.printResponse(
+        answer,
+        answer.getSetsCount() == 0
+            ? "No instance shares partitions" + (name.isEmpty() ? "" : " of " + name) + ".\n"
+            : PartitionsPrinter.text(answer.getSetsList()));
+    if (answer.getIsPartial()) {
+      call.note("Warning: there are too many names or keys, so this information is incomplete.");
+    }
+    qualify(call, "names", answer.getIsStale(), answer.getIsFiltered());
   }
 
   /** Prints the leases that end soonest, with their holders. */

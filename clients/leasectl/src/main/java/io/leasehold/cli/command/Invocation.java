@@ -3,6 +3,7 @@ package io.leasehold.cli.command;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.leasehold.cli.flag.Flags;
 import io.leasehold.cli.output.JsonPrinter;
 import io.leasehold.cli.output.Printer;
@@ -12,6 +13,7 @@ import io.leasehold.cli.time.Clocks;
 import io.leasehold.cli.wire.EndpointList;
 import io.leasehold.cli.wire.FailoverClient;
 import io.leasehold.cli.wire.Tls;
+import io.leasehold.cli.wire.WireException;
 import io.leasehold.cli.wire.WireSettings;
 import io.leasehold.cli.wire.WireSettings.Login;
 import io.leasehold.client.LeaseClient;
@@ -118,6 +120,25 @@ public final class Invocation implements AutoCloseable {
 
   <Q, A> A change(MethodDescriptor<Q, A> method, Q request) throws InterruptedException {
     return wire().call(method, request, FailoverClient.Repeat.NEVER);
+  }
+
+  /** Sends a request that etcd and release 0.2 lack, and names that cause if it fails there. */
+  <Q, A> A sendRecent(MethodDescriptor<Q, A> method, Q request, FailoverClient.Repeat repeat)
+      throws InterruptedException {
+    try {
+      return wire().call(method, request, repeat);
+    } catch (WireException e) {
+      if (e.code() != Status.Code.UNIMPLEMENTED) {
+        throw e;
+      }
+      // The words of gRPC for Go.
+      boolean isEtcd = String.valueOf(e.getMessage()).startsWith("unknown service");
+      throw CommandException.failed(
+          isEtcd
+              ? "this command needs Leasehold, but the server is etcd"
+              : "this command needs release 0.3 on all members; see leasectl endpoint status"
+                  + " --cluster --versions, and finish the upgrade");
+    }
   }
 
   /** Sends a change, and prints the response as JSON or else the given line. */

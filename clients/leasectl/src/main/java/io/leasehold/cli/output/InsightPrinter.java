@@ -7,11 +7,14 @@ import io.leasehold.api.v1.EndingSoonResponse;
 import io.leasehold.api.v1.Event;
 import io.leasehold.api.v1.EventsResponse;
 import io.leasehold.api.v1.ExamineResponse;
+import io.leasehold.api.v1.HandOverRequest;
+import io.leasehold.api.v1.HandOverResponse;
 import io.leasehold.api.v1.Hold;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.Holder;
 import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.api.v1.LastRenewal;
+import io.leasehold.api.v1.PendingHandOver;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.core.text.Words;
 import java.time.Duration;
@@ -63,6 +66,12 @@ public final class InsightPrinter {
     }
     if (answer.getHoldsCount() > 0) {
       out.append(queue(answer)).append(labels(answer.getHolds(0)));
+    }
+    for (Hold hold : answer.getHoldsList()) {
+      if (hold.hasHandOver()) {
+        String key = plain(hold.getKey().toStringUtf8());
+        out.append(time(hold.getHandOver().getMillis()) + "  " + request(hold, key) + "\n");
+      }
     }
     if (answer.getCount() > answer.getHoldsCount()) {
       out.append(
@@ -123,12 +132,48 @@ public final class InsightPrinter {
   }
 
   private static String status(Hold hold) {
-    return switch (hold.getStatus()) {
-      case DISCONNECTED -> ", disconnected";
-      case UNRESPONSIVE -> ", unresponsive";
-      case OVERDUE -> ", renewal overdue";
-      case RENEWED, HOLDER_STATUS_UNSPECIFIED, UNRECOGNIZED -> "";
-    };
+    return (hold.getPriority() == 0 ? "" : ", priority " + hold.getPriority())
+        + (hold.hasHandOver() ? ", asked to hand over" : "")
+        + switch (hold.getStatus()) {
+          case DISCONNECTED -> ", disconnected";
+          case UNRESPONSIVE -> ", unresponsive";
+          case OVERDUE -> ", renewal overdue";
+          case RENEWED, HOLDER_STATUS_UNSPECIFIED, UNRECOGNIZED -> "";
+        };
+  }
+
+  private static String request(Hold hold, String name) {
+    PendingHandOver request = hold.getHandOver();
+    return plain(request.getBy().isEmpty() ? "the cluster" : request.getBy())
+        + " asked "
+        + holder(hold)
+        + " to hand over "
+        + name
+        + (request.getTo().isEmpty() ? "" : " to " + plain(request.getTo().toStringUtf8()))
+        + (request.getWithinMillis() == 0 ? "" : " within " + duration(request.getWithinMillis()))
+        + (request.getReason().isEmpty() ? "" : ": " + plain(request.getReason()));
+  }
+
+  /** Formats what a request to hand over has done, and what its deadline would end. */
+  public static String handOver(HandOverRequest request, HandOverResponse answer) {
+    String lease = GoText.leaseId(answer.getLease());
+    StringBuilder out =
+        new StringBuilder(answer.getIsTold() ? "Asked" : "Recorded a request for")
+            .append(" the holder of " + plain(request.getName().toStringUtf8()))
+            .append(" (token " + answer.getToken() + ", lease " + lease + ") to hand over")
+            .append(request.getTo().isEmpty() ? ".\n" : " to " + plain(request.getTo()) + ".\n");
+    if (answer.getSteppedBack() > 0) {
+      out.append(Words.count(answer.getSteppedBack(), "waiter") + " stepped back.\n");
+    }
+    if (request.getWithinMillis() > 0) {
+      out.append("Unless it releases within " + duration(request.getWithinMillis()))
+          .append(", its lease is no longer renewed, and expires with all its locks and keys:\n");
+      answer.getLeaseKeysList().forEach(key -> out.append("  " + plain(key.toStringUtf8()) + "\n"));
+      if (answer.getMoreLeaseKeys()) {
+        out.append("  and more; see leasectl lease timetolive --keys " + lease + "\n");
+      }
+    }
+    return out.toString();
   }
 
   private static String labels(Hold hold) {
@@ -290,6 +335,9 @@ public final class InsightPrinter {
       case ACQUIRED -> name + " acquired by " + now;
       case HANDED_OVER -> name + " passed from " + former + because + " to " + now;
       case RELEASED -> name + " is free, last held by " + former + because;
+      case HAND_OVER_REQUESTED -> request(event.getHold(), name);
+      case HAND_OVER_OVERDUE ->
+          name + " was not handed over in time: " + held + " is no longer renewed";
       case LEADER_CHANGED ->
           plain(event.getMember()) + " became the cluster's leader in term " + event.getTerm();
       case MEMBER_CHANGED ->
@@ -366,7 +414,7 @@ public final class InsightPrinter {
   }
 
   /** Returns text that cannot move the cursor or colour the terminal. */
-  private static String plain(String text) {
+  public static String plain(String text) {
     StringBuilder out = new StringBuilder(text.length());
     text.codePoints()
         .forEach(
