@@ -242,7 +242,7 @@ final class LeaseCheckpoints {
       return;
     }
     Lease lease = context.lease(leaseId);
-    if (lease == null || lease.areRenewalsStopped()) {
+    if (lease == null) {
       callback.accept(Lessor.NOT_FOUND);
       return;
     }
@@ -256,7 +256,8 @@ final class LeaseCheckpoints {
         context.postpone(() -> renewThroughLog(leaseId, receivedNanos, callback));
         return;
       }
-      if (Lease.isEnding(word)) {
+      // "Not found" before the lease has ended would break rule S3.
+      if (Lease.isEnding(word) || lease.areRenewalsStopped()) {
         context.awaitEnd(leaseId, () -> renewThroughLog(leaseId, receivedNanos, callback));
         return;
       }

@@ -49,14 +49,14 @@ public final class Lessor implements LeaseChangeListener {
 
   /**
    * Result of {@link #renew} and {@link #remainingMillis}: there is no such lease as far as this
-   * member has applied, or its renewals have stopped. Final only after a read barrier.
+   * member has applied. Final only after a read barrier.
    */
   public static final long NOT_FOUND = -1;
 
   /**
    * Result of {@link #renew} and {@link #remainingMillis}: the lease is being ended or has a
-   * checkpoint, so the log has to answer first; or it was granted this instant. A renewal continues
-   * with {@link #renewThroughLog}.
+   * checkpoint, so the log has to answer first; or it was granted this instant; or its renewals
+   * have stopped. A renewal continues with {@link #renewThroughLog}.
    */
   public static final long WAITS_FOR_LOG = -2;
 
@@ -169,7 +169,7 @@ public final class Lessor implements LeaseChangeListener {
       return NOT_LEADING;
     }
     Lease lease = context.lease(leaseId);
-    if (lease == null || lease.areRenewalsStopped()) {
+    if (lease == null) {
       return NOT_FOUND;
     }
     while (true) {
@@ -177,7 +177,7 @@ public final class Lessor implements LeaseChangeListener {
       if (!Lease.isScheduled(word)) {
         return unscheduled(word);
       }
-      if (Lease.isEnding(word) || Lease.isCheckpointed(word)) {
+      if (Lease.isEnding(word) || Lease.isCheckpointed(word) || lease.areRenewalsStopped()) {
         return WAITS_FOR_LOG;
       }
       long renewed = Lease.extended(word, nowNanos + lease.ttlNanos());

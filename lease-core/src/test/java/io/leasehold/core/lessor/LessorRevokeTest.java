@@ -210,4 +210,19 @@ class LessorRevokeTest {
     bench.commitAll();
     assertThat(bench.renew(1)).isEqualTo(Lessor.NOT_FOUND);
   }
+
+  @Test
+  void leaseWhoseRenewalsHaveStoppedIsNeitherRenewedNorMissingUntilItExpires() {
+    bench.grant(1, TTL);
+    bench.machine.leases().get(1).stopRenewals();
+    bench.pass(TTL.minus(TICK));
+    assertThat(bench.renew(1)).isEqualTo(Lessor.WAITS_FOR_LOG);
+    LessorFixture.SlowRenewal renewal = bench.renewThroughLog(1);
+    bench.commitAll();
+    assertThat(renewal.result).isEqualTo("waiting");
+    assertThat(bench.isAlive(1)).isTrue();
+    bench.pass(TICK.multipliedBy(2));
+    bench.commitAll();
+    assertThat(renewal.result).isEqualTo("not found");
+  }
 }

@@ -11,6 +11,8 @@ import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.FollowRequest;
 import io.leasehold.api.v1.FollowedLock;
+import io.leasehold.api.v1.HandOverRequest;
+import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.api.v1.LockRequest;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LockResponse;
@@ -19,6 +21,8 @@ import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.LockStatus.State;
 import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.api.v1.ReleaseRequest;
+import io.leasehold.api.v1.WhyRequest;
+import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.core.key.KeySpace;
 import io.leasehold.server.fake.ClientStream;
@@ -260,5 +264,75 @@ class LocksServiceTest {
                 assertThatThrownBy(() -> locks("n1").acquire(request.build()))
                     .hasMessageContaining(text));
     assertThat(leases()).isZero();
+  }
+
+  private static HandOverRequest.Builder handOver() {
+    return HandOverRequest.newBuilder().setName(copyFromUtf8("a")).setReason("upgrade");
+  }
+
+  @Test
+  void holderIsToldOnItsStreamAndAgainOnTheNext() {
+    Stream stream = new Stream("n2");
+    LockStatus held = stream.acquire(own(1), State.HELD);
+    assertThat(locks("n1").handOver(handOver().build()).getIsTold()).isTrue();
+    assertThat(stream.expect(State.HAND_OVER).getHandOver().getReason()).isEqualTo("upgrade");
+    Stream moved = new Stream("n1");
+    moved.send(
+        LockRequest.newBuilder()
+            .setFollow(FollowedLock.newBuilder().setKey(held.getKey()).setToken(held.getToken())));
+    moved.expect(State.FOLLOWED);
+    moved.expect(State.HAND_OVER);
+    WhyResponse why =
+        InsightGrpc.newBlockingStub(cluster.channel("n1"))
+            .why(WhyRequest.newBuilder().setSubject("a").build());
+    assertThat(why.getSummary()).contains("to hand over (upgrade).");
+  }
+
+  @Test
+  void waitersThatStepBackGetTheLockWithTheirNewTokensOrRunOutOfTime() throws Exception {
+    LockStatus held = locks("n1").acquire(own(1).build());
+    Stream passed = new Stream("n2");
+    passed.acquire(own(2), State.QUEUED);
+    Stream impatient = new Stream("n1");
+    impatient.acquire(own(3).setWaitMillis(1500), State.QUEUED);
+    Stream chosen = new Stream("n1");
+    LockStatus next = chosen.acquire(own(4).setValue(copyFromUtf8("web-4")), State.QUEUED);
+    assertThat(locks("n2").handOver(handOver().setTo("web-4").build()).getIsTold()).isFalse();
+    long token = passed.expect(State.QUEUED).getToken();
+    assertThat(token).isGreaterThan(next.getToken());
+    await().until(() -> cluster.replica("n1").leases().get(3) == null);
+    locks("n1").release(release(held));
+    locks("n1").release(release(chosen.expect(State.HELD)));
+    assertThat(passed.expect(State.HELD).getToken()).isEqualTo(token);
+  }
+
+  @Test
+  void requestThatCannotBeHonouredNamesTheCause() {
+    assertThatThrownBy(() -> locks("n1").handOver(handOver().build()))
+        .hasMessageContaining("nobody holds");
+    long token = locks("n1").acquire(own(1).build()).getToken();
+    Map.of(
+            handOver().setToken(token + 1).build(), "the holder has token " + token,
+            handOver().setTo("web-9").build(), "no waiter has",
+            handOver().setTo("0001").build(), "is the holder already",
+            handOver().setWithinMillis(1).build(), "cannot be told",
+            handOver().setReason("x".repeat(257)).build(), "longer than 256")
+        .forEach(
+            (request, text) ->
+                assertThatThrownBy(() -> locks("n2").handOver(request)).hasMessageContaining(text));
+  }
+
+  @Test
+  void betterWaiterAsksEachWorseHolderInTurn() {
+    Stream leader = new Stream("n1");
+    LockStatus held = leader.acquire(own(1).setPriority(1), State.HELD);
+    Stream chosen = new Stream("n1");
+    chosen.acquire(own(2), State.QUEUED);
+    locks("n1").handOver(handOver().setTo("2").build());
+    leader.expect(State.HAND_OVER);
+    new Stream("n2").acquire(own(3).setPriority(2).setPriorityAfterMillis(1), State.QUEUED);
+    locks("n1").release(release(held));
+    chosen.expect(State.HELD);
+    assertThat(chosen.expect(State.HAND_OVER).getHandOver().getReason()).contains("priority 2");
   }
 }
