@@ -351,10 +351,12 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       Arrays.setAll(leaseIds, i -> request.getLeaseIds(positions[i]));
       asked = leaseIds;
       Runnable rest = shared.router().renew(leaseIds, this);
+      // These wait until they expire, and the client must not blame the member for that.
+      boolean isHopeless = Arrays.stream(leaseIds).allMatch(shared.router()::areRenewalsStopped);
       boolean isGraceDue;
       synchronized (this) {
         giveUp = rest;
-        isGraceDue = isGraceDue();
+        isGraceDue = isGraceDue() || isHopeless;
       }
       if (isGraceDue) {
         shared.router().later(this::graceEnded, GRACE_NANOS);

@@ -6,6 +6,7 @@ import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.Renewer;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.core.time.RandomSource;
@@ -301,6 +302,12 @@ public final class RequestRouter implements AutoCloseable {
   /** Retries all parked requests now. */
   void retryNow() {
     planRetry(0);
+  }
+
+  /** Returns whether this member knows that no renewal of a lease will be acknowledged any more. */
+  public boolean areRenewalsStopped(long leaseId) {
+    Lease lease = state.leases().get(leaseId);
+    return lease != null && lease.areRenewalsStopped();
   }
 
   /** Runs a task on the scheduler after a delay, unless the scheduler shuts down first. */
