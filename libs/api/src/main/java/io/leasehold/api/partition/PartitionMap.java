@@ -6,8 +6,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -57,13 +59,15 @@ public final class PartitionMap {
   /** Reads the keys of one revision, and ignores keys of other layouts. */
   public PartitionMap(Collection<Entry> entries) {
     Map<Integer, Entry> holders = new HashMap<>();
+    // Keys that are no UTF-8 may have the same text.
+    Set<String> seen = new HashSet<>();
     for (Entry entry :
         entries.stream().sorted(Comparator.comparingLong(Entry::createRevision)).toList()) {
       String suffix = entry.suffix();
       int slash = suffix.lastIndexOf('/');
       if (suffix.startsWith(LOCKS) && slash > LOCKS.length()) {
         holders.putIfAbsent(number(suffix.substring(LOCKS.length(), slash)), entry);
-      } else if (suffix.startsWith(INSTANCES) && slash < INSTANCES.length()) {
+      } else if (suffix.startsWith(INSTANCES) && slash < INSTANCES.length() && seen.add(suffix)) {
         InstanceValue.parse(entry.value())
             .ifPresent(
                 value -> add(new Instance(suffix.substring(slash + 1), entry.leaseId(), value)));
