@@ -213,6 +213,38 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
+   * Shares partitions with the other instances of a name, until the result is closed. Waits until
+   * this instance has joined, but not for its partitions.
+   *
+   * @param name the prefix of the keys, which must not be used for anything else
+   * @param count the number of partitions, the same for all instances; at most 16,384
+   * @param ttl the maximum time until other instances take over if this process dies
+   * @throws RefusedException if another instance has another count
+   * @throws LeaseholdException if the cluster is unreachable
+   */
+  public Partitions partitions(String name, int count, Duration ttl, PartitionConsumer consumer) {
+    return Partitions.start(clusters.ofName(name), name, count, ttl, null, Duration.ZERO, consumer);
+  }
+
+  /**
+   * Shares partitions as above, as an instance that keeps its partitions over a restart.
+   *
+   * @param instance a name that survives the restart. A second process with this name waits until
+   *     the first has left or died
+   * @param grace how long the partitions stay reserved and unserved after {@link Partitions#close}.
+   *     Unless zero, it is rounded up to seconds, and raised to the cluster's minimum TTL
+   */
+  public Partitions partitions(
+      String name,
+      int count,
+      Duration ttl,
+      String instance,
+      Duration grace,
+      PartitionConsumer consumer) {
+    return Partitions.start(clusters.ofName(name), name, count, ttl, instance, grace, consumer);
+  }
+
+  /**
    * Observes the leader of an election without campaigning. Waits until the current leader is
    * known.
    *

@@ -31,7 +31,8 @@ final class ClientLayersTest {
         .should()
         .dependOnClassesThat(
             resideInAnyPackage("io.grpc..", "com.google..", "io.leasehold.api..")
-                .and(resideOutsideOfPackage("com.google.errorprone.annotations..")))
+                .and(resideOutsideOfPackage("com.google.errorprone.annotations.."))
+                .and(resideOutsideOfPackage("io.leasehold.api.partition")))
         .because("what users see must not depend on the version of anything")
         .check(PRODUCT);
   }

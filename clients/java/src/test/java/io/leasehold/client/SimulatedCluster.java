@@ -361,6 +361,11 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     return watches.count();
   }
 
+  /** Postpones the expiry of all leases, unknown to the client. */
+  synchronized void extendLeases(Duration time) {
+    serverLeases.values().forEach(lease -> lease.heldUntilNanos += time.toNanos());
+  }
+
   /** Ends a lease, as another client would. */
   void endLease(long id) {
     synchronized (this) {
