@@ -1,6 +1,6 @@
 # The examples inside of a compose cluster's network, beside docker-compose.yml:
 #
-#   docker compose -f docker-compose.yml -f clients/examples/java/compose.yml run --rm service|worker|job
+#   docker compose -f docker-compose.yml -f clients/examples/java/compose.yml run --rm service|worker|job|queues
 services:
   service:
     extends:
@@ -17,3 +17,8 @@ services:
       file: clients/examples/java/example.yml
       service: example
     command: ["io.leasehold.examples.LockedJob"]
+  queues:
+    extends:
+      file: clients/examples/java/example.yml
+      service: example
+    command: ["io.leasehold.examples.QueueWorker"]

@@ -78,6 +78,20 @@ final class ExamplesIT {
     assertThat(second.token()).isGreaterThan(first.token());
   }
 
+  @Test
+  void workersShareTheQueuesAndTakeOverThoseOfOneThatDied() throws IOException {
+    Example first = start("queues");
+    first.awaitLast(" owns 64 queues and has consumed [1-9]");
+    Example second = start("queues");
+    second.awaitLast(" owns 32 queues and has consumed [1-9]");
+    first.awaitLast(" owns 32 ");
+
+    second.kill();
+
+    first.awaitLast(" owns 64 ");
+    first.assertPrintedAsInReadme("queues");
+  }
+
   private Example start(String name) {
     Example example = new Example(name);
     started.add(example);
@@ -126,6 +140,11 @@ final class ExamplesIT {
                 withoutNumbers(lines()).stream().filter(each -> !each.startsWith("asked")).toList();
             return others.get(others.size() - 1).equals(line);
           });
+    }
+
+    void awaitLast(String pattern) {
+      Conditions.await(
+          pattern, SOON, () -> process.output().matches("(?s).*" + pattern + "[^\\n]*\\n"));
     }
 
     long token() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.shedlock.LeaseLockProvider;
 import io.leasehold.spring.boot.LeaseClientCustomizer;
@@ -13,6 +14,7 @@ import io.leasehold.spring.boot.LeaseholdConnectionDetails;
 import io.leasehold.spring.boot.LeaseholdFrameworksAutoConfiguration;
 import io.leasehold.spring.boot.Locked;
 import io.leasehold.spring.boot.LockedAutoConfiguration;
+import io.leasehold.spring.boot.Partitioned;
 import io.leasehold.spring.integration.LeaseLockRegistry;
 import io.leasehold.testkit.LeaseholdCluster;
 import java.io.IOException;
@@ -23,6 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -99,6 +103,37 @@ final class ConfigurationIT {
                             .getBeanFactory()
                             .getDependentBeans("leaseLocks"))
                     .contains("cleaner"));
+  }
+
+  /** Has a partitioned method. */
+  public static class Orders {
+    final Set<Integer> consuming = ConcurrentHashMap.newKeySet();
+
+    @Partitioned(value = "orders", count = "${count:3}", instance = "${instance:}")
+    void consume(int partition, Hold hold) throws Exception {
+      consuming.add(partition);
+      var unused = hold.handOverRequested().get();
+      consuming.remove(partition);
+    }
+  }
+
+  @Test
+  void aPartitionedMethodRunsForEachPartitionUntilTheApplicationStops() {
+    Orders orders = new Orders();
+    ApplicationContextRunner unconnected = application.withBean(Orders.class, () -> orders);
+    ApplicationContextRunner connected =
+        unconnected.withPropertyValues("leasehold.endpoints=" + cluster.connectString());
+    connected
+        .withPropertyValues("instance=first")
+        .run(context -> await().until(() -> orders.consuming.equals(Set.of(0, 1, 2))));
+    assertThat(orders.consuming).isEmpty();
+    // The first instance is away, for its grace.
+    connected
+        .withPropertyValues("count=4")
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("first has 3"));
+    unconnected.run(
+        context ->
+            assertThat(context).getFailure().hasStackTraceContaining("endpoints is not set"));
   }
 
   @Test

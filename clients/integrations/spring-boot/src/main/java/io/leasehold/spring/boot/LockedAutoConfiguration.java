@@ -5,8 +5,8 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Registers the interceptor for {@link Locked} methods unconditionally, so that they fail rather
- * than run unlocked when no cluster is configured.
+ * Registers the support for {@link Locked} and {@link Partitioned} methods unconditionally, so that
+ * they fail rather than go unnoticed when no cluster is configured.
  */
 @AutoConfiguration
 public final class LockedAutoConfiguration {
@@ -15,5 +15,10 @@ public final class LockedAutoConfiguration {
     return new LockedPostProcessor(
         new LockedInterceptor(beans.getBeanProvider(LeaseLocks.class), beans::resolveEmbeddedValue),
         beans);
+  }
+
+  @Bean
+  static PartitionedMethods partitionedMethods(ConfigurableListableBeanFactory beans) {
+    return new PartitionedMethods(beans);
   }
 }
