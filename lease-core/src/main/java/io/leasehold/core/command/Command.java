@@ -99,9 +99,13 @@ public sealed interface Command {
       return new HandOver(name, 0, 0, waiterToken, "", 0);
     }
 
+    public QueueRule rule() {
+      return new QueueRule(name, QueueRule.Mode.EXCLUSIVE, 1);
+    }
+
     /** Returns the prefix of the lock's keys. */
     public ByteArray prefix() {
-      return new QueueRule(name, QueueRule.Mode.EXCLUSIVE, 1).rivals().get(0);
+      return rule().rivals().get(0);
     }
   }
 

@@ -4,6 +4,7 @@ import io.leasehold.core.auth.AuthResult;
 import io.leasehold.core.key.BranchResult;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.member.MemberRefusal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the result of an applied command, which is the same on every member. Refusals are
@@ -74,8 +75,10 @@ public sealed interface Outcome {
    *
    * @param isTold whether the holder's client can be told
    * @param steppedBack the number of waiters that have a new revision
+   * @param request the one that is in force now
    */
-  record HandOverDecided(HandOverResult result, boolean isTold, int steppedBack)
+  record HandOverDecided(
+      HandOverResult result, boolean isTold, int steppedBack, @Nullable HandOverRecord request)
       implements Outcome {}
 
   /** Lists the results of a request to hand over. Only the first has changed anything. */

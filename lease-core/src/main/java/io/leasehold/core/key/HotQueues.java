@@ -106,9 +106,13 @@ public final class HotQueues implements RangeView {
   }
 
   /**
-   * Returns the oldest keys directly under a prefix, in order. Reads all of them from the store.
+   * Returns the oldest keys directly under a prefix, in order and possibly without their values.
    */
   public List<VersionedKeyValue> oldest(ByteArray prefix, int most) {
+    KeyQueue queue = load(prefix, false, bytesMax / UNOBSERVED_SHARE);
+    if (queue.hasKeys()) {
+      return queue.oldest(most);
+    }
     TreeSet<VersionedKeyValue> found = new TreeSet<>(KeyQueue.BY_AGE);
     scan(
         prefix,

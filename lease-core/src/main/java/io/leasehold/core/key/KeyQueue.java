@@ -2,6 +2,7 @@ package io.leasehold.core.key;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -105,6 +106,10 @@ public final class KeyQueue {
 
   @Nullable VersionedKeyValue get(ByteArray key) {
     return byKey.get(key);
+  }
+
+  List<VersionedKeyValue> oldest(int most) {
+    return byAge.stream().limit(most).toList();
   }
 
   /** Returns the keys in order of their names. */

@@ -52,7 +52,9 @@ public final class KeySpace {
   /** Keys that this transaction has detached so far. */
   private int detached;
 
-  /** Bytes used in this entry to delete the keys of ended leases; not limited. */
+  /**
+   * Bytes used in this entry to delete the keys of ended leases, and to move waiters; not limited.
+   */
   private long bytesTakenByEnds;
 
   /**
@@ -170,30 +172,34 @@ public final class KeySpace {
    * @param beforeWrite runs once the key cannot be refused any more
    */
   public TxnOutcome enqueue(TxnOp.Put put, long byAttempt, boolean followed, Runnable beforeWrite) {
-    return transactBy(byAttempt, followed, Transaction.of(put), beforeWrite);
-  }
-
-  /** Deletes the key of a waiter and creates it again, at the end of its queue. */
-  public TxnOutcome requeue(VersionedKeyValue own) {
-    Attachment known = attachmentOf(own);
-    ByteArray value = requireNonNull(queues.get(own.key(), revision())).value();
-    Transaction again =
-        new Transaction(
-            List.of(),
-            List.of(
-                new TxnOp.DeleteRange(KeyBounds.single(own.key()), false),
-                new TxnOp.Put(own.key(), value, own.leaseId(), false, false, false)),
-            List.of());
-    return transactBy(known.attempt(), known.isFollowed(), again, () -> {});
-  }
-
-  private TxnOutcome transactBy(
-      long byAttempt, boolean followed, Transaction txn, Runnable beforeWrite) {
     attempt = byAttempt;
     isFollowed = followed;
-    TxnOutcome outcome = transact(txn, leaseId -> true, beforeWrite);
+    TxnOutcome outcome = transact(Transaction.of(put), leaseId -> true, beforeWrite);
     attempt = 0;
     return outcome;
+  }
+
+  /**
+   * Deletes the key of a waiter and creates it again, at the end of its queue. That takes two
+   * revisions, since the waiter behind it may watch for the deletion. No limit applies, so the
+   * caller bounds the value.
+   */
+  public void requeue(VersionedKeyValue own) {
+    Attachment known = attachmentOf(own);
+    ByteArray value = requireNonNull(queues.get(own.key(), revision())).value();
+    writeUnlimited(new TxnOp.DeleteRange(KeyBounds.single(own.key()), false));
+    attempt = known.attempt();
+    isFollowed = known.isFollowed();
+    writeUnlimited(new TxnOp.Put(own.key(), value, own.leaseId(), false, false, false));
+    attempt = 0;
+  }
+
+  private void writeUnlimited(TxnOp op) {
+    EntryBudget own = new EntryBudget();
+    TxnEvaluator run = new TxnEvaluator(queues, leaseId -> true, own);
+    var unused = run.run(Transaction.of(op));
+    bytesTakenByEnds += own.spent();
+    write(run.changes());
   }
 
   public Attachment attachmentOf(VersionedKeyValue own) {

@@ -1,5 +1,7 @@
 package io.leasehold.core.state;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.HandOverRecord;
@@ -8,7 +10,6 @@ import io.leasehold.core.command.Outcome.HandOverResult;
 import io.leasehold.core.event.EventRecorder;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeySpace;
-import io.leasehold.core.key.TxnOutcome;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
@@ -21,6 +22,9 @@ import java.util.List;
 final class HandOvers {
   /** The keys of a queue that a request considers. It must be equal on all members. */
   static final int QUEUE_MAX = 1000;
+
+  /** The values that one request may write again. It must be equal on all members. */
+  private static final int VALUE_BYTES_MAX = 1 << 20;
 
   private final KeySpace keys;
   private final LeaseTable leases;
@@ -59,8 +63,8 @@ final class HandOvers {
     VersionedKeyValue next = queue.get(position);
     List<VersionedKeyValue> ahead = queue.subList(1, position);
     if (ask.token() == 0) {
-      return byPriority(holder, ahead, next, by, millis);
-    } else if (!ahead.stream().allMatch(this::canStepBack)) {
+      return byPriority(ask, holder, ahead, next, by, millis);
+    } else if (!ahead.stream().allMatch(one -> canStepBack(ask, one))) {
       return refused(HandOverResult.WAITER_AHEAD);
     }
     return stepBack(
@@ -70,6 +74,7 @@ final class HandOvers {
   }
 
   private Outcome byPriority(
+      Command.HandOver ask,
       VersionedKeyValue holder,
       List<VersionedKeyValue> ahead,
       VersionedKeyValue next,
@@ -78,17 +83,15 @@ final class HandOvers {
     int priority = notes.of(next).priority();
     LockNote held = notes.of(holder);
     HandOverRecord pending = held.request();
-    // A waiter ahead that is as good asks for itself, and an operator's choice goes first.
-    if (ahead.stream()
-        .anyMatch(
-            one ->
-                notes.of(one).priority() >= priority
-                    || (pending != null && pending.to().equals(one.key())))) {
+    // An operator's choice goes first.
+    if (pending != null && ahead.stream().anyMatch(one -> pending.to().equals(one.key()))) {
       return refused(HandOverResult.WAITER_AHEAD);
     }
     return stepBack(
         holder,
-        ahead.stream().filter(this::canStepBack).toList(),
+        ahead.stream()
+            .filter(one -> notes.of(one).priority() < priority && canStepBack(ask, one))
+            .toList(),
         () -> {
           if (pending == null && held.priority() < priority) {
             record(
@@ -103,19 +106,26 @@ final class HandOvers {
   }
 
   /**
-   * Only the member that serves a request of the service Locks can tell the waiter its new token.
+   * Only the member that serves a request of the service Locks can tell the waiter its new token. A
+   * numbered key may hold a permit or a share, although it is not the oldest.
    */
-  private boolean canStepBack(VersionedKeyValue waiter) {
-    return keys.attachmentOf(waiter).attempt() != 0;
+  private boolean canStepBack(Command.HandOver ask, VersionedKeyValue waiter) {
+    return waiter.key().equals(ask.rule().key(waiter.leaseId(), 0))
+        && keys.attachmentOf(waiter).attempt() != 0;
   }
 
   private Outcome stepBack(
       VersionedKeyValue holder, List<VersionedKeyValue> waiters, Runnable then) {
+    long bytes = 0;
+    for (VersionedKeyValue waiter : waiters) {
+      bytes += requireNonNull(keys.queues().get(waiter.key(), keys.revision())).value().length();
+      if (bytes > VALUE_BYTES_MAX) {
+        return refused(HandOverResult.TOO_MANY_AHEAD);
+      }
+    }
     for (VersionedKeyValue waiter : waiters) {
       LockNote note = notes.of(waiter);
-      if (keys.requeue(waiter) instanceof TxnOutcome.Refused refused) {
-        return new Outcome.KeysRefused(refused.why(), keys.revision());
-      }
+      keys.requeue(waiter);
       long firstToken = note.firstToken() != 0 ? note.firstToken() : waiter.createRevision();
       notes.put(new LockNote(note.leaseId(), note.key(), note.priority(), firstToken, null));
     }
@@ -133,19 +143,19 @@ final class HandOvers {
       long withinMillis) {
     LockNote note = notes.of(holder);
     HandOverRecord former = note.request();
-    long within = withinMillis;
-    if (former != null && former.withinMillis() != 0) {
-      long left = Math.max(1, former.deadlineMillis() - millis);
-      within = within == 0 ? left : Math.min(within, left);
-    }
+    ByteArray next = to.isEmpty() && former != null ? former.to() : to;
     HandOverRecord request =
-        new HandOverRecord(
-            holder.createRevision(),
-            reason,
-            by,
-            to.isEmpty() && former != null ? former.to() : to,
-            millis,
-            within);
+        new HandOverRecord(holder.createRevision(), reason, by, next, millis, withinMillis);
+    if (former != null && former.deadlineMillis() < request.deadlineMillis()) {
+      request =
+          new HandOverRecord(
+              former.token(),
+              former.reason(),
+              former.by(),
+              next,
+              former.millis(),
+              former.withinMillis());
+    }
     notes.put(
         new LockNote(note.leaseId(), note.key(), note.priority(), note.firstToken(), request));
     recorder.handOverAsked(holder.leaseId(), keys.attachmentOf(holder), request, false);
@@ -172,10 +182,11 @@ final class HandOvers {
   }
 
   private Outcome done(VersionedKeyValue holder, int steppedBack) {
-    return new Outcome.HandOverDecided(HandOverResult.DONE, isTold(holder), steppedBack);
+    return new Outcome.HandOverDecided(
+        HandOverResult.DONE, isTold(holder), steppedBack, notes.of(holder).request());
   }
 
   private static Outcome refused(HandOverResult why) {
-    return new Outcome.HandOverDecided(why, false, 0);
+    return new Outcome.HandOverDecided(why, false, 0, null);
   }
 }

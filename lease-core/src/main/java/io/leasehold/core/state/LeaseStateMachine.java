@@ -185,7 +185,7 @@ public final class LeaseStateMachine {
    * @param index of the entry; higher than that of the one before
    * @param entryTerm term of the entry
    * @param timeMillis when the entry was proposed, in milliseconds since 1970 by the leader's
-   *     clock. Recorded for information only; affects no decision
+   *     clock. Recorded with events and with the deadlines of hand-overs
    * @return the outcome of each command
    */
   public List<Outcome> apply(

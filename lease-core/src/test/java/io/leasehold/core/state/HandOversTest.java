@@ -174,6 +174,39 @@ class HandOversTest {
   }
 
   @Test
+  void holderOfAPermitNeverStepsBack() {
+    QueueRule pool = new QueueRule(NAME, QueueRule.Mode.PERMIT, 2);
+    for (long lease = 1; lease <= 3; lease++) {
+      apply(new Command.Grant(lease, 5000));
+      apply(
+          new Command.Acquire(
+              pool, 1, ByteArray.EMPTY, lease, null, 1, 0, new AcquireOptions(true, true, 0)));
+    }
+    List<VersionedKeyValue> before = keys();
+    assertThat(
+            decide(
+                new Command.HandOver(
+                    NAME,
+                    1,
+                    before.get(0).createRevision(),
+                    before.get(2).createRevision(),
+                    "",
+                    0)))
+        .isEqualTo(HandOverResult.WAITER_AHEAD);
+    assertThat(keys()).isEqualTo(before);
+  }
+
+  @Test
+  void betterWaiterAheadDoesNotKeepADueOneFromAsking() {
+    join(1, 0);
+    join(2, 20);
+    join(3, 10);
+    claimPriority(3);
+    assertThat(queue()).containsExactly(1L, 2L, 3L);
+    assertThat(requestOf(1)).isNotNull();
+  }
+
+  @Test
   void priorityDoesNotPassTheWaiterThatAnOperatorChose() {
     join(1, 0);
     join(2, 9);
@@ -191,7 +224,7 @@ class HandOversTest {
     acquire(2, 0, false, 0);
     assertThat(ask(2, 0, 100)).isEqualTo(HandOverResult.NOT_TOLD);
     assertThat(apply(new Command.HandOver(NAME, 2, tokenOf(2), 0, "", 0)))
-        .isEqualTo(new Outcome.HandOverDecided(HandOverResult.DONE, false, 0));
+        .isEqualTo(new Outcome.HandOverDecided(HandOverResult.DONE, false, 0, requestOf(2)));
   }
 
   @Test
@@ -259,7 +292,8 @@ class HandOversTest {
           case 3 -> decide(new Command.StopRenewals(lease, LOCK.key(lease, 0), tokenOf(lease)));
           default -> claimPriority(lease);
         }
-        assertThat(keys()).startsWith(holder).hasSameSizeAs(before);
+        assertThat(keys()).hasSameSizeAs(before);
+        assertThat(keys().get(0).createRevision()).isEqualTo(holder.createRevision());
       }
       long token = keys().isEmpty() ? lastToken : keys().get(0).createRevision();
       assertThat(token).isGreaterThanOrEqualTo(lastToken);

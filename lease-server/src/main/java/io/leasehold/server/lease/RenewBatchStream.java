@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -337,26 +338,27 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       this.others = others;
       this.ttls = ttls;
       this.open = ttls.length - renewed;
-      this.positions = new int[open];
-      int next = 0;
-      for (int i = 0; next < open; i++) {
-        if (ttls[i] <= 0) {
-          positions[next++] = i;
-        }
-      }
+      // A lease whose renewals have stopped would wait at the leader until it expires.
+      this.positions =
+          IntStream.range(0, ttls.length)
+              .filter(
+                  i -> ttls[i] <= 0 && !shared.router().areRenewalsStopped(request.getLeaseIds(i)))
+              .toArray();
     }
 
     void start() {
+      if (positions.length == 0) {
+        shared.router().later(this::graceEnded, GRACE_NANOS);
+        return;
+      }
       long[] leaseIds = new long[positions.length];
       Arrays.setAll(leaseIds, i -> request.getLeaseIds(positions[i]));
       asked = leaseIds;
       Runnable rest = shared.router().renew(leaseIds, this);
-      // These wait until they expire, and the client must not blame the member for that.
-      boolean isHopeless = Arrays.stream(leaseIds).allMatch(shared.router()::areRenewalsStopped);
       boolean isGraceDue;
       synchronized (this) {
         giveUp = rest;
-        isGraceDue = isGraceDue() || isHopeless;
+        isGraceDue = isGraceDue();
       }
       if (isGraceDue) {
         shared.router().later(this::graceEnded, GRACE_NANOS);

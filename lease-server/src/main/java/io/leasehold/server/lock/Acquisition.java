@@ -240,6 +240,11 @@ final class Acquisition {
     }
 
     @Override
+    int duePriority() {
+      return priority != null && priority.isDue() ? command.options().priority() : 0;
+    }
+
+    @Override
     void queueChanged() {
       if (priority != null) {
         priority.assertIfDue();

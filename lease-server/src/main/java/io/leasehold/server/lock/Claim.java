@@ -48,7 +48,15 @@ abstract class Claim {
     return false;
   }
 
-  /** A key has left the queue in which this waits with a priority. The claim stays. */
+  /** Returns the priority if the waiter has waited long enough for it; otherwise 0. */
+  int duePriority() {
+    return 0;
+  }
+
+  /**
+   * A key has left the queue in which this has the best due priority of this member's waiters. The
+   * claim stays.
+   */
   void queueChanged() {}
 
   /** The holder is asked to hand over, possibly not for the first time. The claim stays. */

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.leasehold.api.v1.HandOverRequest;
 import io.leasehold.api.v1.HandOverResponse;
 import io.leasehold.core.command.Command;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
@@ -13,6 +14,7 @@ import io.leasehold.core.text.Words;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.PendingCall;
+import io.leasehold.server.keys.HandOverMessages;
 import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.keys.KeyRequestPermissions;
 import java.util.ArrayList;
@@ -179,10 +181,14 @@ final class HandOverCall {
           case NOT_HELD -> "token " + response.getToken() + " no longer holds the lock";
           case NO_SUCH_WAITER -> "the waiter has just left its place in the queue";
           case WAITER_AHEAD ->
-              "a waiter ahead uses etcd's recipe and cannot step back, so it goes first";
-          case TOO_MANY_AHEAD -> "too many waiters are ahead";
+              "a client ahead cannot step back: it uses etcd's recipe, or this is a semaphore";
+          case TOO_MANY_AHEAD -> "too many waiters are ahead, or their values are too large";
           case NOT_TOLD -> "the holder's client cannot be told, so it cannot be given a deadline";
         };
+    HandOverRecord inForce = decided.request();
+    if (inForce != null) {
+      response.setHandOver(HandOverMessages.pending(inForce));
+    }
     if (refusal != null) {
       boolean unused = refuse(refusal);
     } else {

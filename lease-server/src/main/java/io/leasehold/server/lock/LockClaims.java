@@ -10,6 +10,7 @@ import io.leasehold.core.key.KeyQueue;
 import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -41,6 +42,9 @@ public final class LockClaims implements KeyListener {
 
   private static final Comparator<Claim> OLDEST_FIRST =
       Comparator.<Claim>comparingLong(claim -> claim.token).thenComparingLong(claim -> claim.order);
+
+  private static final Comparator<Claim> BEST_FIRST =
+      Comparator.comparingInt(Claim::duePriority).reversed().thenComparing(OLDEST_FIRST);
 
   private final HotQueues queues;
   private final BiPredicate<ByteArray, Long> wasReleased;
@@ -340,6 +344,8 @@ public final class LockClaims implements KeyListener {
         admit(first, own);
       }
     }
-    waiters.withPriority.forEach(Claim::queueChanged);
+    if (!waiters.withPriority.isEmpty()) {
+      Collections.min(waiters.withPriority, BEST_FIRST).queueChanged();
+    }
   }
 }

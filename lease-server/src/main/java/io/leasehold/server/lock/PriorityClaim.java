@@ -42,6 +42,8 @@ final class PriorityClaim {
   @GuardedBy("this")
   private @Nullable Future<?> timer;
 
+  private volatile boolean isDue;
+
   /**
    * @param afterMillis 0 for the default
    */
@@ -58,9 +60,11 @@ final class PriorityClaim {
     if (phase == Phase.NEW) {
       long ttlMillis = TimeUnit.SECONDS.toMillis(context.proposer().ttlOf(acquire.leaseId()));
       askAfter(afterMillis != 0 ? afterMillis : TTLS_BY_DEFAULT * ttlMillis);
-    } else {
-      assertIfDue();
     }
+  }
+
+  boolean isDue() {
+    return isDue;
   }
 
   synchronized void assertIfDue() {
@@ -94,6 +98,7 @@ final class PriorityClaim {
       if (phase == Phase.ENDED) {
         return;
       }
+      isDue = true;
       phase = Phase.ASKING;
       command = Command.HandOver.byPriority(acquire.rule().name(), token);
     }

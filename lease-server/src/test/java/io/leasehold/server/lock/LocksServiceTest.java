@@ -21,12 +21,15 @@ import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.LockStatus.State;
 import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.api.v1.ReleaseRequest;
+import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.api.v1.WhyRequest;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.core.key.KeySpace;
 import io.leasehold.server.fake.ClientStream;
+import io.leasehold.server.fake.RenewBatchClient;
 import io.leasehold.server.fake.TestCluster;
+import io.leasehold.server.fake.WatchClient;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -304,6 +307,30 @@ class LocksServiceTest {
     locks("n1").release(release(held));
     locks("n1").release(release(chosen.expect(State.HELD)));
     assertThat(passed.expect(State.HELD).getToken()).isEqualTo(token);
+  }
+
+  @Test
+  void watcherSeesTheDeletionOfAWaiterThatStepsBack() {
+    locks("n1").acquire(own(1).build());
+    LockStatus passed = new Stream("n1").acquire(own(2), State.QUEUED);
+    new Stream("n1").acquire(own(3), State.QUEUED);
+    locks("n1").handOver(handOver().setTo("3").build());
+    WatchClient watch = WatchClient.open(cluster.channel("n1"));
+    watch.created(WatchClient.key("a/2", passed.getToken() + 1));
+    assertThat(watch.next().getEvents(0).getType().name()).isEqualTo("DELETE");
+  }
+
+  @Test
+  void overdueLeaseIsUndecidedOnAnyMemberAndKeepsItsKey() {
+    new Stream("n1").acquire(own(1), State.HELD);
+    locks("n1").handOver(handOver().setWithinMillis(1).build());
+    for (String member : List.of("n1", "n2")) {
+      await().until(() -> cluster.replica(member).leases().get(1).areRenewalsStopped());
+      RenewBatchClient renewals =
+          RenewBatchClient.open(RenewalsGrpc.newStub(cluster.channel(member)));
+      assertThat(renewals.renew(1).getUndecidedList()).containsExactly(1L);
+    }
+    new Stream("n2").acquire(own(2), State.QUEUED);
   }
 
   @Test
