@@ -24,12 +24,15 @@ final class Contender {
 
   /** Starts a contender as a process of its own, so that a test can pause all of it. */
   static ChildProcess start(String... arguments) {
+    return startJava(Contender.class, arguments);
+  }
+
+  /** Starts a class of these tests as a process. */
+  static ChildProcess startJava(Class<?> main, String... arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classPath = System.getProperty("java.class.path");
     return ChildProcess.start(
-        Map.of(),
-        List.of(java, "-Xmx128m", "-cp", classPath, Contender.class.getName()),
-        arguments);
+        Map.of(), List.of(java, "-Xmx128m", "-cp", classPath, main.getName()), arguments);
   }
 
   /** Arguments: endpoints, name of the lock, TTL in seconds, {@code once} to hold it for ever. */
