@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.check;
 
+import io.leasehold.jepsen.history.Entry.Held;
 import java.util.Comparator;
 import java.util.List;
 
@@ -10,15 +11,6 @@ import java.util.List;
 public final class Holds {
   private Holds() {}
 
-  /** The time in which a client's {@code isHeld} was true. */
-  public record Hold(String lock, String client, long token, long fromNanos, long toNanos) {
-    @Override
-    public String toString() {
-      return "%s with token %d from %.3f to %.3f s"
-          .formatted(client, token, fromNanos / 1e9, toNanos / 1e9);
-    }
-  }
-
   /**
    * The start of a history.
    *
@@ -26,18 +18,18 @@ public final class Holds {
    * @param hasPredecessor false for a cluster that began empty, whose tokens begin again
    */
   public record Beginning(long atNanos, long trustedUntilNanos, boolean hasPredecessor) {
-    private boolean separates(Hold earlier, Hold later) {
+    private boolean separates(Held earlier, Held later) {
       return earlier.fromNanos() <= atNanos && atNanos <= later.fromNanos();
     }
   }
 
-  public static List<Verdict> judge(List<Hold> holds, List<Beginning> beginnings) {
+  public static List<Verdict> judge(List<Held> holds, List<Beginning> beginnings) {
     Findings holders = new Findings(Property.ONE_HOLDER);
     Findings tokens = new Findings(Property.GROWING_TOKENS);
-    List<Hold> sorted = holds.stream().sorted(Comparator.comparingLong(Hold::fromNanos)).toList();
+    List<Held> sorted = holds.stream().sorted(Comparator.comparingLong(Held::fromNanos)).toList();
     for (int i = 0; i < sorted.size(); i++) {
-      Hold later = sorted.get(i);
-      for (Hold earlier : sorted.subList(0, i)) {
+      Held later = sorted.get(i);
+      for (Held earlier : sorted.subList(0, i)) {
         if (!earlier.lock().equals(later.lock())) {
           continue;
         }
@@ -47,11 +39,14 @@ public final class Holds {
         if (later.fromNanos() < earlier.toNanos()
             && between.stream().noneMatch(each -> bothUntilNanos <= each.trustedUntilNanos())) {
           holders.violated(
-              "%s had two holders: %s, and %s".formatted(later.lock(), earlier, later));
+              "%s had two holders: %s, and %s".formatted(later.lock(), earlier, later),
+              earlier,
+              later);
         }
         if (later.token() <= earlier.token()
             && between.stream().allMatch(Beginning::hasPredecessor)) {
-          tokens.violated("%s went to %s, after %s".formatted(later.lock(), later, earlier));
+          tokens.violated(
+              "%s went to %s, after %s".formatted(later.lock(), later, earlier), earlier, later);
         }
       }
     }

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.check;
 
+import io.leasehold.jepsen.history.Entry.Held;
 import io.leasehold.jepsen.history.History;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,10 @@ public final class Judge {
     List<Verdict> verdicts = new ArrayList<>();
     for (Checker checker : CHECKERS) {
       verdicts.add(checker.check(evidence, parameters));
+    }
+    List<Held> holds = history.all(Held.class);
+    if (!holds.isEmpty()) {
+      verdicts.addAll(Holds.judge(holds, List.of()));
     }
     Map<String, Double> counters = Counters.of(evidence);
     return new Verdicts(verdicts, counters, missing(counters, parameters));

@@ -23,9 +23,9 @@ public enum Property {
   NO_HANGS("no hangs", "no member stays alive without progress"),
   CLEAN_LOGS("clean logs", "no member logs a malfunction"),
   NO_CRASHES("no crashes", "no member stops without a reason"),
-  // Only life-cycle runs check the rest.
   ONE_HOLDER("one holder", "the Java client gives a lock to one session at a time"),
   GROWING_TOKENS("growing tokens", "each holder's token is larger than all before it"),
+  // Only life-cycle runs check the rest.
   AVAILABILITY("availability", "a majority serves whenever it can talk"),
   CHANGES_COMPLETE("changes complete", "a change of members ends in time"),
   AGREED_VOTERS("agreed voters", "all members agree with the operator on who votes"),

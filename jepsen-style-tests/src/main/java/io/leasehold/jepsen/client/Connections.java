@@ -5,11 +5,13 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.leasehold.client.LeaseClient;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.HostPort;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +28,22 @@ public final class Connections implements AutoCloseable {
   private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
   private final Map<String, ManagedChannel> narrowChannels = new LinkedHashMap<>();
 
+  private final Map<String, HostPort> endpoints = new LinkedHashMap<>();
+  private final UnaryOperator<LeaseClient.Builder> security;
+
   public Connections(FaultCluster cluster) {
+    security = cluster::secure;
     SslContext tls = cluster.tlsOfClients();
     cluster.members().forEach(member -> add(member, cluster.clientEndpoint(member), tls));
   }
 
   public Connections(Map<String, HostPort> endpoints) {
+    security = UnaryOperator.identity();
     endpoints.forEach((member, endpoint) -> add(member, endpoint, null));
   }
 
   private void add(String member, HostPort endpoint, @Nullable SslContext tls) {
+    endpoints.put(member, endpoint);
     channels.put(member, channel(endpoint, tls).build());
     narrowChannels.put(
         member, channel(endpoint, tls).flowControlWindow(NARROW_WINDOW_BYTES).build());
@@ -51,6 +59,13 @@ public final class Connections implements AutoCloseable {
 
   public List<String> members() {
     return List.copyOf(channels.keySet());
+  }
+
+  /** Returns a new Java client that uses only the given members. */
+  public LeaseClient javaClient(List<String> members) {
+    String[] addresses =
+        members.stream().map(endpoints::get).map(String::valueOf).toArray(String[]::new);
+    return security.apply(LeaseClient.builder(addresses)).discoverMembers(false).build();
   }
 
   /** Returns the connection to a member, reconnecting immediately if it is down. */

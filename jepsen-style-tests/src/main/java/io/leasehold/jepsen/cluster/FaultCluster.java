@@ -2,6 +2,7 @@ package io.leasehold.jepsen.cluster;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.client.LeaseClient;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.ManagedMember;
 import java.io.IOException;
@@ -35,6 +36,11 @@ public interface FaultCluster extends AutoCloseable {
   /** Returns the clients' TLS configuration; null for plain text. */
   default @Nullable SslContext tlsOfClients() {
     return null;
+  }
+
+  /** Gives a Java client the same TLS configuration, once {@link #tlsOfClients} was called. */
+  default LeaseClient.Builder secure(LeaseClient.Builder client) {
+    return client;
   }
 
   /** Starts every member that does not run and waits until the cluster serves. */

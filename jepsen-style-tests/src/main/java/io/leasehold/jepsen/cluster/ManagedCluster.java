@@ -17,6 +17,7 @@ import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.api.v1.ReplaceRequest;
+import io.leasehold.client.LeaseClient;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.FirstUsers;
 import io.leasehold.harness.HarnessException;
@@ -203,6 +204,17 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
   @Override
   public final @Nullable SslContext tlsOfClients() {
     return access == null ? null : access.clientOf(CLIENT_USER);
+  }
+
+  @Override
+  public final LeaseClient.Builder secure(LeaseClient.Builder client) {
+    TlsFixtures files = access;
+    return files == null
+        ? client
+        : client.tls(
+            files.file("ca.pem"),
+            files.file(CLIENT_USER + ".pem"),
+            files.file(CLIENT_USER + ".key"));
   }
 
   void startAll() {

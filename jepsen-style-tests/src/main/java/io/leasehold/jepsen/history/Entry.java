@@ -16,6 +16,7 @@ public sealed interface Entry
         Entry.MemberState,
         Entry.Counter,
         Entry.FencedWrite,
+        Entry.Held,
         Entry.WatchOpened,
         Entry.WatchAnswer,
         Entry.WatchClosed {
@@ -92,6 +93,16 @@ public sealed interface Entry
    */
   record FencedWrite(String resource, long sequence, long token, boolean accepted, long atNanos)
       implements Entry {}
+
+  /** Records the time in which a Java client's {@code isHeld} was true. */
+  record Held(String lock, String client, long token, long fromNanos, long toNanos)
+      implements Entry {
+    @Override
+    public String toString() {
+      return "%s with token %d from %.3f to %.3f s"
+          .formatted(client, token, fromNanos / 1e9, toNanos / 1e9);
+    }
+  }
 
   /**
    * Records the creation of a watch.

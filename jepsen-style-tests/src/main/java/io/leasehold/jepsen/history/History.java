@@ -3,6 +3,7 @@ package io.leasehold.jepsen.history;
 import io.leasehold.jepsen.history.Entry.Counter;
 import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.Entry.FencedWrite;
+import io.leasehold.jepsen.history.Entry.Held;
 import io.leasehold.jepsen.history.Entry.MemberState;
 import io.leasehold.jepsen.history.Entry.Phase;
 import io.leasehold.jepsen.history.Entry.Stall;
@@ -136,6 +137,8 @@ public final class History {
       return state.atNanos();
     } else if (entry instanceof FencedWrite write) {
       return write.atNanos();
+    } else if (entry instanceof Held held) {
+      return held.toNanos();
     } else if (entry instanceof WatchOpened opened) {
       return opened.atNanos();
     } else if (entry instanceof WatchAnswer answer) {

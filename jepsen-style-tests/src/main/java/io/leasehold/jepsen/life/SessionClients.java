@@ -11,6 +11,7 @@ import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunClock;
+import io.leasehold.jepsen.history.Entry.Held;
 import io.leasehold.jepsen.history.RecordedKeyRange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class SessionClients implements AutoCloseable {
   private final List<LeaseClient> clients = new ArrayList<>();
   private final List<KeyCache> caches = new ArrayList<>();
   private final List<RepeatingTask> holders = new ArrayList<>();
-  private final List<Holds.Hold> holds = new CopyOnWriteArrayList<>();
+  private final List<Held> holds = new CopyOnWriteArrayList<>();
   private final List<Holds.Beginning> beginnings = new ArrayList<>();
 
   /** The sessions that have not taken a lock since {@link #requireProgress} began. */
@@ -113,7 +114,7 @@ final class SessionClients implements AutoCloseable {
       }
     } finally {
       if (heldNanos >= 0) {
-        holds.add(new Holds.Hold(lockName, name, lock.fencingToken(), fromNanos, heldNanos));
+        holds.add(new Held(lockName, name, lock.fencingToken(), fromNanos, heldNanos));
       }
       boolean unused = lock.release();
     }

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.workload;
 
+import io.leasehold.client.LeaseClient;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.LeaseKeeper;
@@ -82,6 +83,15 @@ public final class WorkloadContext implements AutoCloseable {
 
   RunClock clock() {
     return clock;
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+
+  /** Returns a Java client of some members. Its requests are not recorded. */
+  LeaseClient javaClient(List<String> members) {
+    return connections.javaClient(members);
   }
 
   public Op record(Op op) {

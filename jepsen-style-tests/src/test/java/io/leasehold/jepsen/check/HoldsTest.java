@@ -3,7 +3,8 @@ package io.leasehold.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.check.Holds.Beginning;
-import io.leasehold.jepsen.check.Holds.Hold;
+import io.leasehold.jepsen.history.Entry.Held;
+import io.leasehold.jepsen.history.History;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class HoldsTest {
   @Test
   void holdsOfOneLockMustNotOverlap() {
     assertThat(violated(NONE, hold(1, 0, 10), hold(2, 10, 20))).isEmpty();
-    assertThat(violated(NONE, hold(1, 0, 10), new Hold("other", "b", 1, 5, 20))).isEmpty();
+    assertThat(violated(NONE, hold(1, 0, 10), new Held("other", "b", 1, 5, 20))).isEmpty();
     assertThat(violated(NONE, hold(1, 0, 11), hold(2, 10, 20)))
         .containsExactly(Property.ONE_HOLDER);
   }
@@ -40,11 +41,19 @@ class HoldsTest {
         .containsExactly(Property.GROWING_TOKENS);
   }
 
-  private static Hold hold(long token, long from, long to) {
-    return new Hold("lock", "client", token, from, to);
+  @Test
+  void theHoldsInTheHistoryOfAFaultRunAreJudged() {
+    Verdicts verdicts =
+        Judge.judge(History.of(hold(2, 0, 11), hold(1, 10, 20)), RunParameters.defaults());
+    assertThat(verdicts.of(Property.ONE_HOLDER).ruling()).isEqualTo(Ruling.VIOLATED);
+    assertThat(verdicts.of(Property.GROWING_TOKENS).ruling()).isEqualTo(Ruling.VIOLATED);
   }
 
-  private static List<Property> violated(List<Beginning> beginnings, Hold... holds) {
+  private static Held hold(long token, long from, long to) {
+    return new Held("lock", "client", token, from, to);
+  }
+
+  private static List<Property> violated(List<Beginning> beginnings, Held... holds) {
     return Holds.judge(List.of(holds), beginnings).stream()
         .filter(verdict -> verdict.ruling() == Ruling.VIOLATED)
         .map(Verdict::property)

@@ -213,6 +213,7 @@ class HistoryFileTest {
     entries.add(new MemberState("n1", 1, 2, true, 3, 4, 5, "abc"));
     entries.add(new Counter("renewals", "n1", 5));
     entries.add(new FencedWrite("r", 1, 2, true, 3));
+    entries.add(new Entry.Held("l", "c", 1, 2, 3));
     entries.add(
         new WatchOpened(1, "n1", RecordedKeyRange.one("k"), 0, 2, true, false, true, false, 3));
     entries.add(

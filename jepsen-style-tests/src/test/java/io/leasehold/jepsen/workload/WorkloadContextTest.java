@@ -38,6 +38,7 @@ class WorkloadContextTest {
                   case "members" -> List.of("n1", "n2", "n3");
                   case "clientEndpoint" -> new HostPort("127.0.0.1", 1);
                   case "tlsOfClients" -> null;
+                  case "secure" -> arguments[0];
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }
