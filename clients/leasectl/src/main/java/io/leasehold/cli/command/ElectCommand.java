@@ -12,11 +12,12 @@ import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.cli.command.KeyRequests.Range;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.lock.Signals;
+import io.leasehold.cli.output.InsightPrinter;
 import io.leasehold.cli.wire.ResumingWatch;
 import io.leasehold.client.ElectionEvent;
-import io.leasehold.client.ElectionListener;
 import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.client.Priority;
 import io.leasehold.client.UnavailableException;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +39,11 @@ final class ElectCommand {
         Flag.seconds(
             "ttl",
             "60",
-            "lease TTL in seconds: leadership lasts for up to this long if this process crashes"));
+            "lease TTL in seconds: leadership lasts for up to this long if this process crashes"),
+        Flag.number(
+            "priority",
+            "",
+            "ask a leader of lower priority to hand over after twice the TTL; campaign again after a hand-over"));
   }
 
   private static void run(Invocation call) throws InterruptedException {
@@ -65,12 +70,23 @@ final class ElectCommand {
     if (ttl.isZero()) {
       throw CommandException.badArguments("--ttl must be greater than zero");
     }
+    boolean hasPriority = call.flags().has("priority");
+    long level = hasPriority ? call.flags().number("priority") : 0;
+    if (level < 0 || level > Integer.MAX_VALUE) {
+      throw CommandException.badArguments("--priority must be from 0 to " + Integer.MAX_VALUE);
+    }
     // A candidate receives few events: elected, at risk, deposed. An empty value means a signal.
     BlockingQueue<Optional<ElectionEvent>> events = new LinkedBlockingQueue<>();
     Signals.hear(signal -> events.add(Optional.empty()));
     try (LeaseClient client = call.client();
         LeaderElection election =
-            start(client, name, proposal, ttl, event -> events.add(Optional.of(event)))) {
+            reached(client)
+                .campaign(
+                    name,
+                    proposal,
+                    ttl,
+                    Priority.of((int) level),
+                    event -> events.add(Optional.of(event)))) {
       while (true) {
         Optional<ElectionEvent> heard = events.take();
         if (heard.isEmpty()) {
@@ -80,22 +96,28 @@ final class ElectCommand {
         if (event instanceof ElectionEvent.Elected elected && election.isLeader()) {
           print(call, name, elected.fencingToken());
         } else if (event instanceof ElectionEvent.Deposed deposed) {
-          throw new CommandException(
-              ExitCode.LOST, "elect: session expired (" + deposed.reason() + ")");
+          String reason = InsightPrinter.plain(deposed.reason());
+          boolean wasAsked = reason.startsWith("asked to hand over");
+          // Scripts for etcdctl take the exit for the end of the leadership.
+          if (!wasAsked || !hasPriority) {
+            throw new CommandException(
+                ExitCode.LOST,
+                "elect: " + (wasAsked ? "resigned" : "session expired") + " (" + reason + ")");
+          }
+          call.note("Note: resigned, and campaigning again (" + reason + ")");
         }
       }
     }
   }
 
-  /** Starts the campaign, unless the endpoints are refused: a candidate would retry in silence. */
-  private static LeaderElection start(
-      LeaseClient client, String name, String proposal, Duration ttl, ElectionListener listener) {
+  /** Returns the client, unless its endpoints are refused: a candidate would retry in silence. */
+  private static LeaseClient reached(LeaseClient client) {
     try {
       var unused = client.cluster().members();
     } catch (UnavailableException e) {
       // The candidate waits for the cluster.
     }
-    return client.campaign(name, proposal, ttl, listener);
+    return client;
   }
 
   private static void print(Invocation call, String name, long token) throws InterruptedException {

@@ -13,7 +13,9 @@ public enum ExitCode {
   NOT_SUPPORTED(4, "the output format, sort order or consistency is not supported"),
   ENDED(5, "the cluster cancelled a watch"),
   NOT_ACQUIRED(124, "`lock`: not acquired within `--wait`; nothing was run"),
-  LOST(125, "`lock`, `elect`: the lock or leadership was lost; the command was terminated"),
+  LOST(
+      125,
+      "`lock`, `elect`: the lock was lost, or the leadership lost or handed over; the command was terminated"),
   CANNOT_RUN(126, "`lock`: the command was found but cannot be run"),
   NOT_FOUND(127, "`lock`: the command was not found"),
   BAD_ARGUMENTS(128, "missing, extra or malformed arguments");

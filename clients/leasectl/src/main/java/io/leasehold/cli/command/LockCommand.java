@@ -10,11 +10,13 @@ import io.leasehold.cli.lock.GuardedCommand;
 import io.leasehold.cli.lock.GuardedCommand.Ending;
 import io.leasehold.cli.lock.Signals;
 import io.leasehold.cli.lock.Signals.Signal;
+import io.leasehold.cli.output.InsightPrinter;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.DistributedLock;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.Session;
+import io.leasehold.core.text.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -133,6 +135,8 @@ final class LockCommand {
         call.printer()
             .found(
                 call.ask(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(key).build())));
+    // Only the user knows when the work that this lock guards has ended.
+    onHandOver(lock, "interrupt leasectl to release the lock", () -> {});
     try {
       while (lock.isHeld()) {
         call.clocks().pause(CHECK);
@@ -141,6 +145,27 @@ final class LockCommand {
       return ExitCode.OK.number();
     }
     throw new CommandException(ExitCode.LOST, "session expired: the lock " + name + " was lost");
+  }
+
+  private void onHandOver(DistributedLock lock, String consequence, Runnable action) {
+    var unused =
+        lock.handOverRequested()
+            .thenAccept(
+                request -> {
+                  String asked =
+                      "Note: %s asked to hand over %s%s%s; %s."
+                          .formatted(
+                              request.by(),
+                              name,
+                              request
+                                  .within()
+                                  .map(time -> " within " + Words.duration(time.toMillis()))
+                                  .orElse(""),
+                              request.reason().isEmpty() ? "" : " (" + request.reason() + ")",
+                              consequence);
+                  call.note(InsightPrinter.plain(asked));
+                  action.run();
+                });
   }
 
   private int runUnder(Session session, DistributedLock lock) throws InterruptedException {
@@ -167,6 +192,7 @@ final class LockCommand {
         boolean unused = Thread.interrupted();
         command.pass(early);
       }
+      onHandOver(lock, "sending TERM to the command", () -> command.pass(Signal.TERM));
       ending = command.await();
     } catch (IOException e) {
       throw new CommandException(ExitCode.CANNOT_RUN, String.valueOf(e.getMessage()));

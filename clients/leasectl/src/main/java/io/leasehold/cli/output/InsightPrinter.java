@@ -67,12 +67,6 @@ public final class InsightPrinter {
     if (answer.getHoldsCount() > 0) {
       out.append(queue(answer)).append(labels(answer.getHolds(0)));
     }
-    for (Hold hold : answer.getHoldsList()) {
-      if (hold.hasHandOver()) {
-        String key = plain(hold.getKey().toStringUtf8());
-        out.append(time(hold.getHandOver().getMillis()) + "  " + request(hold, key) + "\n");
-      }
-    }
     if (answer.getCount() > answer.getHoldsCount()) {
       out.append(
           "Showing the first %s of %s.\n"
@@ -99,8 +93,9 @@ public final class InsightPrinter {
     TextTable table = new TextTable(headings.toArray(String[]::new));
     for (int i = 0; i < answer.getHoldsCount(); i++) {
       Hold hold = answer.getHolds(i);
-      List<String> row =
-          new ArrayList<>(List.of(holder(hold), role(answer, i) + status(hold), since(hold)));
+      boolean isChosen = i > 0 && hold.getKey().equals(answer.getHolds(0).getHandOver().getTo());
+      String state = role(answer, i) + (isChosen ? ", chosen as next" : "") + status(hold);
+      List<String> row = new ArrayList<>(List.of(holder(hold), state, since(hold)));
       row.addAll(
           showsKeys
               ? List.of(plain(hold.getKey().toStringUtf8()), plain(value(hold)))
@@ -144,7 +139,7 @@ public final class InsightPrinter {
 
   private static String request(Hold hold, String name) {
     PendingHandOver request = hold.getHandOver();
-    return plain(request.getBy().isEmpty() ? "the cluster" : request.getBy())
+    return plain(request.getBy())
         + " asked "
         + holder(hold)
         + " to hand over "

@@ -241,4 +241,35 @@ final class LockCommandIT extends WithLeasectl {
     client.leases().revoke(holder("race").leaseId());
     assertThat(second.awaitExit(SOON)).isEqualTo(125);
   }
+
+  @Test
+  void aHandOverEndsTheCommandAndPassesOverAWaiter() {
+    if (server != Server.LEASEHOLD) {
+      ChildProcess refused = run("hand-over", "asked");
+      assertThat(refused.awaitExit(SOON)).isEqualTo(1);
+      assertThat(refused.output()).contains("the server is etcd");
+      return;
+    }
+    String script = "trap 'exit 7' TERM; echo ready; while :; do sleep 0.05; done";
+    ChildProcess holder = run("lock", "asked", "--", "sh", "-c", script);
+    holder.awaitOutput("ready");
+    ChildProcess passed = run("elect", "asked", "first");
+    awaitQueue("asked/", 2);
+    ChildProcess chosen = run("elect", "asked", "second", "--priority", "0");
+    awaitQueue("asked/", 3);
+    ChildProcess request = run("hand-over", "asked", "--to", "second", "--reason", "deploy");
+    assertThat(request.awaitExit(SOON)).isZero();
+    assertThat(request.output()).contains("1 waiter stepped back").doesNotContain("Warning");
+    assertThat(holder.awaitExit(SOON)).isEqualTo(7);
+    assertThat(holder.output()).contains("asked to hand over asked (deploy); sending TERM");
+
+    chosen.awaitOutput("second");
+    assertThat(client.handOver("asked").request().isTold()).isTrue();
+    passed.awaitOutput("first");
+    awaitQueue("asked/", 2);
+    assertThat(client.handOver("asked").request().isTold()).isTrue();
+    assertThat(passed.awaitExit(SOON)).isEqualTo(125);
+    Conditions.await(
+        "a second term", SOON, () -> chosen.output().matches("(?s).*second.*again.*second.*"));
+  }
 }
