@@ -31,6 +31,23 @@ export interface LockOptions extends LeaseOptions {
   signal?: AbortSignal | undefined;
 }
 
+export interface CampaignOptions extends LockOptions {
+  /** A leader and candidates of lower priority give way to this one; 0 by default. */
+  priority?: number | undefined;
+  /** Seconds for which it waits before that; twice the TTL by default. */
+  priorityAfter?: number | undefined;
+}
+
+export interface HandOverOptions {
+  reason?: string | undefined;
+  /** The waiter that is to be next: its name, its value, or its lease ID in hexadecimal. */
+  to?: string | undefined;
+  /** Seconds after which the holder's lease is no longer renewed, and expires with all its locks. */
+  within?: number | undefined;
+  /** The fencing token of the holder to ask; by default that of the current one. */
+  token?: bigint | undefined;
+}
+
 export type Work<T> = (hold: Hold) => T | Promise<T>;
 
 /** Takes locks and registers instances. One client serves a whole process. */
@@ -48,7 +65,9 @@ export interface Client extends AsyncDisposable {
   /** Waits for one of a number of permits. All clients must give the same number. */
   semaphore(name: string, permits: number, options?: LockOptions): Promise<Hold>;
   /** Waits to become the leader of an election. Observers see the value. */
-  campaign(name: string, value: string, options?: LockOptions): Promise<Hold>;
+  campaign(name: string, value: string, options?: CampaignOptions): Promise<Hold>;
+  /** Asks the holder of a lock or leadership to release it. Returns whether the holder can be told. */
+  handOver(name: string, options?: HandOverOptions): Promise<boolean>;
   /** Returns who holds a lock. */
   holder(name: string): Promise<Holder | null>;
   /** Follows the leader of an election. */
@@ -71,9 +90,11 @@ export interface Hold extends AsyncDisposable {
   readonly token: bigint;
   /** The state by the clock. */
   readonly state: State;
-  /** Aborts with LockLost when the lock is at risk, lost or released. */
+  /** Aborts with LockLost when the lock is at risk, lost or released, and when a leader is asked to hand over. */
   readonly signal: AbortSignal;
-  /** Returns the fencing token, or throws LockLost unless the lock is alive. Call it before each step. */
+  /** Aborts with HandOver when the holder is asked to release. Finish the current step then, and release. */
+  readonly handOver: AbortSignal;
+  /** Returns the fencing token, or throws LockLost if the work must stop. Call it before each step. */
   require(): bigint;
   /** Runs work and then releases the lock. Throws LockLost if the lock was lost before the work ended. */
   run<T>(work: Work<T>): Promise<T>;
@@ -108,6 +129,14 @@ export interface Leader {
 export class LeaseholdError extends Error {}
 /** The lock is at risk or lost. Stop the work that it guards. */
 export class LockLost extends LeaseholdError {}
+/** The holder is asked to release the lock. It still holds it. */
+export class HandOver extends LockLost {
+  readonly reason: string;
+  /** The user that asked, or its address. */
+  readonly by: string;
+  /** The deadline, in seconds from the request. */
+  readonly within: number | null;
+}
 /** Other clients held the lock for the whole wait. */
 export class NotAcquired extends LeaseholdError {}
 /** No member answered in time. */

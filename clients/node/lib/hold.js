@@ -1,6 +1,6 @@
 // Waits for a lock, and holds it.
 import { SILENCE_SECONDS } from "./cluster.js";
-import { LockLost, NotAcquired, Refused } from "./errors.js";
+import { HandOver, LockLost, NotAcquired, Refused } from "./errors.js";
 import { Entry } from "./queue.js";
 import { clock, within } from "./time.js";
 
@@ -15,6 +15,7 @@ export class Hold {
   #entry;
   #ended;
   #abort = new AbortController();
+  #asked = new AbortController();
   /** @type {Promise<void> | undefined} */
   #release;
 
@@ -67,11 +68,22 @@ export class Hold {
   }
 
   async #guard() {
-    while (this.state === "alive") await this.#entry.lease.wait();
-    this.#abort.abort(this.#loss());
+    for (; this.state !== "lost"; await this.#entry.lease.wait()) this.#notify();
+    this.#notify();
+  }
+
+  #notify() {
+    if (this.#entry.handOver) this.#asked.abort(new HandOver(this.name, this.#entry.handOver));
+    if (!this.#isSafe) this.#abort.abort(this.#loss());
+  }
+
+  /** Whether work may go on. A leader stops when it is asked to, so that priorities need no further code. */
+  get #isSafe() {
+    return this.state === "alive" && !(this.#entry.handOver && this.#request.mode === "CANDIDATE");
   }
 
   #loss() {
+    if (this.state === "alive" && this.#entry.handOver) return new HandOver(this.name, this.#entry.handOver);
     const reason = this.#entry.lease.loss;
     return new LockLost(`lock ${this.name} is ${reason ? `lost: ${reason}` : "at risk: a renewal is overdue"}`);
   }
@@ -86,12 +98,16 @@ export class Hold {
 
   get signal() {
     // A loop that never yields keeps the timers from running.
-    if (this.state !== "alive") this.#abort.abort(this.#loss());
+    this.#notify();
     return this.#abort.signal;
   }
 
+  get handOver() {
+    return this.#asked.signal;
+  }
+
   require() {
-    if (this.state !== "alive") throw this.#loss();
+    if (!this.#isSafe) throw this.#loss();
     return this.token;
   }
 

@@ -8,11 +8,13 @@ import { Slots } from "./time.js";
  * @typedef {{endpoint: import("./settings.js").Endpoint, address: string, text: string}} Member
  * @typedef {Record<string, string>} Headers
  * @typedef {{key: string, value?: string, create_revision: string}} Entry
- * @typedef {{state?: string, token?: string, ttl?: string, attempt?: string}} LockStatus
+ * @typedef {{reason?: string, by?: string, within_millis?: string}} PendingHandOver
+ * @typedef {{state?: string, token?: string, ttl?: string, attempt?: string, hand_over?: PendingHandOver}} LockStatus
  * @typedef {LockStatus & Partial<{
  *   result: Message, error: string | {grpc_code?: number, message?: string}, code: number, header: {revision: string},
  *   responses: {status?: LockStatus, error?: string}[], not_found: string[], undecided: string[], TTL: string,
  *   kvs: Entry[], count: string, more: boolean, canceled: boolean, events: {type?: string, kv: Entry}[],
+ *   is_told: boolean,
  * }>} Message the fields that this client reads, of all responses
  */
 

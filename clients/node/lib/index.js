@@ -2,13 +2,13 @@
 import { Cluster, encode } from "./cluster.js";
 import { NotAcquired, Refused } from "./errors.js";
 import { Hold } from "./hold.js";
-import { Lease, Leases, wholeSeconds } from "./leases.js";
+import { Lease, Leases, millis, wholeSeconds } from "./leases.js";
 import { Queues } from "./queue.js";
 import { checkOptions, Settings } from "./settings.js";
 import { clock, Signal } from "./time.js";
 import { findHolder, instancesOf, leaderOf, Registration, View } from "./views.js";
 
-export { LeaseholdError, LockLost, NotAcquired, Refused, Unavailable } from "./errors.js";
+export { HandOver, LeaseholdError, LockLost, NotAcquired, Refused, Unavailable } from "./errors.js";
 
 /** @typedef {import("../index.js").Client} Api */
 
@@ -70,7 +70,25 @@ class Client {
   };
 
   /** @type {Api["campaign"]} */
-  campaign = async (name, value, options) => this.#hold("CANDIDATE", name, options, { value: encode(value) });
+  campaign = async (name, value, options = {}) => {
+    checkOptions(options, ["ttl", "wait", "signal", "priority", "priorityAfter"]);
+    const { priority = 0, priorityAfter, ...rest } = options;
+    if (!Number.isInteger(priority) || priority < 0) throw new RangeError(`priority must be 0 or more: ${priority}`);
+    const fields = { value: encode(value), priority, priority_after_millis: millis(priorityAfter) };
+    return this.#hold("CANDIDATE", name, rest, fields);
+  };
+
+  /** @type {Api["handOver"]} */
+  handOver = async (name, options = {}) => {
+    checkOptions(options, ["reason", "to", "within", "token"]);
+    const { reason, to, within } = options;
+    const request = { name: encode(this.#key(name)), reason, to, within_millis: millis(within) };
+    // The call may be repeated, and must not hit the next holder then.
+    const token = options.token || (await this.holder(name))?.token;
+    if (!token) throw new Refused(`lock ${name} is not held`);
+    const answer = await this.#cluster.call("/leasehold/v1/locks/hand-over", { ...request, token: `${token}` });
+    return answer.is_told ?? false;
+  };
 
   /** @type {Api["holder"]} */
   holder = async (name) => findHolder(this.#cluster, `${this.#key(name)}/`);

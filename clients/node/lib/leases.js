@@ -16,6 +16,13 @@ export function wholeSeconds(ttl = 10) {
   return Math.ceil(ttl);
 }
 
+/** @param {number | undefined} seconds */
+export function millis(seconds) {
+  if (seconds === undefined) return 0;
+  if (!Number.isFinite(seconds) || seconds <= 0) throw new RangeError(`expected seconds above 0: ${seconds}`);
+  return Math.ceil(seconds * 1000);
+}
+
 /** Tracks one lease with a new ID. */
 export class Lease {
   id = randomId();

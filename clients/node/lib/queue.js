@@ -91,6 +91,8 @@ export class Entry {
   state = "";
   /** @type {unknown} */
   refusal;
+  /** @type {import("./http.js").PendingHandOver | undefined} */
+  handOver;
   #queues;
   #request;
   #attempt = 0;
@@ -151,12 +153,15 @@ export class Entry {
   }
 
   /**
-   * Takes an answer to the latest attempt. The stream's HELD may overtake the call's QUEUED.
+   * Takes an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise.
    * @param {import("./http.js").LockStatus} status
    * @param {string} history
    */
-  told({ state = "", token = "0", ttl }, history) {
-    if (state === "HELD" || (state === "QUEUED" && !this.#grantedAttempt)) {
+  told({ state = "", token = "0", ttl, hand_over = {} }, history) {
+    if (state === "HAND_OVER") {
+      this.handOver = hand_over;
+      this.lease.changed.notify();
+    } else if (state === "HELD" || (state === "QUEUED" && !this.#grantedAttempt)) {
       [this.state, this.token] = [state, BigInt(token)];
       this.#grantedAttempt = state === "HELD" ? this.#attempt : 0;
       this.lease.granted(Number(ttl ?? 0), history);

@@ -16,9 +16,10 @@ async function hold(mode, name, options) {
 }
 
 const commands = {
-  acquire(mode, name, ttl, wait) {
+  acquire(mode, name, ttl, wait, priority) {
     holds.set(name, "waiting");
-    hold(mode, name, { ttl: Number(ttl), wait: Number(wait) })
+    const preference = priority && { priority: Number(priority), priorityAfter: 1 };
+    hold(mode, name, { ttl: Number(ttl), wait: Number(wait), ...preference })
       .catch((error) => (error instanceof NotAcquired ? "not_acquired" : `error ${error.message}`))
       .then((result) => holds.set(name, result));
   },
@@ -27,6 +28,14 @@ const commands = {
     return typeof held === "string" ? held : `${held.state} ${held.token}${held.signal.aborted ? " signalled" : ""}`;
   },
   release: (name) => holds.get(name).release(),
+  async ask(name, within, to) {
+    const options = { reason: NAME, to, within: Number(within) || undefined };
+    return (await (await client()).handOver(name, options)) ? "told" : "not_told";
+  },
+  asked(name) {
+    const request = holds.get(name).handOver.reason;
+    return request ? `${request.reason} ${request.within ?? 0}` : "";
+  },
   async register(service, ttl) {
     await (await client()).register(service, NAME, `at ${NAME}`, { ttl: Number(ttl) });
   },

@@ -74,6 +74,22 @@ withClient("many locks share a few connections, and the close releases those wit
   await assert.rejects(client.lock(name), /closed/);
 });
 
+withClient("a request aborts a leader's work, and only notifies the holder of a lock", async (client, name) => {
+  const ask = (signal) =>
+    Promise.all([setTimeout(3_600_000, null, { signal }), client.handOver(name, { reason: "deploy" })]);
+  const term = await client.campaign(name, "me");
+  await assert.rejects(
+    term.run(() => ask(term.signal)),
+    { name: "HandOver", reason: "deploy", within: null },
+  );
+  await assert.rejects(client.handOver(name), { name: "Refused", message: /not held/ });
+  await client.withLock(name, {}, async (hold) => {
+    await assert.rejects(ask(hold.handOver), { name: "AbortError" });
+    assert.equal(hold.require(), hold.token);
+    assert.ok(!hold.signal.aborted);
+  });
+});
+
 withClient("a view yields each change until it is closed", async (client, name) => {
   const view = await client.discover(name);
   const values = view[Symbol.asyncIterator]();

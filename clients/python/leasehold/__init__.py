@@ -5,12 +5,14 @@ This is the blocking API; ``leasehold.aio`` has the same for asyncio.
 
 from ._errors import Error, LockLost, NotAcquired, Refused, Unavailable
 from ._leases import State
+from ._locks import HandOver
 from ._views import Holder, Leader
 from .blocking import Client, Hold, Registration, View, connect
 
 __all__ = [
     "Client",
     "Error",
+    "HandOver",
     "Hold",
     "Holder",
     "Leader",

@@ -11,7 +11,7 @@ from typing import Protocol, TypeVar
 from ._cluster import Cluster
 from ._errors import Error
 from ._leases import Leases, State
-from ._locks import Claim, Locks
+from ._locks import Claim, HandOver, Locks
 from ._settings import Settings
 from ._views import Leader, Observer, Registrar, instances_of, leader_of, service_prefix
 
@@ -133,9 +133,14 @@ class BaseHold:
         """The state by the clock. A lock is at risk after two thirds of its TTL without a renewal."""
         return self._claim.state
 
+    @property
+    def hand_over(self) -> HandOver | None:
+        """The latest request to release the lock, if any. Finish the current step then, and release."""
+        return self._claim.hand_over
+
     def require(self) -> int:
-        """Return the fencing token, or raise LockLost unless the lock is alive. Call it before each step."""
-        if self.state != "alive":
+        """Return the fencing token, or raise LockLost if the work must stop. Call it before each step."""
+        if not self._claim.is_safe:
             raise self._claim.loss()
         return self.token
 

@@ -6,7 +6,7 @@ class Error(Exception):
 
 
 class LockLost(Error):
-    """The lock is at risk or lost. Stop the work that it guards."""
+    """The lock is at risk or lost, or the leader is asked to hand over. Stop the work that it guards."""
 
 
 class NotAcquired(Error):

@@ -21,6 +21,12 @@ def whole_seconds(ttl: float) -> int:
     return math.ceil(ttl)
 
 
+def millis(seconds: float) -> int:
+    if not 0 < seconds < math.inf:
+        raise ValueError(f"a duration must be more than 0 seconds: {seconds}")
+    return math.ceil(seconds * 1000)
+
+
 class Lease:
     """Tracks one lease with a new ID."""
 

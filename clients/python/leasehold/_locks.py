@@ -6,18 +6,28 @@ import math
 import secrets
 from concurrent.futures import Future
 from contextlib import aclosing, suppress
+from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Literal
 
 from ._cluster import SILENCE_SECONDS, Cluster, encode
 from ._errors import Error, LockLost, NotAcquired, Refused, Unavailable
 from ._http import Json
-from ._leases import Lease, Leases, State, whole_seconds
+from ._leases import Lease, Leases, State, millis, whole_seconds
 from ._tasks import Signal, clock, spawn, within
 
 Mode = Literal["EXCLUSIVE", "READ", "WRITE", "PERMIT", "CANDIDATE"]
 
 _KEYS = {"READ": "/read/{:x}-0", "WRITE": "/write/{:x}-0", "PERMIT": "/{:x}-0"}
+
+
+@dataclass(frozen=True)
+class HandOver:
+    """Describes a request to release a lock: why, from whom, and within how many seconds, if it has a deadline."""
+
+    reason: str
+    by: str
+    within: float | None
 
 
 class _Stream:
@@ -73,6 +83,7 @@ class _Entry:
         self.token = 0
         self.state = ""
         self.refusal: Refused | None = None
+        self.hand_over: HandOver | None = None
         self._locks = locks
         self._request = {**request, "name": encode(name), "lease": str(self.lease.id)}
         self._key = encode(name + _KEYS.get(request["mode"], "/{:x}").format(self.lease.id).encode())
@@ -114,9 +125,14 @@ class _Entry:
         return True
 
     def told(self, status: Json, history: str) -> None:
-        """Take an answer to the latest attempt. The stream's HELD may overtake the call's QUEUED."""
+        """Take an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise."""
         state = status.get("state", "")
-        if state == "HELD" or (state == "QUEUED" and not self._granted_attempt):
+        if state == "HAND_OVER":
+            request = status.get("hand_over", {})
+            seconds = int(request.get("within_millis", 0)) / 1000
+            self.hand_over = HandOver(request.get("reason", ""), request.get("by", ""), seconds or None)
+            self.lease.changed.notify()
+        elif state == "HELD" or (state == "QUEUED" and not self._granted_attempt):
             self.state, self.token = state, int(status["token"])
             self._granted_attempt = self._attempt if state == "HELD" else 0
             self.lease.granted(int(status.get("ttl", 0)), history)
@@ -148,9 +164,12 @@ class Claim:
         # Whether a with statement guards work with it.
         self.is_in_use = False
         self.is_released = False
-        # Completes when the lock is first at risk, lost or released.
+        # Completes when the work must first stop: see is_safe.
         self.risk: Future[None] = Future()
         self.risk.set_running_or_notify_cancel()
+        # Completes when the holder is asked to hand over, or the lock is lost or released.
+        self.notice: Future[None] = Future()
+        self.notice.set_running_or_notify_cancel()
         holder = locks.cluster.settings.name
         if holder and mode != "CANDIDATE":
             value = f"{datetime.now(timezone.utc):%Y-%m-%dT%H:%M:%S.%fZ} {holder}"
@@ -167,7 +186,22 @@ class Claim:
     def state(self) -> State:
         return self._entry.lease.state if self._entry else "lost"
 
+    @property
+    def hand_over(self) -> HandOver | None:
+        return self._entry.hand_over if self._entry else None
+
+    @property
+    def is_safe(self) -> bool:
+        """Whether work may go on. A leader stops when it is asked to, so that priorities need no further code."""
+        return self.state == "alive" and not (self.hand_over and self._request["mode"] == "CANDIDATE")
+
+    def with_priority(self, priority: int, after: float | None) -> "Claim":
+        self._request.update(priority=priority, priority_after_millis=0 if after is None else millis(after))
+        return self
+
     def loss(self) -> LockLost:
+        if self.state == "alive" and self.hand_over:
+            return LockLost(f"lock {self.name} is to be handed over: {self.hand_over.reason}".rstrip(": "))
         reason = self._entry.lease.loss if self._entry else ""
         return LockLost(f"lock {self.name} is " + (f"lost: {reason}" if reason else "at risk: a renewal is overdue"))
 
@@ -205,10 +239,16 @@ class Claim:
 
     async def _guard(self, lease: Lease) -> None:
         try:
-            while lease.state == "alive":
+            while lease.state != "lost":
+                self._notify(is_over=False)
                 await lease.wait()
         finally:
-            self.risk.set_result(None)
+            self._notify(is_over=True)
+
+    def _notify(self, is_over: bool) -> None:
+        for signal, is_due in ((self.risk, not self.is_safe), (self.notice, self.hand_over)):
+            if (is_due or is_over) and not signal.done():
+                signal.set_result(None)
 
     def lose(self, reason: str) -> None:
         if self._entry:

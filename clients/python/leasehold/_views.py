@@ -1,4 +1,4 @@
-"""Reads holders, observes leaders and instances, and registers instances."""
+"""Reads and asks holders, observes leaders and instances, and registers instances."""
 
 import asyncio
 import re
@@ -11,7 +11,7 @@ from typing import Generic, TypeVar
 from ._cluster import SILENCE_SECONDS, Cluster, decode, encode, under
 from ._errors import Refused, Unavailable
 from ._http import Json
-from ._leases import Lease, Leases, whole_seconds
+from ._leases import Lease, Leases, millis, whole_seconds
 from ._members import log
 from ._tasks import Signal, spawn, within
 
@@ -58,6 +58,18 @@ async def find_holder(cluster: Cluster, lock: str) -> Holder | None:
         if not answer.get("more"):
             return None
         limit *= 64
+
+
+async def ask_holder(cluster: Cluster, lock: str, reason: str, to: str, within: float | None, token: int) -> bool:
+    request = {"reason": reason, "to": to, "within_millis": 0 if within is None else millis(within)}
+    # The call may be repeated, and must not hit the next holder then.
+    if not token:
+        if not (holder := await find_holder(cluster, lock)):
+            raise Refused(f"lock {lock} is not held")
+        token = holder.token
+    request.update(name=encode(cluster.key(lock)), token=str(token))
+    answer = await cluster.in_time(cluster.call("/leasehold/v1/locks/hand-over", request))
+    return bool(answer.get("is_told"))
 
 
 def leader_of(entries: Mapping[str, Json]) -> Leader | None:

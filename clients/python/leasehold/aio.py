@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from ._core import BaseHold, Core, Resource
 from ._errors import NotAcquired
-from ._locks import Claim
+from ._locks import Claim, HandOver
 from ._settings import Options, Settings
-from ._views import Holder, Leader, Observer, find_holder
+from ._views import Holder, Leader, Observer, ask_holder, find_holder
 
 if TYPE_CHECKING:
     from types import TracebackType
@@ -69,15 +69,21 @@ def connect(endpoints: str | Sequence[str] | None = None, **options: Unpack[Opti
 
 
 class Hold(BaseHold):
-    """Is a held lock. ``async with`` cancels its task when the lock is at risk, and then raises LockLost."""
+    """Is a held lock. ``async with`` cancels its task when the work must stop, and then raises LockLost."""
 
     _task: asyncio.Task[object] | None = None
     _has_cancelled = False
 
     async def wait_for_risk(self) -> None:
-        """Wait until the lock is at risk, lost or released."""
-        if self.state == "alive":
+        """Wait until require() fails."""
+        if self._claim.is_safe:
             await _finished(self._claim.risk)
+
+    async def wait_for_hand_over(self) -> HandOver | None:
+        """Wait for a request to release the lock. Return None once it is lost or released."""
+        if self.state != "lost":
+            await _finished(self._claim.notice)
+        return self.hand_over
 
     async def release(self) -> None:
         await _finished(self._core.release(self._claim))
@@ -175,8 +181,18 @@ class Client:
     def semaphore(self, name: str, permits: int, *, ttl: float = 10, wait: float | None = None) -> Opening[Hold]:
         return self._hold(Claim(self._core.locks, "PERMIT", name, ttl, permits=permits), wait)
 
-    def campaign(self, name: str, value: str, *, ttl: float = 10, wait: float | None = None) -> Opening[Hold]:
-        return self._hold(Claim(self._core.locks, "CANDIDATE", name, ttl, value), wait)
+    def campaign(
+        self,
+        name: str,
+        value: str,
+        *,
+        ttl: float = 10,
+        wait: float | None = None,
+        priority: int = 0,
+        priority_after: float | None = None,
+    ) -> Opening[Hold]:
+        claim = Claim(self._core.locks, "CANDIDATE", name, ttl, value)
+        return self._hold(claim.with_priority(priority, priority_after), wait)
 
     def _hold(self, claim: Claim, wait: float | None) -> Opening[Hold]:
         async def open_() -> Hold:
@@ -191,6 +207,12 @@ class Client:
 
     async def holder(self, name: str) -> Holder | None:
         return await asyncio.wrap_future(self._core.submit(find_holder(self._core.cluster, name)))
+
+    async def hand_over(
+        self, name: str, *, reason: str = "", to: str = "", within: float | None = None, token: int = 0
+    ) -> bool:
+        asked = ask_holder(self._core.cluster, name, reason, to, within, token)
+        return await asyncio.wrap_future(self._core.submit(asked))
 
     def observe(self, name: str) -> Opening[View[Leader | None]]:
         return View(self._core, self._core.observer(name))._opening()

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 
 from ._core import BaseHold, Core, Resource
 from ._errors import NotAcquired
-from ._locks import Claim
+from ._locks import Claim, HandOver
 from ._settings import Options, Settings
-from ._views import Holder, Leader, Observer, find_holder
+from ._views import Holder, Leader, Observer, ask_holder, find_holder
 
 if TYPE_CHECKING:
     from typing_extensions import Self, Unpack
@@ -33,8 +33,14 @@ class Hold(BaseHold):
     """Is a held lock. A with statement releases it, and raises LockLost if it was lost before."""
 
     def wait_for_risk(self, timeout: float | None = None) -> bool:
-        """Wait until the lock is at risk, lost or released. Return False after the timeout."""
-        return self.state != "alive" or bool(futures.wait([self._claim.risk], timeout).done)
+        """Wait until require() fails. Return False after the timeout."""
+        return not self._claim.is_safe or bool(futures.wait([self._claim.risk], timeout).done)
+
+    def wait_for_hand_over(self, timeout: float | None = None) -> HandOver | None:
+        """Wait for a request to release the lock. Return None after the timeout, or once it is lost."""
+        if self.state != "lost":
+            futures.wait([self._claim.notice], timeout)
+        return self.hand_over
 
     def release(self) -> None:
         self._core.release(self._claim).result()
@@ -127,9 +133,19 @@ class Client:
         """Wait for one of a number of permits. All clients must give the same number."""
         return self._hold(Claim(self._core.locks, "PERMIT", name, ttl, permits=permits), wait)
 
-    def campaign(self, name: str, value: str, *, ttl: float = 10, wait: float | None = None) -> Hold:
-        """Wait to become the leader of an election. Observers see the value."""
-        return self._hold(Claim(self._core.locks, "CANDIDATE", name, ttl, value), wait)
+    def campaign(
+        self,
+        name: str,
+        value: str,
+        *,
+        ttl: float = 10,
+        wait: float | None = None,
+        priority: int = 0,
+        priority_after: float | None = None,
+    ) -> Hold:
+        """Wait to become the leader of an election. Observers see the value, and lower priorities give way."""
+        claim = Claim(self._core.locks, "CANDIDATE", name, ttl, value)
+        return self._hold(claim.with_priority(priority, priority_after), wait)
 
     def _hold(self, claim: Claim, wait: float | None) -> Hold:
         try:
@@ -142,6 +158,12 @@ class Client:
     def holder(self, name: str) -> Holder | None:
         """Return who holds a lock."""
         return self._core.submit(find_holder(self._core.cluster, name)).result()
+
+    def hand_over(
+        self, name: str, *, reason: str = "", to: str = "", within: float | None = None, token: int = 0
+    ) -> bool:
+        """Ask the holder of a lock or leadership to release it. Return whether the holder can be told."""
+        return self._core.submit(ask_holder(self._core.cluster, name, reason, to, within, token)).result()
 
     def observe(self, name: str) -> View[Leader | None]:
         """Follow the leader of an election."""

@@ -23,8 +23,9 @@ def hold(mode, name, **options):
     return getattr(client(), "lock" if mode == "lock" else f"{mode}_lock")(name, **options)
 
 
-def acquire(mode, name, ttl, wait):
-    holds[name] = threads.submit(hold, mode, name, ttl=int(ttl), wait=int(wait))
+def acquire(mode, name, ttl, wait, priority=None):
+    options = {"priority": int(priority), "priority_after": 1} if priority else {}
+    holds[name] = threads.submit(hold, mode, name, ttl=int(ttl), wait=int(wait), **options)
 
 
 def state(name):
@@ -39,6 +40,15 @@ def state(name):
 
 def release(name):
     holds.pop(name).result().release()
+
+
+def ask(name, within, to=""):
+    return "told" if client().hand_over(name, reason=NAME, to=to, within=int(within) or None) else "not_told"
+
+
+def asked(name):
+    request = holds[name].result().wait_for_hand_over(0)
+    return f"{request.reason} {request.within or 0:.0f}" if request else ""
 
 
 def register(service, ttl):

@@ -140,6 +140,17 @@ class AsyncioTest(unittest.IsolatedAsyncioTestCase):
                 await lock
         self.assertIsNone(await self.client.holder(self.name))
 
+    async def test_a_request_cancels_a_leader_and_only_notifies_the_holder_of_a_lock(self):
+        with self.assertRaisesRegex(leasehold.LockLost, "handed over: deploy"):
+            async with self.client.campaign(self.name, "me"):
+                await self.client.hand_over(self.name, reason="deploy")
+                await asyncio.Event().wait()
+        with self.assertRaisesRegex(leasehold.Refused, "not held"):
+            await self.client.hand_over(self.name)
+        async with self.client.lock(self.name) as hold:
+            _, request = await asyncio.gather(self.client.hand_over(self.name, within=600), hold.wait_for_hand_over())
+            self.assertEqual((request.within, hold.require()), (600, hold.token))
+
     async def test_an_observer_sees_the_leader(self):
         async with self.client.campaign(self.name, "me") as term, self.client.observe(self.name) as view:
             self.assertEqual(await anext(aiter(view)), leasehold.Leader("me", term.token))

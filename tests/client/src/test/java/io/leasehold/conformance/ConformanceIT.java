@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
+import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.conformance.Adapter.Language;
@@ -253,6 +254,69 @@ final class ConformanceIT {
           pair.client.await("leader " + election, pair.rival.name);
           pair.rival.run("release " + election);
           pair.client.await("leader " + election, "");
+        });
+  }
+
+  @Test
+  void aHolderIsAskedAndAWaiterStepsBackToALargerToken() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          String lock = pair + "-asked";
+          long first = pair.rival.hold("lock", lock, SAFE_TTL);
+          pair.client.acquire("lock", lock, SAFE_TTL);
+          awaitKeys(lock, 2);
+          long second;
+          try (LeaderElection chosen = observer.campaign(lock, "chosen", SAFE_TTL, event -> {})) {
+            awaitKeys(lock, 3);
+            assertThat(pair.rival.ask("asked " + lock)).isEmpty();
+            assertThat(pair.client.ask("ask " + lock + " 0 chosen")).isEqualTo("told");
+            pair.rival.await("asked " + lock, pair.client.name + " 0");
+            assertThat(pair.rival.state(lock)).isEqualTo("alive " + first);
+            pair.rival.run("release " + lock);
+            assertThat(chosen.awaitLeadership(SOON)).isTrue();
+            second = chosen.fencingToken();
+            assertThat(pair.client.state(lock)).isEqualTo("waiting");
+          }
+          assertThat(pair.client.awaitHeld(lock))
+              .isGreaterThan(second)
+              .isEqualTo(observer.holder(lock).orElseThrow().fencingToken());
+          assertThat(pair.client.ask("asked " + lock)).isEmpty();
+          pair.client.run("release " + lock);
+        });
+  }
+
+  @Test
+  void aHolderThatIgnoresADeadlineStopsBeforeItsSuccessorStarts() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          long bystander = pair.client.hold("lock", pair + "-bystander", SAFE_TTL);
+          String lock = pair.queueUp("overdue", TTL);
+          assertThat(pair.rival.ask("ask " + lock + " 1")).isEqualTo("told");
+          pair.client.await("asked " + lock, pair.rival.name + " 1");
+          Conditions.await(
+              "the successor starts", SOON, () -> pair.rival.state(lock).startsWith("alive"));
+          assertThat(pair.client.state(lock)).startsWith("lost");
+          assertThat(pair.client.awaitHeld(pair + "-bystander")).isEqualTo(bystander);
+          pair.client.run("release " + pair + "-bystander");
+          pair.client.run("release " + lock);
+          pair.rival.run("release " + lock);
+        });
+  }
+
+  @Test
+  void aLeaderStopsForACandidateOfHigherPriority() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          String election = pair + "-priority";
+          long first = pair.rival.hold("campaign", election, Duration.ofMinutes(5));
+          pair.client.run("acquire campaign " + election + " 300 3600 5");
+          pair.rival.await("state " + election, ".* signalled");
+          pair.rival.run("release " + election);
+          assertThat(pair.client.awaitHeld(election)).isGreaterThan(first);
+          pair.client.run("release " + election);
         });
   }
 

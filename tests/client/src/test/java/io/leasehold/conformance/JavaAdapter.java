@@ -1,11 +1,14 @@
 package io.leasehold.conformance;
 
+import io.leasehold.client.HandOver;
+import io.leasehold.client.HandOverRequest;
 import io.leasehold.client.Hold;
 import io.leasehold.client.Leader;
 import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaderView;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.Priority;
 import io.leasehold.client.ServiceInstance;
 import io.leasehold.client.ServiceRegistry;
 import io.leasehold.client.ServiceView;
@@ -51,9 +54,13 @@ public final class JavaAdapter {
     String name = words[1];
     switch (words[0]) {
       case "acquire" -> {
+        Priority priority =
+            words.length > 5
+                ? Priority.of(Integer.parseInt(words[5])).after(seconds("1"))
+                : Priority.NONE;
         FutureTask<Optional<Hold>> hold =
             new FutureTask<>(
-                () -> acquire(words[1], words[2], seconds(words[3]), seconds(words[4])));
+                () -> acquire(words[1], words[2], seconds(words[3]), seconds(words[4]), priority));
         holds.put(words[2], hold);
         new Thread(hold).start();
       }
@@ -68,6 +75,20 @@ public final class JavaAdapter {
       case "state" -> {
         var hold = holds.get(name);
         return hold.isDone() ? hold.get().map(this::state).orElse("not_acquired") : "waiting";
+      }
+      case "ask" -> {
+        HandOver request = client.handOver(name).reason(client.name());
+        request = words[2].equals("0") ? request : request.within(seconds(words[2]));
+        request = words.length > 3 ? request.to(words[3]) : request;
+        return request.request().isTold() ? "told" : "not_told";
+      }
+      case "asked" -> {
+        Hold hold = holds.get(name).get().orElseThrow();
+        if (!hold.isHandOverRequested()) {
+          return "";
+        }
+        HandOverRequest request = hold.handOverRequested().get();
+        return request.reason() + " " + request.within().orElse(Duration.ZERO).toSeconds();
       }
       case "holder" -> {
         return client.holder(name).map(it -> it.name() + " " + it.fencingToken()).orElse("");
@@ -92,7 +113,8 @@ public final class JavaAdapter {
     return Duration.ofSeconds(Long.parseLong(word));
   }
 
-  private Optional<Hold> acquire(String mode, String name, Duration ttl, Duration wait)
+  private Optional<Hold> acquire(
+      String mode, String name, Duration ttl, Duration wait, Priority priority)
       throws InterruptedException {
     return switch (mode) {
       case "lock" -> client.tryHold(name, wait, ttl);
@@ -100,7 +122,7 @@ public final class JavaAdapter {
       case "write" -> client.openSession(ttl).readWriteLock(name).tryWrite(wait);
       case "permit" -> client.openSession(ttl).semaphore(name, 2).tryAcquire(wait);
       default -> {
-        LeaderElection election = client.campaign(name, client.name(), ttl, event -> {});
+        LeaderElection election = client.campaign(name, client.name(), ttl, priority, event -> {});
         elections.put(name, election);
         yield election.awaitLeadership(wait) ? election.leadership() : Optional.empty();
       }
