@@ -10,8 +10,9 @@ import * as locks from "./locks.js";
 import * as login from "./login.js";
 import * as name from "./name.js";
 import { paced } from "./pace.js";
+import * as partitions from "./partitions.js";
 
-const PAGES = { locks, name, leases, events, cluster };
+const PAGES = { locks, name, partitions, leases, events, cluster };
 const TICK_MILLIS = 1000;
 const OVERVIEW_TICKS = 5;
 

@@ -5,10 +5,11 @@ import { h, show } from "./dom.js";
 /**
  * Opens a dialog.
  *
+ * @param fields further elements of the form
  * @param word the text that the user must type
  * @param run performs the action; if it fails, the dialog stays open and shows the error
  */
-export function confirm({ title, text, word, action, run }) {
+export function confirm({ title, text, fields, word, action, run }) {
   const typed = h("input", { id: "typed", autocomplete: "off", autocapitalize: "none", spellcheck: "false", oninput: check });
   const button = h("button", { class: "danger", disabled: true }, action);
   const refusal = h("p", { class: "refusal", role: "alert" });
@@ -16,6 +17,7 @@ export function confirm({ title, text, word, action, run }) {
     h("form", { onsubmit: submit },
       h("h2", { id: "question" }, title),
       h("p", {}, text),
+      fields,
       h("label", { for: "typed" }, "Type ", h("code", {}, word), " to confirm"),
       typed,
       refusal,
@@ -42,5 +44,5 @@ export function confirm({ title, text, word, action, run }) {
 
   document.body.append(dialog);
   dialog.showModal();
-  typed.focus();
+  dialog.querySelector("input").focus();
 }

@@ -32,3 +32,10 @@ export function show(container, ...children) {
     container.querySelector(`[data-key="${CSS.escape(key)}"]`)?.focus({ preventScroll: true });
   }
 }
+
+/** Creates a table that scrolls sideways if it is too wide. */
+export function grid(headings, rows) {
+  return h("div", { class: "grid" }, h("table", {},
+    h("thead", {}, h("tr", {}, headings.map((text) => h("th", { scope: "col" }, text)))),
+    h("tbody", {}, rows.map((cells) => h("tr", {}, cells.map((cell) => h("td", {}, cell)))))));
+}

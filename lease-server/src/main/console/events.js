@@ -1,14 +1,15 @@
 // The events page: shows events live.
 
 import { h, show } from "./dom.js";
+import { requestDetails } from "./handover.js";
 import { addressOf } from "./holds.js";
 import { leaseId, readable, time, visible } from "./text.js";
 
 const SHOWN = 200;
 const CLUSTER = ["LEADER_CHANGED", "MEMBER_CHANGED", "MEMBER_LEFT", "RESTORED_CLUSTER"];
 const TYPES = {
-  locks: ["ACQUIRED", "HANDED_OVER", "RELEASED", ...CLUSTER],
-  trouble: ["LEASE_AT_RISK", "LEASE_EXPIRED", ...CLUSTER],
+  locks: ["ACQUIRED", "HANDED_OVER", "RELEASED", "HAND_OVER_REQUESTED", "HAND_OVER_OVERDUE", ...CLUSTER],
+  trouble: ["LEASE_AT_RISK", "LEASE_EXPIRED", "HAND_OVER_OVERDUE", ...CLUSTER],
   all: [],
 };
 
@@ -76,6 +77,10 @@ function sentence(event) {
       return [mark, [name, " passed to ", who(hold), ": ", who(event.former), isLost ? " did not renew its lease" : " no longer holds it"]];
     case "RELEASED":
       return [mark, [name, " is free: ", who(event.former), isLost ? " did not renew its lease" : " no longer holds it"]];
+    case "HAND_OVER_REQUESTED":
+      return ["taken", [who(hold), " was asked to hand over ", name, requestDetails(hold.hand_over)]];
+    case "HAND_OVER_OVERDUE":
+      return ["late", [who(hold), " did not hand over ", name, " in time, so its ", lease, " is no longer renewed"]];
     case "LEASE_GRANTED":
       return ["own", [who(hold), " was granted a ", lease]];
     case "LEASE_AT_RISK":

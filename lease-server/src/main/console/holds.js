@@ -28,6 +28,10 @@ export function addressOf(name, hold) {
   return `#/name/${encodeURIComponent(textOf(name) ?? leaseId(hold?.lease_id))}`;
 }
 
+export function leaseLink(hold) {
+  return h("a", { class: "lease", href: `#/name/${leaseId(hold.lease_id)}` }, h("code", {}, leaseId(hold.lease_id)));
+}
+
 /** Returns whether this kind has one holder, followed by waiters. */
 export function isQueue(kind) {
   return kind === "LOCK" || kind === "ELECTION";

@@ -1,10 +1,11 @@
-// The page for one name: shows its holder, waiters and previous holders, and can force a release.
+// The page for one name: shows its holder, waiters and previous holders, and can ask for or force a release.
 
 import { call } from "./api.js";
 import { confirm } from "./confirm.js";
-import { h, show } from "./dom.js";
-import { isQueue, KINDS, troubleLabel, valueOf } from "./holds.js";
-import { count, duration, joined, leaseId, now, number, readable, time, visible } from "./text.js";
+import { grid, h, show } from "./dom.js";
+import { askToHandOver, requestDetails } from "./handover.js";
+import { isQueue, KINDS, leaseLink, troubleLabel, valueOf } from "./holds.js";
+import { count, duration, joined, now, number, readable, time, visible } from "./text.js";
 
 /** A member pings a holder whose last renewal is older than this. */
 const FRESH_MILLIS = 5000;
@@ -56,7 +57,7 @@ export function open(root, name, options, app) {
       why.is_stale && h("p", { class: "warning" }, "This member could not reach a leader, so this page may be out of date."),
       !hasCard && summary,
       why.silent_members && h("p", { class: "warning" }, joined(why.silent_members), " did not respond, so more recent renewals may be missing."),
-      hasCard ? holderCard(holders[0], why, label, isOne ? waiting[0] : null) : holds.length > 0 && table(why.is_partial ? holds : holders, why),
+      hasCard ? holderCard(holders[0], why, label, isOne ? waiting : null) : holds.length > 0 && table(why.is_partial ? holds : holders, why),
       why.is_lease && holds[0]?.key && [h("h2", {}, count(why.count, "key")), keys(holds)],
       !why.is_partial && why.waiting > 0 && [
         h("h2", {}, `${number(why.waiting)} ${why.kind === "ELECTION" ? "on standby" : "waiting"}`),
@@ -113,14 +114,26 @@ export function open(root, name, options, app) {
     });
   }
 
-  function holderCard(hold, why, label, next) {
+  function handOverButton(hold, waiters) {
+    const done = (text) => {
+      show(said, text);
+      app.refresh();
+    };
+    const onclick = () => askToHandOver(name, hold, waiters, done).catch((failure) => done(failure.message));
+    return app.overview()?.checks_rights && h("button", { "data-key": "hand over", onclick }, "Hand over …");
+  }
+
+  /** @param waiters null unless this is a lock or an election */
+  function holderCard(hold, why, label, waiters) {
     const since = why.is_lease ? 0 : Number(hold.acquired_millis ?? hold.since_millis ?? 0);
     return h("section", { class: "holder", "aria-label": "Holder" },
       h("p", { class: "label" }, label),
       h("p", { class: "who" }, visible(hold.display_name)),
       state(hold, why),
+      hold.hand_over && h("p", { class: "warning request" },
+        "It was asked ", h("span", { "data-since": hold.hand_over.millis }), " ago to hand over", requestDetails(hold.hand_over, why.holds)),
       h("dl", {}, facts(hold, why, since).filter(([, value]) => value).map(([term, value]) => h("div", {}, h("dt", {}, term), h("dd", {}, value)))),
-      !why.is_lease && releaseButton(hold, next));
+      !why.is_lease && [waiters && handOverButton(hold, waiters), " ", releaseButton(hold, waiters?.[0])]);
   }
 
   root.append(
@@ -128,13 +141,7 @@ export function open(root, name, options, app) {
     h("h1", { class: "subject" }, visible(name), " ", kind),
     said,
     answer);
-  return { title: visible(name), refresh, everyTicks: 3, events: { types: ["ACQUIRED", "HANDED_OVER", "RELEASED"] } };
-}
-
-function grid(headings, rows) {
-  return h("div", { class: "grid" }, h("table", {},
-    h("thead", {}, h("tr", {}, headings.map((text) => h("th", { scope: "col" }, text)))),
-    h("tbody", {}, rows.map((cells) => h("tr", {}, cells.map((cell) => h("td", {}, cell)))))));
+  return { title: visible(name), refresh, everyTicks: 3, events: { types: ["ACQUIRED", "HANDED_OVER", "RELEASED", "HAND_OVER_REQUESTED"] } };
 }
 
 function client(hold) {
@@ -142,10 +149,6 @@ function client(hold) {
   // A holder without a name is called by its key's value.
   const name = hold.holder?.name || !hold.value ? hold.display_name : hold.holder?.labels?.host ?? hold.holder?.user ?? host;
   return [visible(name), host && host !== name && h("small", {}, ` ${host}`)];
-}
-
-function leaseLink(hold) {
-  return h("a", { class: "lease", href: `#/name/${leaseId(hold.lease_id)}` }, h("code", {}, leaseId(hold.lease_id)));
 }
 
 /** Describes what is known about the holder. It is green only after a recent sign of life. */
@@ -189,6 +192,7 @@ function facts(hold, why, since) {
     ["Lease", leaseLink(hold)],
     ["TTL", hold.ttl_millis && duration(Number(hold.ttl_millis))],
     ["Proposal", why.kind === "ELECTION" && h("code", {}, valueOf(hold))],
+    ["Priority", hold.priority],
     ["Fencing token", !why.is_lease && hold.fencing_token && h("code", {}, hold.fencing_token)],
     ["Key", !why.is_lease && hold.key && h("code", {}, readable(hold.key))],
   ];
@@ -198,7 +202,8 @@ function waiter(hold) {
   const host = hold.holder?.host;
   return h("li", {},
     h("b", {}, visible(hold.display_name)), host && host !== hold.display_name && h("small", {}, ` ${host}`),
-    Number(hold.since_millis) > 0 && [" for ", h("span", { "data-since": hold.since_millis })], " ", troubleLabel(hold.status));
+    Number(hold.since_millis) > 0 && [" for ", h("span", { "data-since": hold.since_millis })], " ",
+    hold.priority && h("span", { class: "pill" }, `priority ${hold.priority}`), " ", troubleLabel(hold.status));
 }
 
 /** Lists the previous holders, newest first, each with a bar proportional to its hold time. */

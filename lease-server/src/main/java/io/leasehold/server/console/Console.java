@@ -62,12 +62,14 @@ public final class Console implements HttpService {
           "confirm.js",
           "dom.js",
           "events.js",
+          "handover.js",
           "holds.js",
           "leases.js",
           "locks.js",
           "login.js",
           "name.js",
           "pace.js",
+          "partitions.js",
           "status.js",
           "text.js");
 

@@ -105,7 +105,7 @@ final class ConsoleIT {
   }
 
   @Test
-  void aStuckLockIsFoundAndReleased() throws Exception {
+  void aStuckLockIsFoundAskedForAndReleased() throws Exception {
     Path audit = home.resolve("audit.log");
     try (Browser browser = Browser.start(home.resolve("browser"));
         LoopbackCluster cluster =
@@ -125,6 +125,22 @@ final class ConsoleIT {
       browser.press(Browser.Key.ENTER);
       browser.awaitText(".who", "web-3");
       browser.awaitText(".queue", "web-1");
+
+      browser.focus("[data-key='hand over']");
+      browser.press(Browser.Key.ENTER);
+      browser.await("document.activeElement.id === 'reason'");
+      browser.type(HOSTILE);
+      browser.focus("#within");
+      browser.type("30");
+      browser.awaitText("dialog .warning li", "jobs/nightly/");
+      browser.focus("#typed");
+      browser.type("jobs/nightly");
+      browser.press(Browser.Key.ENTER);
+      browser.awaitText("dialog .refusal", "cannot be given a deadline");
+      browser.evaluate("document.getElementById('within').value = ''");
+      browser.press(Browser.Key.ENTER);
+      browser.awaitText("main [role=status]", "web-3 cannot be told");
+      browser.awaitText(".request", "by " + ADMIN + ": " + HOSTILE);
 
       browser.focus("button.danger");
       browser.press(Browser.Key.ENTER);
@@ -191,6 +207,15 @@ final class ConsoleIT {
       browser.awaitText(".leases", "leads scheduler");
       browser.evaluate("location.hash = '#/locks'");
       browser.awaitText(".verdict", "has disconnected. It leads scheduler");
+
+      put(member, "orders/instances/a", "partitions=2", leaseId);
+      put(member, "orders/instances/" + HOSTILE, "partitions=2", standby);
+      put(member, "orders/partitions/0/" + Long.toHexString(standby), "", standby);
+      browser.evaluate("location.hash = '#/partitions'");
+      browser.awaitText(".grid", "1 unowned");
+      browser.evaluate("document.querySelector('.grid a').click()");
+      browser.awaitText("section .grid", "unowned\ta\t1\t1");
+      browser.awaitText("h2 + .grid:not(section *)", HOSTILE);
       assertThat(browser.errors()).isEmpty();
     }
   }

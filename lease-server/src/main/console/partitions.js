@@ -1,0 +1,83 @@
+// The partitions page: lists the names that have partitions, or shows who holds those of one and which are moving.
+
+import { call } from "./api.js";
+import { grid, h, show } from "./dom.js";
+import { leaseLink } from "./holds.js";
+import { count, number, visible } from "./text.js";
+
+const RANGES_MAX = 12;
+
+export function open(root, name) {
+  const answer = h("div");
+
+  async function refresh() {
+    const found = await call("/leasehold/v1/partitions", { name });
+    const sets = found.sets ?? [];
+    show(answer,
+      found.is_stale && h("p", { class: "warning" }, "This member could not reach a leader, so this page may be out of date."),
+      found.is_partial && h("p", { class: "warning" }, "There are too many names or keys, so this page is incomplete."),
+      sets.length === 0 ? h("p", { class: "quiet" }, `No instance shares partitions${name && " of this name"}.`) : name ? details(sets[0]) : list(sets),
+      found.is_filtered && h("p", { class: "quiet" }, "Only names that you can read are listed."));
+  }
+
+  show(root,
+    name ? [h("p", { class: "back" }, h("a", { href: "#/partitions" }, "‹ All partitions")), h("h1", { class: "subject" }, visible(name))] : h("h1", {}, "Partitions"),
+    answer);
+  return { title: visible(name) || "Partitions", refresh, everyTicks: name ? 1 : 3 };
+}
+
+function list(sets) {
+  return grid(["Name", "Partitions", "Instances", "State"], sets.map((set) => [
+    h("a", { href: `#/partitions/${encodeURIComponent(set.name)}`, "data-key": set.name }, visible(set.name)),
+    number(set.count),
+    number(set.present ?? 0),
+    labels(set),
+  ]));
+}
+
+function pill(tone, text) {
+  return h("span", { class: `pill ${tone}` }, text);
+}
+
+function labels(set) {
+  return [
+    set.unowned ? pill("late", `${number(set.unowned)} unowned`) : pill("good", "all held"),
+    set.moving && pill("", `${number(set.moving)} moving`),
+    set.away && pill("", `${count(set.away, "instance")} away`),
+    set.refused && pill("bad", `${count(set.refused, "instance")} refused`),
+  ].filter(Boolean).flatMap((label) => [label, " "]);
+}
+
+function details(set) {
+  const instances = set.instances.map((instance) => [
+    [h("b", {}, visible(instance.name)), " ",
+      instance.count !== set.count ? pill("bad", `refused: expects ${count(instance.count, "partition")}`) : instance.is_away && pill("", "away")],
+    number(instance.held?.length ?? 0),
+    ranges(set, instance.held ?? []),
+    leaseLink(instance),
+  ]);
+  const moves = set.moves?.map((move) => [
+    move.from ? visible(move.from) : pill("late", "unowned"),
+    [visible(move.to ?? "no instance"), move.is_reserved && h("small", {}, " if it returns in time")],
+    number(move.partitions.length),
+    ranges(set, move.partitions),
+  ]);
+  return [
+    h("p", { class: "summary" }, `${count(set.count, "partition")}, ${count(set.present ?? 0, "instance")} present. `, labels(set)),
+    moves && h("section", {}, h("h2", {}, "Unowned or moving"), grid(["From", "To", "Count", "Partitions"], moves)),
+    h("h2", {}, "Instances"),
+    grid(["Instance", "Holds", "Partitions", "Lease"], instances),
+  ];
+}
+
+/** Formats ascending numbers as "0–3, 7". Each number links to its partition's lock. */
+function ranges(set, numbers) {
+  const link = (partition) =>
+    h("a", { href: `#/name/${encodeURIComponent(`${set.name}/partitions/${partition}`)}`, "data-key": partition }, partition);
+  const firsts = numbers.filter((partition, i) => numbers[i - 1] !== partition - 1);
+  const lasts = numbers.filter((partition, i) => numbers[i + 1] !== partition + 1);
+  return [
+    ...firsts.slice(0, RANGES_MAX).flatMap((first, i) => [i > 0 && ", ", link(first), ...(lasts[i] > first ? ["–", link(lasts[i])] : [])]),
+    firsts.length > RANGES_MAX && ", …",
+  ];
+}
