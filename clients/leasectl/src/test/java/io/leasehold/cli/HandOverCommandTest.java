@@ -10,6 +10,7 @@ import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.api.v1.PartitionSet;
 import io.leasehold.api.v1.PartitionsResponse;
+import io.leasehold.api.v1.PendingHandOver;
 import io.leasehold.cli.start.StubMember;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -54,21 +55,18 @@ final class HandOverCommandTest {
                 .setToken(7)
                 .setLease(0xa)
                 .setSteppedBack(2)
+                .setHandOver(
+                    PendingHandOver.newBuilder()
+                        .setMillis(1_800_000_002_345L)
+                        .setWithinMillis(10_000))
                 .addAllLeaseKeys(List.of(copyFromUtf8("job/a"), copyFromUtf8("\u001b[2J/a")))
                 .build());
     assertThat(run("hand-over job --within 0").code()).isEqualTo(128);
-    assertThat(run("hand-over job --within 30s --to web-2"))
-        .isEqualTo(
-            new CommandResult(
-                0,
-                """
-                Asked the holder of job (token 7, lease 000000000000000a) to hand over to web-2.
-                2 waiters stepped back.
-                Unless it releases within 30.0s, its lease is no longer renewed, and expires with all its locks and keys:
-                  job/a
-                  \\u001b[2J/a
-                """,
-                ""));
+    assertThat(run("hand-over job --within 30s --to web-2").out())
+        .startsWith(
+            "Asked the holder of job (token 7, lease 000000000000000a) to hand over to web-2.\n")
+        .contains("2 waiters stepped back.\nUnless it releases by ", ":12.345, its lease is")
+        .endsWith("with all its locks and keys:\n  job/a\n  \\u001b[2J/a\n");
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.leasehold.api.v1.HandOverResponse;
 import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.flag.Flags;
-import io.leasehold.cli.output.InsightPrinter;
 import io.leasehold.cli.wire.FailoverClient.Repeat;
 
 /** Implements {@code hand-over}, which asks the holder of a lock or leadership to release it. */
@@ -41,7 +40,7 @@ final class HandOverCommand {
     // Without a token, a second attempt could hit the next holder.
     Repeat repeat = flags.has("token") ? Repeat.SAFE : Repeat.NEVER;
     HandOverResponse answer = call.sendRecent(LocksGrpc.getHandOverMethod(), request, repeat);
-    call.printResponse(answer, InsightPrinter.handOver(request, answer));
+    call.printResponse(answer, InsightCommands.printer(call).handOver(request, answer));
     if (!answer.getIsTold()) {
       call.note(
           "Warning: the holder cannot be told, so it will not release because of this request. It"

@@ -89,7 +89,7 @@ final class InsightCommands {
     return call.format().equals("json");
   }
 
-  private static InsightPrinter printer(Invocation call) {
+  static InsightPrinter printer(Invocation call) {
     return new InsightPrinter(call.clocks().wallMillis(), ZoneId.systemDefault());
   }
 

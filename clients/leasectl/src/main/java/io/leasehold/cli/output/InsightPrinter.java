@@ -150,7 +150,7 @@ public final class InsightPrinter {
   }
 
   /** Formats what a request to hand over has done, and what its deadline would end. */
-  public static String handOver(HandOverRequest request, HandOverResponse answer) {
+  public String handOver(HandOverRequest request, HandOverResponse answer) {
     String lease = GoText.leaseId(answer.getLease());
     StringBuilder out =
         new StringBuilder(answer.getIsTold() ? "Asked" : "Recorded a request for")
@@ -160,9 +160,12 @@ public final class InsightPrinter {
     if (answer.getSteppedBack() > 0) {
       out.append(Words.count(answer.getSteppedBack(), "waiter") + " stepped back.\n");
     }
-    if (request.getWithinMillis() > 0) {
-      out.append("Unless it releases within " + duration(request.getWithinMillis()))
-          .append(", its lease is no longer renewed, and expires with all its locks and keys:\n");
+    // An earlier request with an earlier deadline stays in force.
+    PendingHandOver inForce = answer.getHandOver();
+    if (inForce.getWithinMillis() > 0) {
+      out.append("Unless it releases by " + time(inForce.getMillis() + inForce.getWithinMillis()))
+          .append(", its lease is no longer renewed, and expires with all its locks and keys")
+          .append(answer.getLeaseKeysCount() == 0 ? ".\n" : ":\n");
       answer.getLeaseKeysList().forEach(key -> out.append("  " + plain(key.toStringUtf8()) + "\n"));
       if (answer.getMoreLeaseKeys()) {
         out.append("  and more; see leasectl lease timetolive --keys " + lease + "\n");
