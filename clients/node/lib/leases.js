@@ -1,7 +1,7 @@
 // Renews leases, and tells their state by the clock.
 import { randomBytes } from "node:crypto";
 import { SILENCE_SECONDS } from "./cluster.js";
-import { Refused, Unavailable, warn } from "./errors.js";
+import { Refused, warn } from "./errors.js";
 import { clock, Signal } from "./time.js";
 
 /** @typedef {{leases: Set<Lease>, due: number, changed: Signal}} Group the leases of one TTL, renewed together */
@@ -137,21 +137,24 @@ export class Leases {
   async #keep(ttl, group) {
     const { members, renewals } = this.#cluster;
     this.#groups.set(ttl, group);
+    /** @type {Lease[]} */
+    let undecided = [];
     for (let failures = 0; group.leases.size;) {
-      if (clock() < group.due) {
+      if (clock() >= group.due) [group.due, undecided] = [clock() + ttl / 3, [...group.leases]];
+      if (!undecided.length) {
         // Timers stand still while the machine is suspended.
         await group.changed.wait(Math.min(group.due - clock(), 0.5));
         continue;
       }
-      group.due = clock() + ttl / 3;
       // Three members can be tried before a lease is at risk. Later rounds allow for a slow network.
       const round = Math.min(Math.floor(failures / members.all.length), 2);
       const seconds = Math.min(Math.max(0.3, ttl / 9), SILENCE_SECONDS) * (1 + round);
       try {
-        for (const leases = [...group.leases]; leases.length;) {
-          await renewals.slots.run(() => this.#renew(leases.splice(0, BATCH_MAX), seconds));
+        for (const leases = undecided.splice(0); leases.length;) {
+          undecided.push(...(await renewals.slots.run(() => this.#renew(leases.splice(0, BATCH_MAX), seconds))));
         }
         failures = 0;
+        if (undecided.length) await members.pause();
       } catch (error) {
         if (!failures++ && error instanceof Refused && group.leases.size) {
           warn(`the cluster refuses renewals: ${error.message}`);
@@ -164,6 +167,7 @@ export class Leases {
   }
 
   /**
+   * Returns the leases that need another attempt.
    * @param {Lease[]} batch
    * @param {number} seconds
    */
@@ -181,6 +185,6 @@ export class Leases {
       if (missing.has(id) && granted.has(lease)) lease.end("its lease has ended");
       else if (!missing.has(id) && !undecided.has(id)) lease.renewed(sent, target.history);
     }
-    if (undecided.size) throw new Unavailable();
+    return leases.filter((lease) => undecided.has(`${lease.id}`));
   }
 }

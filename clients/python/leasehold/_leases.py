@@ -116,19 +116,23 @@ class Leases:
 
     async def _keep(self, ttl: int, group: _Group) -> None:
         members, failures = self._cluster.members, 0
+        undecided: list[Lease] = []
         while group.leases:
-            if clock() < group.due:
+            if clock() >= group.due:
+                group.due, undecided = clock() + ttl / 3, list(group.leases)
+            if not undecided:
                 # Timers stand still while the machine is suspended.
                 await group.changed.wait(min(group.due - clock(), 0.5))
                 continue
-            group.due = clock() + ttl / 3
             # Three members can be tried before a lease is at risk. Later rounds allow for a slow network.
             seconds = min(max(0.3, ttl / 9), SILENCE_SECONDS) * (1 + min(failures // len(members.all), 2))
-            leases = list(group.leases)
+            leases, undecided = undecided, []
             try:
                 for start in range(0, len(leases), _BATCH_MAX):
-                    await self._renew(leases[start : start + _BATCH_MAX], seconds)
+                    undecided += await self._renew(leases[start : start + _BATCH_MAX], seconds)
                 failures = 0
+                if undecided:
+                    await members.pause()
             except (Unavailable, Refused) as e:
                 if isinstance(e, Refused) and not failures:
                     log.warning("the cluster refuses renewals: %s", e)
@@ -137,7 +141,8 @@ class Leases:
                 await members.pause()
         del self._groups[ttl]
 
-    async def _renew(self, leases: list[Lease], seconds: float) -> None:
+    async def _renew(self, leases: list[Lease], seconds: float) -> list[Lease]:
+        """Return the leases that need another attempt."""
         cluster = self._cluster
         async with cluster.renewals.slots:
             for lease in leases:
@@ -156,5 +161,4 @@ class Leases:
                 lease.end("its lease has ended")
             elif lease.id not in missing and lease.id not in undecided:
                 lease.renewed(sent, history)
-        if undecided:
-            raise Unavailable
+        return [lease for lease in was_granted if lease.id in undecided]
