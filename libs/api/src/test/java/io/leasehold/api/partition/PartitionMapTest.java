@@ -78,7 +78,7 @@ final class PartitionMapTest {
         Integer number = open.get(random.nextInt(open.size()));
         if (holders.remove(number) == null) {
           holders.put(number, targets.get(number));
-          open.remove(number);
+          open.remove(/* element */ number);
         }
         assertThat(targets()).as("the targets while they are carried out").isEqualTo(targets);
       }
