@@ -1,6 +1,5 @@
 package io.leasehold.raft.directory;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +20,7 @@ public final class ShortLog {
   /** The index that the log must reach. */
   private final AtomicLong needed = new AtomicLong();
 
-  /** The index in the file; 0 while there is none. */
-  @GuardedBy("this")
+  /** The index in the file; 0 while there is none. Written under this lock. */
   private volatile long marked;
 
   public ShortLog(DataDirectory directory) throws DataDirectoryException {

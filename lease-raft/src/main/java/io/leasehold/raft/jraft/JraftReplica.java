@@ -92,7 +92,6 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   private final RaftMemberConfig config;
   private final Roster roster;
 
-  private final ScheduledExecutorService timer;
   private final RaftNode node;
   private final WallClock wallClock;
   private final LocalState local;
@@ -143,7 +142,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
 
     this.wallClock = environment.wallClock();
     NanoClock clock = environment.clock();
-    this.timer = timer;
+
     long electionNanos = config.electionTimeoutMillis() * 1_000_000L;
     TermTracker terms = new TermTracker();
     this.stickiness = new LeaderStickiness(clock, VoteWindow.longest(electionNanos), electionNanos);

@@ -163,7 +163,7 @@ final class ConformanceIT {
   @Test
   @Tag("long")
   void aCutOffHolderStopsInTwentyOfTwentyRuns() {
-    IntStream.range(0, 20).forEach(run -> aCutOffHolderStopsBeforeItsSuccessorStarts());
+    IntStream.range(0, 20).forEach(run -> Parallel.each(pairs, ConformanceIT::cutOff));
   }
 
   private static void cutOff(Pair pair) throws IOException {
@@ -235,6 +235,7 @@ final class ConformanceIT {
         });
   }
 
+  @SuppressWarnings("try") // closing kills the process
   @Test
   void aKilledLeaderBehindALoadBalancerIsSucceeded() {
     Parallel.each(

@@ -63,7 +63,7 @@ final class ArchiveIT {
       run("leasehold", "down");
       // Waits for the archive that leasectl makes in the background, among the files to delete.
       Path lock = directory.resolve("leasehold-" + Packages.VERSION + "/start/background");
-      Conditions.await("no training", Duration.ofSeconds(120), () -> !Files.isSymbolicLink(lock));
+      Conditions.await("no training", Duration.ofMinutes(2), () -> !Files.isSymbolicLink(lock));
     }
     // Where a user's data is, not among the programs.
     assertThat(directory.resolve(".leasehold/n1")).isDirectory();

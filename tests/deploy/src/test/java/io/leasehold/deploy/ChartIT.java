@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the pods listen on several loopback addresses")
 final class ChartIT {
-  private static final Duration SOON = Duration.ofSeconds(240);
+  private static final Duration SOON = Duration.ofMinutes(4);
   private static final Duration SYNC_PERIOD = Duration.ofMillis(500);
   private static final String NAMESPACE = "locks";
   private static final String SET = "statefulsets/leasehold";
@@ -46,7 +46,11 @@ final class ChartIT {
   Path home;
 
   @AutoClose private StubKubelet kubelet;
-  @AutoClose private ChildProcess controllers;
+
+  @SuppressWarnings("UnusedVariable") // JUnit closes it
+  @AutoClose
+  private ChildProcess controllers;
+
   @AutoClose private KubeApiServer api;
   @AutoClose private LoopbackCluster store;
 

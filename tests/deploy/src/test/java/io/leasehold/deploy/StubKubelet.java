@@ -100,8 +100,10 @@ final class StubKubelet implements AutoCloseable {
       String path = "pods/" + pod.at("/metadata/name").asText();
       if (pod.at("/spec/nodeName").isMissingNode()) {
         // Only a pod on a node is deleted gracefully.
-        String binding = "{\"metadata\": {\"name\": %s}, \"target\": {\"name\": \"node\"}}";
-        send("POST", path + "/binding", binding.formatted(pod.at("/metadata/name")));
+        String binding =
+            "{\"metadata\": {\"name\": %s}, \"target\": {\"name\": \"node\"}}"
+                .formatted(pod.at("/metadata/name"));
+        send("POST", path + "/binding", binding);
       } else if (pod.path("metadata").has("deletionTimestamp")) {
         stop(pod, path);
       } else {
@@ -114,8 +116,9 @@ final class StubKubelet implements AutoCloseable {
     String uid = pod.at("/metadata/uid").asText();
     Container container = containers.get(uid);
     if (container == null || !container.process().isRunning()) {
-      String options = "{\"gracePeriodSeconds\": 0, \"preconditions\": {\"uid\": \"%s\"}}";
-      send("DELETE", path, options.formatted(uid));
+      String options =
+          "{\"gracePeriodSeconds\": 0, \"preconditions\": {\"uid\": \"%s\"}}".formatted(uid);
+      send("DELETE", path, options);
     } else if (stopping.add(uid)) {
       container.process().signal("TERM");
       report(pod, path, "Running", false);

@@ -58,9 +58,7 @@ public final class Replicators {
   /** Learns of a heartbeat that a follower has accepted in the heartbeat's term. Must not block. */
   @FunctionalInterface
   public interface HeartbeatListener {
-    /**
-     * @param sentNanos read before the heartbeat was sent
-     */
+    /** Reports the heartbeat; {@code sentNanos} was read before it was sent. */
     void acknowledged(Endpoint follower, long term, long sentNanos);
   }
 

@@ -93,7 +93,10 @@ final class FakeMember implements AutoCloseable {
     @Override
     public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
         String methodName, @Nullable String authority) {
-      unknownCalls.incrementAndGet();
+      // The client may also ask for the members, if it starts late.
+      if (methodName.equals(RenewalsGrpc.getRenewBatchMethod().getFullMethodName())) {
+        unknownCalls.incrementAndGet();
+      }
       return null;
     }
   }
