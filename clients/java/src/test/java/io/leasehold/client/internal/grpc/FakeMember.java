@@ -41,7 +41,7 @@ final class FakeMember implements AutoCloseable {
 
   final List<RenewBatchRequest> batches = new CopyOnWriteArrayList<>();
   final AtomicInteger singles = new AtomicInteger();
-  final AtomicInteger unknownCalls = new AtomicInteger();
+  final List<String> unknownCalls = new CopyOnWriteArrayList<>();
   private @Nullable Server server;
 
   FakeMember() throws IOException {
@@ -93,10 +93,7 @@ final class FakeMember implements AutoCloseable {
     @Override
     public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
         String methodName, @Nullable String authority) {
-      // The client may also ask for the members, if it starts late.
-      if (methodName.equals(RenewalsGrpc.getRenewBatchMethod().getFullMethodName())) {
-        unknownCalls.incrementAndGet();
-      }
+      unknownCalls.add(methodName);
       return null;
     }
   }

@@ -43,7 +43,7 @@ final class LoneAddressTest {
       assertThatThrownBy(() -> client.keys().get(Bytes.of("k")))
           .isInstanceOf(RefusedException.class);
       assertThat(unanswered).hasValue(1);
-      assertThat(living.unknownCalls).hasPositiveValue();
+      assertThat(living.unknownCalls).contains("etcdserverpb.KV/Range");
     } finally {
       hanging.shutdownNow();
       assertThat(hanging.awaitTermination(10, TimeUnit.SECONDS)).isTrue();

@@ -151,7 +151,7 @@ final class RenewalStreamTest {
     await(() -> renewedWith(60) == 500);
     assertAlive(leases);
     assertThat(member.singles).hasValue(500);
-    assertThat(member.unknownCalls).hasValue(1);
+    assertThat(member.unknownCalls).containsOnlyOnce("leasehold.v1.Renewals/RenewBatch");
   }
 
   @Test
