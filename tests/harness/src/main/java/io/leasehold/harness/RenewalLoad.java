@@ -78,6 +78,7 @@ public final class RenewalLoad implements AutoCloseable {
     long lastAcknowledgedSendNanos;
     long lastAnswerNanos;
     boolean isEnded;
+    boolean isAcknowledged;
 
     Renewed(long id, long firstStream, long nowNanos, long nextNanos) {
       this.id = id;
@@ -178,11 +179,14 @@ public final class RenewalLoad implements AutoCloseable {
           Long.toHexString(lease.id)
               + " ended "
               + TimeUnit.NANOSECONDS.toMillis(sinceAcknowledged)
-              + " ms after its last acknowledged renewal was sent"
-              + (sinceAcknowledged < ttlNanos ? ": EARLY" : ""));
+              + (lease.isAcknowledged
+                  ? " ms after its last acknowledged renewal was sent"
+                      + (sinceAcknowledged < ttlNanos ? ": EARLY" : "")
+                  : " ms after its grant was answered, before any renewal"));
       return;
     }
     if (sentNanos != null) {
+      lease.isAcknowledged = true;
       if (sentNanos - lease.lastAcknowledgedSendNanos > 0) {
         lease.lastAcknowledgedSendNanos = sentNanos;
       }
