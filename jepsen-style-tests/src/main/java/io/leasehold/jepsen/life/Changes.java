@@ -56,7 +56,11 @@ final class Changes {
         "--peer-urls=" + url(joiner),
         "--learner=" + isLearner);
     join(joiner);
-    complete(joiner, isLearner ? before : with(before, joiner), () -> isLearner || votes(joiner));
+    // Later steps name the learner, and the cluster learns its name only when it first starts.
+    complete(
+        joiner,
+        isLearner ? before : with(before, joiner),
+        () -> isLearner ? hasJoined(joiner) : votes(joiner));
     if (fleet.isUpgraded()) {
       returnLate(joiner);
     }
@@ -136,7 +140,7 @@ final class Changes {
     for (Member member : lost) {
       restoreMajorities(fleet.voters());
       ensureRunning(List.of(member), 1);
-      complete(member, fleet.voters(), () -> hasReplaced(member));
+      complete(member, fleet.voters(), () -> hasJoined(member));
       member.replaces = false;
     }
   }
@@ -148,7 +152,7 @@ final class Changes {
     fleet.start(member);
   }
 
-  boolean hasReplaced(Member member) {
+  boolean hasJoined(Member member) {
     return Files.exists(member.data.resolve("started"))
         && !Files.exists(member.data.resolve("joining"));
   }

@@ -152,7 +152,7 @@ final class Foundings {
       expect.await(
           Property.CHANGES_COMPLETE,
           () -> group + " have not joined",
-          () -> group.stream().allMatch(changes::hasReplaced));
+          () -> group.stream().allMatch(changes::hasJoined));
     }
     for (Member joiner : joiners) {
       joiner.replaces = false;
