@@ -41,7 +41,7 @@ final class FakeMember implements AutoCloseable {
 
   final List<RenewBatchRequest> batches = new CopyOnWriteArrayList<>();
   final AtomicInteger singles = new AtomicInteger();
-  final AtomicInteger unknownCalls = new AtomicInteger();
+  final List<String> unknownCalls = new CopyOnWriteArrayList<>();
   private @Nullable Server server;
 
   FakeMember() throws IOException {
@@ -93,7 +93,7 @@ final class FakeMember implements AutoCloseable {
     @Override
     public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
         String methodName, @Nullable String authority) {
-      unknownCalls.incrementAndGet();
+      unknownCalls.add(methodName);
       return null;
     }
   }
