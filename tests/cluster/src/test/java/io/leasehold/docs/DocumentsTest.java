@@ -28,7 +28,7 @@ final class DocumentsTest {
 
   /** Protobuf's classes, which no page names and which take long to read. */
   private static final Pattern GENERATED =
-      Pattern.compile(".*/io/leasehold/(api|raft/proto|client/shaded)/.*");
+      Pattern.compile(".*/io/leasehold/(api(?!/partition)|raft/proto|client/shaded)/.*");
 
   @Test
   void everyClassAndMethodThatTheDocumentsNameExists() throws IOException {
