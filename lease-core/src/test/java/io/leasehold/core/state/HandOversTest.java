@@ -272,7 +272,7 @@ class HandOversTest {
     Random random = new Random(38);
     long lastToken = 0;
     for (int step = 0; step < 3000; step++) {
-      long lease = 1 + random.nextInt(6);
+      long lease = 1L + random.nextInt(6);
       List<VersionedKeyValue> before = keys();
       int choice = random.nextInt(6);
       if (!queue().contains(lease)) {
