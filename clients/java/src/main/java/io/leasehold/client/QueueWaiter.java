@@ -119,7 +119,8 @@ final class QueueWaiter {
       boolean isByService = core.locks().isAvailable() && session.queueKeys().isCleanIn(history);
       QueueEntry entry =
           isByService ? awaitService(history, timeout, isToWait) : awaitRecipe(timeout, isToWait);
-      if (entry != null && lease.state() == LeaseState.LOST) {
+      // A client that closes may end the holder's session before this one.
+      if (entry != null && (lease.state() == LeaseState.LOST || core.isClosed())) {
         throw entry.lost();
       }
       isAdmitted = entry != null;
