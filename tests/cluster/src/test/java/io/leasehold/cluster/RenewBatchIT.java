@@ -71,12 +71,6 @@ final class RenewBatchIT {
         });
   }
 
-  /** On a slow machine some leases get a checkpoint first, and may then be undecided. */
-  private static void assertNoneRefused(RenewBatchResponse answer) {
-    assertThat(answer.getNotFoundList()).isEmpty();
-    assertThat(answer.getTtlMillis()).isEqualTo(TTL_SECONDS * 1000);
-  }
-
   private static void assertAllRenewed(RenewBatchResponse answer, long ttlSeconds) {
     assertThat(answer.getNotFoundList()).isEmpty();
     assertThat(answer.getUndecidedList()).isEmpty();
@@ -157,10 +151,10 @@ final class RenewBatchIT {
     List<GrpcStream<RenewBatchRequest, RenewBatchResponse>> streams = new ArrayList<>();
     try {
       others.forEach(member -> streams.add(GrpcStream.batches(member)));
-      streams.forEach(stream -> assertNoneRefused(stream.ask(batch(1, leases))));
+      streams.forEach(stream -> assertAllRenewed(stream.ask(batch(1, leases)), TTL_SECONDS));
       killed.kill();
       streams.forEach(stream -> stream.send(batch(2, leases)));
-      streams.forEach(stream -> assertNoneRefused(stream.next()));
+      streams.forEach(stream -> assertAllRenewed(stream.next(), TTL_SECONDS));
     } finally {
       streams.forEach(GrpcStream::close);
       killed.start();
@@ -205,7 +199,7 @@ final class RenewBatchIT {
     MemberProcess leader = cluster.leader();
     List<MemberProcess> others = cluster.othersThan(leader);
     try (var batches = GrpcStream.batches(leader)) {
-      assertNoneRefused(batches.ask(batch(1, leases)));
+      assertAllRenewed(batches.ask(batch(1, leases)), TTL_SECONDS);
       others.forEach(MemberProcess::freeze);
       try {
         // As long as its last proof holds, it may answer.
@@ -219,7 +213,7 @@ final class RenewBatchIT {
       }
       RenewBatchResponse answer = batches.next();
       assertThat(answer.getSequence()).isEqualTo(2);
-      assertNoneRefused(answer);
+      assertAllRenewed(answer, TTL_SECONDS);
     }
   }
 }
