@@ -41,6 +41,9 @@ final class Fleet implements AutoCloseable {
   /** Whether all members but strays run with auto-replace-member, and none with replace-member. */
   boolean autoReplaces;
 
+  /** Whether syncs were made to fail, which members may log as errors. */
+  boolean hasFailedSyncs;
+
   private final Launcher launcher;
   private final Journal journal;
   private final Path directory;
@@ -146,6 +149,7 @@ final class Fleet implements AutoCloseable {
     requireNoExit(member);
     boolean mayExit = member.mayExit;
     member.mayExit = true;
+    hasFailedSyncs = true;
     mark(member.failMarker(), true);
     kill(member);
     mark(member.failMarker(), false);

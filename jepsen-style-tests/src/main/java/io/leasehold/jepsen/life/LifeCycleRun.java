@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Draws the steps of one life-cycle run from its seed, takes them, and collects the verdicts. */
 final class LifeCycleRun {
-  private static final String FAILING_DISK = "failing-disk";
-  private static final String POWER_CUT = "power-cut";
   private static final List<Integer> SNAPSHOT_COUNTS = List.of(10, 10, 10, 15, 50);
   private static final List<CutShape> TWO_WAY = List.of(CutShape.HALF, CutShape.BRIDGE);
   private static final List<CutShape> ONE_WAY =
@@ -106,8 +104,8 @@ final class LifeCycleRun {
         new Step("partition", 3, several, () -> faults.partition(TWO_WAY)),
         upgraded("one-way-partition", 5, several, () -> faults.partition(ONE_WAY)),
         upgraded("hanging-disk", 4, launcher::hasShim, faults::hangDisk),
-        upgraded(FAILING_DISK, 2, launcher::canCutPower, faults::failDisk),
-        upgraded(POWER_CUT, 4, launcher::canCutPower, faults::cutPower),
+        upgraded("failing-disk", 2, launcher::canCutPower, faults::failDisk),
+        upgraded("power-cut", 4, launcher::canCutPower, faults::cutPower),
         new Step("clock-jump", 2, launcher::hasShim, faults::jumpClocks),
         new Step("delay", 2, always, faults::delay),
         new Step("transfer-leadership", 3, voters(2), faults::transferLeadership),
@@ -119,7 +117,7 @@ final class LifeCycleRun {
             30,
             () -> fleet.voters().size() < 3 && hasRoom.getAsBoolean(),
             () -> changes.add(false)),
-        new Step("add-learner", 4, hasRoom, () -> changes.add(true)),
+        new Step("add-learner", 4, hasRoom, this::addLearner),
         upgraded("promote", 10, () -> !fleet.voters().equals(fleet.members), changes::promote),
         upgraded("remove", 4, several, changes::remove),
         upgraded("replace", 9, always, changes::replace),
@@ -152,13 +150,31 @@ final class LifeCycleRun {
     return upgraded(name, weight, isPossible, () -> mistakes.make(it));
   }
 
-  /** Stops all writes, by chance for so long that a restart finds the log standing still. */
+  /** Adds a learner. A cluster seldom keeps one for long, so by chance it goes idle at once. */
+  private void addLearner() {
+    changes.add(true);
+    if (journal.chance(0.5)) {
+      idle();
+    }
+  }
+
+  /** Stops all writes. By chance each member then restarts in turn, while the log stands still. */
   private void idle() {
     expect.isIdle = true;
     if (journal.chance(0.7) && fleet.isUpgraded()) {
       journal.note("  the last leases and holds end");
+      expect.wholeCluster();
       Conditions.letPass(LAST_WRITE_MAX);
-      faults.restart();
+      for (Member member : journal.shuffled(fleet.members)) {
+        // Only a power cut leaves a member of a shared JVM with entries to apply again.
+        if (launcher.canCutPower()) {
+          fleet.cutPower(member);
+        } else {
+          fleet.end(member);
+        }
+        fleet.start(member);
+        expect.service();
+      }
     }
   }
 
@@ -191,7 +207,7 @@ final class LifeCycleRun {
     }
     verdicts.addAll(sessions.judge());
     History excuses =
-        taken.contains(FAILING_DISK) || taken.contains(POWER_CUT)
+        fleet.hasFailedSyncs
             ? History.of(new FaultWindow("FAILING_DISK", "", 0, 0))
             : History.of();
     verdicts.add(MemberLogs.judge(directory, excuses));
