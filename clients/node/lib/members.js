@@ -22,6 +22,8 @@ export class Members {
   /** @type {Member[]} */
   all = [];
   isClosed = false;
+  /** Runs when the client has chosen a history, or moved to another. */
+  onMove = () => {};
   #settings;
   /** @type {Map<string, Member[]>} */
   #addresses = new Map();
@@ -95,6 +97,7 @@ export class Members {
     if (this.history) warn(`the client moves from history ${this.history} to ${chosen.history}, and checks its locks`);
     this.history = chosen.history;
     this.#index = this.all.indexOf(chosen.member);
+    this.onMove();
     if (reports.some(({ history }) => history !== this.history)) {
       warn(`the client uses history ${this.history}, but ${found}`);
     }

@@ -9,11 +9,16 @@ import { Signal } from "./time.js";
  * @typedef {{mode: Mode, name: string, value: string, ttl: number, permits: number, wait_millis: number}} Request
  */
 
+// Locks that were released before these expire with their TTL if a restore brings them back.
+const RELEASED_MAX = 1024;
+
 /** Holds what all locks of a client share. */
 export class Queues {
   /** @type {Map<number, Entry>} the entries by their latest attempt */
   attempts = new Map();
   lastAttempt = 0;
+  /** @type {bigint[]} the leases of released locks, the newest first. A restore may bring them back */
+  #endedLeases = [];
   /** @type {Stream | undefined} */
   #stream;
 
@@ -24,6 +29,27 @@ export class Queues {
   constructor(cluster, leases) {
     this.cluster = cluster;
     this.leases = leases;
+    cluster.members.onMove = () => void this.revoke([...this.#endedLeases]);
+  }
+
+  /** @param {bigint} leaseId */
+  rememberEnded(leaseId) {
+    if (this.#endedLeases.unshift(leaseId) > RELEASED_MAX) this.#endedLeases.pop();
+  }
+
+  /**
+   * Revokes the leases that exist, one after the other, so that many clients do not flood a restored cluster.
+   * @param {bigint[]} leaseIds
+   */
+  async revoke(leaseIds) {
+    for (const id of leaseIds) {
+      try {
+        await this.cluster.call("/v3/lease/revoke", { ID: `${id}` });
+      } catch (error) {
+        // Further attempts would keep the process alive. The leases expire.
+        if (error instanceof Unavailable) return;
+      }
+    }
   }
 
   async stream() {
@@ -97,6 +123,7 @@ export class Entry {
   #request;
   #attempt = 0;
   #grantedAttempt = 0;
+  #firstHistory = "";
 
   /**
    * @param {Queues} queues
@@ -129,6 +156,12 @@ export class Entry {
     const queues = this.#queues;
     const stream = await queues.stream();
     if (stream.isEnded || this.lease.loss) return null;
+    this.#firstHistory ||= stream.target.history;
+    if (stream.target.history !== this.#firstHistory && !this.#grantedAttempt) {
+      // The waiter joins again, so that its token exceeds all tokens of the former history.
+      this.lease.end("the cluster was restored");
+      return null;
+    }
     this.lease.start(queues.leases);
     queues.attempts.delete(this.#attempt);
     queues.attempts.set((this.#attempt = ++queues.lastAttempt), this);
@@ -183,6 +216,10 @@ export class Entry {
     // Without the token, which may be of another history, this also covers an acquire that is on its way.
     const key = encode(`${name}/${{ ...keys, EXCLUSIVE: lease, CANDIDATE: lease }[mode]}`);
     const request = { key, attempt: this.#attempt };
-    await this.#queues.cluster.call("/leasehold/v1/locks/release", request, this.lease.ttl).catch(() => {});
+    const [{ cluster }, { id, ttl }] = [this.#queues, this.lease];
+    this.#queues.rememberEnded(id);
+    await cluster.call("/leasehold/v1/locks/release", request, ttl).catch(() => {});
+    // A restored key has no attempt, so the release does not match it.
+    if (cluster.members.history !== this.#firstHistory) await this.#queues.revoke([id]);
   }
 }

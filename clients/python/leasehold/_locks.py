@@ -4,6 +4,7 @@ import asyncio
 import itertools
 import math
 import secrets
+from collections import deque
 from concurrent.futures import Future
 from contextlib import aclosing, suppress
 from dataclasses import dataclass
@@ -19,6 +20,9 @@ from ._tasks import Signal, clock, spawn, within
 Mode = Literal["EXCLUSIVE", "READ", "WRITE", "PERMIT", "CANDIDATE"]
 
 _KEYS = {"READ": "/read/{:x}-0", "WRITE": "/write/{:x}-0", "PERMIT": "/{:x}-0"}
+
+# Locks that were released before these expire with their TTL if a restore brings them back.
+_RELEASED_MAX = 1024
 
 
 @dataclass(frozen=True)
@@ -89,6 +93,7 @@ class _Entry:
         self._key = encode(name + _KEYS.get(request["mode"], "/{:x}").format(self.lease.id).encode())
         self._attempt = 0
         self._granted_attempt = 0
+        self._first_history = ""
         self._task = spawn(self._follow())
 
     async def _follow(self) -> None:
@@ -108,6 +113,11 @@ class _Entry:
 
     async def _acquire(self, stream: _Stream) -> bool:
         locks, cluster = self._locks, self._locks.cluster
+        self._first_history = self._first_history or stream.history
+        if stream.history != self._first_history and not self._granted_attempt:
+            # The waiter joins again, so that its token exceeds all tokens of the former history.
+            self.lease.end("the cluster was restored")
+            return False
         locks.attempts.pop(self._attempt, None)
         self._attempt = next(locks.counter)
         locks.attempts[self._attempt] = self
@@ -148,10 +158,17 @@ class _Entry:
         self._locks.attempts.pop(self._attempt, None)
         self.lease.end("it was released")
         if self._attempt and self.state != "NOT_ACQUIRED":
-            # Without the token, which may be of another history, this also covers an acquire that is on its way.
-            request = {"key": self._key, "attempt": self._attempt}
+            self._locks.ended_leases.appendleft(self.lease.id)
             with suppress(TimeoutError, Refused):
-                await within(self.lease.ttl, self._locks.cluster.call("/leasehold/v1/locks/release", request))
+                await within(self.lease.ttl, self._release())
+
+    async def _release(self) -> None:
+        cluster = self._locks.cluster
+        # Without the token, which may be of another history, this also covers an acquire that is on its way.
+        await cluster.call("/leasehold/v1/locks/release", {"key": self._key, "attempt": self._attempt})
+        if cluster.members.history != self._first_history:
+            # A restored key has no attempt, so the release does not match it.
+            await self._locks.revoke([self.lease.id])
 
 
 class Claim:
@@ -279,7 +296,16 @@ class Locks:
         # The entries by their latest attempt.
         self.attempts: dict[int, _Entry] = {}
         self.is_closed = False
+        # The IDs of the leases of released locks, the newest first. A restore may bring them back.
+        self.ended_leases: deque[int] = deque(maxlen=_RELEASED_MAX)
         self._stream: _Stream | None = None
+        cluster.members.on_move = lambda: spawn(self.revoke(list(self.ended_leases)))
+
+    async def revoke(self, lease_ids: list[int]) -> None:
+        """Revoke the leases that exist, one after the other, so that many clients do not flood a restored cluster."""
+        for lease_id in lease_ids:
+            with suppress(Refused):
+                await self.cluster.call("/v3/lease/revoke", {"ID": str(lease_id)})
 
     async def stream(self) -> _Stream:
         if not self._stream or self._stream.ended.is_set():

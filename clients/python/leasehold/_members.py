@@ -3,6 +3,7 @@
 import asyncio
 import logging
 import random
+from collections.abc import Callable
 from typing import NamedTuple
 
 from ._errors import Refused
@@ -31,6 +32,8 @@ class Members:
     def __init__(self, settings: Settings) -> None:
         self.history = ""
         self.all: list[Member] = []
+        # Runs when the client has chosen a history, or moved to another.
+        self.on_move: Callable[[], object] = lambda: None
         self._settings = settings
         self._addresses: dict[Endpoint, list[Member]] = {}
         self._index = 0
@@ -98,6 +101,7 @@ class Members:
                 log.warning("the client uses history %s, but %s", chosen, found)
             self.history = chosen
             self._index = next(i for i, member in enumerate(self.all) if reports.get(member) == led[chosen])
+            self.on_move()
 
     def _choose(self, reports: dict[Member, _Report], led: dict[str, _Report]) -> str:
         """Return the history to use from now on; empty for no decision."""

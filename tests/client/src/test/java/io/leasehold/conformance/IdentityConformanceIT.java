@@ -6,6 +6,11 @@ import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthUserAddRequest;
 import io.leasehold.api.etcdserverpb.AuthUserGrantRoleRequest;
 import io.leasehold.cli.it.Operator;
+import io.leasehold.client.Bytes;
+import io.leasehold.client.KeyRange;
+import io.leasehold.client.LeaseClient;
+import io.leasehold.client.Operation.Read;
+import io.leasehold.client.Session;
 import io.leasehold.conformance.Adapter.Language;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.FirstUsers;
@@ -90,6 +95,52 @@ final class IdentityConformanceIT {
             client.await("holder services/" + client.name, "at " + client.name + " \\d{10,}");
           });
     }
+  }
+
+  @Test
+  void aRestoreGivesWaitersNewTokensAndLeavesReleasedLocksFree() {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home, "256m", 1);
+        LeaseClient rival = LeaseClient.connect(cluster.endpoints());
+        Session session = rival.openSession(LONG_TTL)) {
+      List<Adapter> clients = start("client", cluster.endpoints(), Map.of());
+      for (Adapter client : clients) {
+        client.hold("lock", client.name + "-released", LONG_TTL);
+        client.hold("lock", client.name + "-kept", LONG_TTL);
+        assertThat(session.lock(client.name).tryLock()).isTrue();
+        client.acquire("lock", client.name, LONG_TTL);
+        Conditions.await("it waits", Adapter.SOON, () -> tokens(rival, client.name).size() == 2);
+      }
+      Path backup = home.resolve("backup.db");
+      Operator.output(
+          cluster.endpoints(), "--command-timeout=20s", "snapshot", "save", backup.toString());
+      for (Adapter client : clients) {
+        client.run("release " + client.name + "-released");
+        client.await("holder " + client.name + "-released", "");
+      }
+
+      MemberProcess member = cluster.member(0);
+      member.kill();
+      member.wipe();
+      Operator.output("", Operator.restore(member, backup));
+      member.start();
+
+      for (Adapter client : clients) {
+        client.await("holder " + client.name + "-released", "");
+        client.run("release " + client.name + "-kept");
+        client.await("holder " + client.name + "-kept", "");
+        Conditions.await(
+            client.name + " has joined the queue again",
+            Adapter.SOON,
+            () -> tokens(rival, client.name).stream().anyMatch(token -> token > BUMPED));
+        session.lock(client.name).unlock();
+        assertThat(client.awaitHeld(client.name)).isGreaterThan(BUMPED);
+      }
+    }
+  }
+
+  private static List<Long> tokens(LeaseClient client, String lock) {
+    Read queue = Read.of(KeyRange.prefix(Bytes.of(lock + "/")));
+    return client.keys().read(queue).entries().stream().map(key -> key.createRevision()).toList();
   }
 
   @Test
