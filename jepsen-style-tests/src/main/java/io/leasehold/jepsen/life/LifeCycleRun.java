@@ -207,9 +207,7 @@ final class LifeCycleRun {
     }
     verdicts.addAll(sessions.judge());
     History excuses =
-        fleet.hasFailedSyncs
-            ? History.of(new FaultWindow("FAILING_DISK", "", 0, 0))
-            : History.of();
+        fleet.hasFailedSyncs ? History.of(new FaultWindow("FAILING_DISK", "", 0, 0)) : History.of();
     verdicts.add(MemberLogs.judge(directory, excuses));
     return verdicts;
   }

@@ -12,8 +12,12 @@ import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
 import io.leasehold.api.etcdserverpb.WatchRequest;
+import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.ExamineRequest;
 import io.leasehold.api.v1.InsightGrpc;
+import io.leasehold.api.v1.LockRequest;
+import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.MemberChoice;
@@ -214,12 +218,23 @@ final class FaultHooksIT {
             WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("lock"));
         watch.write(WatchRequest.newBuilder().setCreateRequest(key).build());
         assertThat(watch.read().getCreated()).isTrue();
+        AcquireRequest acquire =
+            AcquireRequest.newBuilder().setName(key.getKey()).setTtl(600).setWaitMillis(-1).build();
+        LocksGrpc.newBlockingStub(toOther).acquire(acquire);
+        var waiter = LocksGrpc.newBlockingV2Stub(toHanging).exchange();
+        LockRequest.Builder join = LockRequest.newBuilder().setId(1).setAcquire(acquire);
+        waiter.write(LockRequests.newBuilder().addRequests(join).build());
+        await("the waiter is queued")
+            .atMost(MAX)
+            .until(() -> waiter.read().toString().contains("QUEUED"));
 
         cluster.syncs(hanging).delay(Duration.ofMinutes(5));
         PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("other")).build();
         KVGrpc.newBlockingStub(toOther).put(put);
 
         assertThatThrownBy(() -> watch.read(MAX.toSeconds(), TimeUnit.SECONDS))
+            .hasMessageContaining("fallen behind");
+        assertThatThrownBy(() -> waiter.read(MAX.toSeconds(), TimeUnit.SECONDS))
             .hasMessageContaining("fallen behind");
         await("the others serve")
             .atMost(MAX)
