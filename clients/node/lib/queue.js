@@ -9,7 +9,7 @@ import { Signal } from "./time.js";
  * @typedef {{mode: Mode, name: string, value: string, ttl: number, permits: number, wait_millis: number}} Request
  */
 
-// Locks that were released before these expire with their TTL if a restore brings them back.
+// How many released locks are remembered. An older one that a restore brings back expires with its TTL.
 const RELEASED_MAX = 1024;
 
 /** Holds what all locks of a client share. */
@@ -159,7 +159,7 @@ export class Entry {
     this.#firstHistory ||= stream.target.history;
     if (stream.target.history !== this.#firstHistory && !this.#grantedAttempt) {
       // The waiter joins again, so that its token exceeds all tokens of the former history.
-      this.lease.end("the cluster was restored");
+      this.lease.end("the cluster was restored or set up again");
       return null;
     }
     this.lease.start(queues.leases);

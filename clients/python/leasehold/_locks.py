@@ -21,7 +21,7 @@ Mode = Literal["EXCLUSIVE", "READ", "WRITE", "PERMIT", "CANDIDATE"]
 
 _KEYS = {"READ": "/read/{:x}-0", "WRITE": "/write/{:x}-0", "PERMIT": "/{:x}-0"}
 
-# Locks that were released before these expire with their TTL if a restore brings them back.
+# How many released locks are remembered. An older one that a restore brings back expires with its TTL.
 _RELEASED_MAX = 1024
 
 
@@ -116,7 +116,7 @@ class _Entry:
         self._first_history = self._first_history or stream.history
         if stream.history != self._first_history and not self._granted_attempt:
             # The waiter joins again, so that its token exceeds all tokens of the former history.
-            self.lease.end("the cluster was restored")
+            self.lease.end("the cluster was restored or set up again")
             return False
         locks.attempts.pop(self._attempt, None)
         self._attempt = next(locks.counter)

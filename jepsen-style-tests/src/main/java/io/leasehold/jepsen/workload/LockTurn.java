@@ -144,7 +144,12 @@ final class LockTurn {
       read = client.call(oldest);
       answer = read.answer();
     }
-    Answer.Acquired acquired = new Answer.Acquired(key, queued.revision(), read.revision());
+    // An earlier attempt of unknown outcome may have created the key.
+    long token =
+        decided.parts().get(0) instanceof Answer.Ranged own
+            ? own.found().get(0).createRevision()
+            : queued.revision();
+    Answer.Acquired acquired = new Answer.Acquired(key, token, read.revision());
     client
         .context()
         .record(
