@@ -10,6 +10,7 @@ import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.UnaryAnswer;
+import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +40,7 @@ final class AuthChangeHandler {
       AuthChange change,
       UnaryAnswer<T> answer,
       Function<ResponseHeader, T> response) {
-    if (state.clusterVersion() < ClusterVersion.REQUEST_IDS) {
-      answer.refuse(EtcdError.EARLIER_MEMBERS);
-      return;
-    }
-    router.propose(
-        caller.identity(),
-        new Command.ChangeAuth(change),
+    Reply<Outcome> reply =
         answer.whenApplied(
             outcome -> {
               EtcdError error = errorOf(((Outcome.AuthAnswered) outcome).result());
@@ -53,6 +48,16 @@ final class AuthChangeHandler {
                 answer.send(response.apply(headers.current()));
               } else {
                 answer.refuse(error);
+              }
+            });
+    router.hasVersion(
+        ClusterVersion.REQUEST_IDS,
+        answer.then(
+            isReached -> {
+              if (isReached) {
+                router.propose(caller.identity(), new Command.ChangeAuth(change), reply);
+              } else {
+                answer.refuse(EtcdError.EARLIER_MEMBERS);
               }
             }));
   }

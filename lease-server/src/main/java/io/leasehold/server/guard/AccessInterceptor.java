@@ -84,6 +84,12 @@ public final class AccessInterceptor implements ServerInterceptor {
       call.close(EtcdError.PERMISSION_DENIED.status(), new Metadata());
       return new ServerCall.Listener<>() {};
     }
+    boolean isUnchecked = rule.kind() == Kind.READ && !access.isOn();
+    return admit(rule, isUnchecked ? new UncheckedRead<>(call, access) : call, metadata, next);
+  }
+
+  private <Q, A> ServerCall.Listener<Q> admit(
+      Rule rule, ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
     AuditLog log = audit;
     CallDecisions decisions = new CallDecisions(rule, call, metadata);
     if (log == null && access.auth().mode() == AuthMode.OFF) {

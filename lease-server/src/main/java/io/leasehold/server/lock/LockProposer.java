@@ -58,9 +58,19 @@ public final class LockProposer {
     this.random = random;
   }
 
-  /** Returns whether all members can apply the commands. */
-  boolean isAvailable() {
-    return state.clusterVersion() >= ClusterVersion.LOCKS;
+  /** Continues if all members can apply the commands; at once if this member knows that. */
+  void ifAvailable(Runnable available, Consumer<EtcdError> refused) {
+    router.hasVersion(
+        ClusterVersion.LOCKS,
+        Reply.of(
+            isReached -> {
+              if (isReached) {
+                available.run();
+              } else {
+                refused.accept(EtcdError.NO_LOCKS_YET);
+              }
+            },
+            failure -> refused.accept(EtcdError.of(failure))));
   }
 
   /**
@@ -99,11 +109,8 @@ public final class LockProposer {
     return null;
   }
 
-  /** Returns why no request of this size is served now; null if it is. */
+  /** Returns why no request of this size is served; null if it is. */
   @Nullable EtcdError error(int requestBytes) {
-    if (!isAvailable()) {
-      return EtcdError.NO_LOCKS_YET;
-    }
     return requestBytes > limits.requestBytesMax() ? EtcdError.REQUEST_TOO_LARGE : null;
   }
 

@@ -1,6 +1,8 @@
 package io.leasehold.server.lock;
 
+import io.grpc.Context;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.v1.AcquireRequest;
@@ -15,6 +17,7 @@ import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.core.command.Command;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.PendingCall;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.lease.HolderInterceptor;
@@ -44,6 +47,10 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
   @Override
   public void acquire(AcquireRequest request, StreamObserver<LockStatus> observer) {
     Call call = new Call(observer);
+    ifAvailable(() -> acquire(request, call), call.pending);
+  }
+
+  private void acquire(AcquireRequest request, Call call) {
     Caller caller = Caller.current();
     LockStream stream =
         request.getStream() == 0
@@ -72,7 +79,8 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
 
   @Override
   public void release(ReleaseRequest request, StreamObserver<LockStatus> observer) {
-    context.proposer().release(Caller.current(), request, new Call(observer));
+    Call call = new Call(observer);
+    ifAvailable(() -> context.proposer().release(Caller.current(), request, call), call.pending);
   }
 
   @Override
@@ -80,7 +88,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
     PendingCall<HandOverResponse> call =
         new PendingCall<>(
             (ServerCallStreamObserver<HandOverResponse>) observer, context.openStreams());
-    new HandOverCall(context, Caller.current(), request, call).begin();
+    ifAvailable(new HandOverCall(context, Caller.current(), request, call)::begin, call);
   }
 
   @Override
@@ -89,13 +97,17 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
     LockStream stream = open(observer, closed -> followers.remove(name, closed));
     if (request.getStream() == 0) {
       stream.end(EtcdError.BAD_LOCK_REQUEST.because("the stream needs an ID"));
-    } else if (context.proposer().isAvailable()) {
-      LockStream former = followers.put(name, stream);
-      if (former != null) {
-        former.end(REPLACED);
-      }
-      stream.follow(request);
+      return;
     }
+    Runnable follow =
+        () -> {
+          LockStream former = followers.put(name, stream);
+          if (former != null) {
+            former.end(REPLACED);
+          }
+          stream.follow(request);
+        };
+    ifAvailable(follow, stream);
   }
 
   @Override
@@ -104,7 +116,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
         (ServerCallStreamObserver<LockResponses>) observer;
     call.disableAutoRequest();
     LockStream stream = open(call, closed -> {});
-    call.request(1);
+    ifAvailable(() -> call.request(1), stream);
     return stream;
   }
 
@@ -113,10 +125,30 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
         new LockStream(
             context, (ServerCallStreamObserver<LockResponses>) observer, loops.current(), closed);
     stream.open();
-    if (!context.proposer().isAvailable()) {
-      stream.cut(EtcdError.NO_LOCKS_YET);
-    }
     return stream;
+  }
+
+  /** Serves a call on its event loop unless it is cancelled by then, or ends it. */
+  private void ifAvailable(Runnable serve, OpenStreams.OpenStream call) {
+    Context grpc = Context.current();
+    EventExecutor loop = loops.current();
+    Runnable resume =
+        () -> {
+          if (!grpc.isCancelled()) {
+            grpc.run(serve);
+          }
+        };
+    context
+        .proposer()
+        .ifAvailable(
+            () -> {
+              if (loop.inEventLoop()) {
+                resume.run();
+              } else {
+                loop.execute(resume);
+              }
+            },
+            call::cut);
   }
 
   /** Answers a unary call. */

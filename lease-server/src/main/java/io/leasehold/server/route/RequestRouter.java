@@ -147,9 +147,16 @@ public final class RequestRouter implements AutoCloseable {
             this, deadline(), (leader, answer) -> leader.remaining(leaseId, answer), reply));
   }
 
-  /** Returns whether all members can read lease holder descriptions. */
-  public boolean recordsHolders() {
-    return state.clusterVersion() >= ClusterVersion.EVENTS;
+  /**
+   * Answers whether the cluster has reached a {@link ClusterVersion}: at once if this member has
+   * applied it, otherwise after a read barrier, since this member may only be behind.
+   */
+  public void hasVersion(int version, Reply<Boolean> reply) {
+    if (state.clusterVersion() >= version) {
+      reply.answered(true);
+    } else {
+      readBarrier(() -> reply.answered(state.clusterVersion() >= version), reply::failed);
+    }
   }
 
   /** Creates a lease with an ID that no other lease has. */

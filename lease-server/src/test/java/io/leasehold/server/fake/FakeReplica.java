@@ -1,7 +1,6 @@
 package io.leasehold.server.fake;
 
 import io.leasehold.core.auth.AuthState;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
@@ -82,6 +81,7 @@ public final class FakeReplica
   private volatile long revision = 1;
   private volatile @Nullable String stall;
   private volatile long backlog;
+  private final AtomicInteger barriers = new AtomicInteger();
   private final AtomicInteger defragmentations = new AtomicInteger();
   private final List<Runnable> scrubWaiters = new ArrayList<>();
   private boolean isScrubbingHeld;
@@ -93,6 +93,7 @@ public final class FakeReplica
   private volatile Consumer<EntryEvents> eventListener = events -> {};
   private volatile List<AlarmRecord> alarms = List.of();
   private volatile AuthState auth = AuthState.INITIAL;
+  private volatile int clusterVersion;
   private long applied;
 
   FakeReplica(FakeCluster cluster, String name) {
@@ -152,6 +153,11 @@ public final class FakeReplica
   /** Whether barriers hold. */
   public void barriersPass(boolean isPassing) {
     isBarrierPassing = isPassing;
+  }
+
+  /** Returns how many read barriers a leader has confirmed. */
+  public int barriers() {
+    return barriers.get();
   }
 
   /** Keeps this member from applying. */
@@ -323,6 +329,7 @@ public final class FakeReplica
         committed.clear();
       }
       auth = state.auth();
+      clusterVersion = state.clusterVersion();
       alarms = state.alarms();
       revision = state.revision();
       applied++;
@@ -434,6 +441,7 @@ public final class FakeReplica
           if (!isBarrierPassing || leadership.leader() == null || !cluster.hasLeader()) {
             done.accept(false);
           } else {
+            barriers.incrementAndGet();
             whenAppliedHere(committed, () -> done.accept(true));
           }
         });
@@ -594,7 +602,7 @@ public final class FakeReplica
 
   @Override
   public int clusterVersion() {
-    return ClusterVersion.NEWEST;
+    return clusterVersion;
   }
 
   @Override

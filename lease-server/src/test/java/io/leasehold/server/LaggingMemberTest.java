@@ -1,0 +1,162 @@
+package io.leasehold.server;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static io.leasehold.core.Polling.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.leasehold.api.etcdserverpb.AuthGrpc;
+import io.leasehold.api.etcdserverpb.AuthRoleAddRequest;
+import io.leasehold.api.etcdserverpb.AuthRoleAddResponse;
+import io.leasehold.api.etcdserverpb.AuthUserListRequest;
+import io.leasehold.api.etcdserverpb.AuthUserListResponse;
+import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
+import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.api.etcdserverpb.SnapshotRequest;
+import io.leasehold.api.etcdserverpb.SnapshotResponse;
+import io.leasehold.api.v1.AcquireRequest;
+import io.leasehold.api.v1.FollowRequest;
+import io.leasehold.api.v1.FollowedLock;
+import io.leasehold.api.v1.HandOverRequest;
+import io.leasehold.api.v1.HandOverResponse;
+import io.leasehold.api.v1.LockRequest;
+import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LockResponses;
+import io.leasehold.api.v1.LockStatus;
+import io.leasehold.api.v1.LockStatus.State;
+import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.api.v1.ReleaseRequest;
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.fake.ClientStream;
+import io.leasehold.server.fake.TestCluster;
+import io.leasehold.server.fake.Users;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests that n2, which has applied nothing yet, does not take its own state for the cluster's. */
+class LaggingMemberTest {
+  @AutoClose private final TestCluster cluster = TestCluster.startWithoutLeader("n1", "n2");
+  private final Channel lagging = cluster.channel("n2");
+  private final LocksGrpc.LocksStub locks = LocksGrpc.newStub(lagging);
+
+  @BeforeEach
+  void holdApply() {
+    cluster.replica("n2").holdApply(true);
+  }
+
+  /** Receives the answers to one call. */
+  private static final class Answers<A> extends ClientStream<Object, A> {
+    Answers() {
+      super(true);
+    }
+  }
+
+  /** Lets n2 apply the log once so many calls wait for it, beside the barrier of its start. */
+  private void catchUpBehind(int calls) {
+    await().until(() -> cluster.replica("n2").barriers() > calls);
+    cluster.replica("n2").holdApply(false);
+  }
+
+  private static AcquireRequest acquire(String name) {
+    return AcquireRequest.newBuilder().setName(copyFromUtf8(name)).setTtl(60).build();
+  }
+
+  private LockStatus hold(String name) {
+    return LocksGrpc.newBlockingStub(cluster.channel("n1")).acquire(acquire(name));
+  }
+
+  private Answers<LockResponses> exchange(String name) {
+    Answers<LockResponses> answers = new Answers<>();
+    LockRequest.Builder request = LockRequest.newBuilder().setAcquire(acquire(name));
+    locks.exchange(answers).onNext(LockRequests.newBuilder().addRequests(request).build());
+    return answers;
+  }
+
+  private static State first(Answers<LockResponses> stream) {
+    return stream.next().getResponses(0).getStatus().getState();
+  }
+
+  @Test
+  void servesEachCallOfLocksOnceItHasCaughtUp() {
+    cluster.elect("n1");
+    LockStatus toRelease = hold("released");
+    LockStatus toFollow = hold("followed");
+    Answers<LockStatus> acquired = new Answers<>();
+    Answers<LockStatus> released = new Answers<>();
+    Answers<LockResponses> followed = new Answers<>();
+    Answers<HandOverResponse> asked = new Answers<>();
+
+    locks.acquire(acquire("acquired"), acquired);
+    locks.release(
+        ReleaseRequest.newBuilder()
+            .setKey(toRelease.getKey())
+            .setToken(toRelease.getToken())
+            .build(),
+        released);
+    FollowedLock.Builder lock =
+        FollowedLock.newBuilder().setKey(toFollow.getKey()).setToken(toFollow.getToken());
+    locks.follow(FollowRequest.newBuilder().setStream(1).addLocks(lock).build(), followed);
+    locks.handOver(HandOverRequest.newBuilder().setName(copyFromUtf8("free")).build(), asked);
+    Answers<LockResponses> exchanged = exchange("exchanged");
+    catchUpBehind(5);
+
+    assertThat(acquired.next().getState()).isEqualTo(State.HELD);
+    assertThat(released.next().getState()).isEqualTo(State.RELEASED);
+    assertThat(first(followed)).isEqualTo(State.FOLLOWED);
+    assertThat(asked.end().getDescription()).contains("nobody holds a lock");
+    assertThat(first(exchanged)).isEqualTo(State.HELD);
+  }
+
+  @Test
+  void refusesLocksOnlyAfterTheLeaderHasConfirmedAnEarlierVersion() {
+    cluster.replicas().version(ClusterVersion.HISTORIES);
+    cluster.elect("n1");
+    Answers<LockStatus> acquired = new Answers<>();
+    locks.acquire(acquire("a"), acquired);
+    Answers<LockResponses> exchanged = exchange("b");
+    catchUpBehind(2);
+
+    assertThat(List.of(acquired.end(), exchanged.end()))
+        .extracting(Status::getCode)
+        .containsOnly(Status.Code.UNIMPLEMENTED);
+  }
+
+  @Test
+  void recordsTheHolderOfALeaseAndAddsARole() {
+    cluster.elect("n1");
+    Answers<LeaseGrantResponse> granted = new Answers<>();
+    Answers<AuthRoleAddResponse> added = new Answers<>();
+    LeaseGrpc.newStub(lagging)
+        .withInterceptors(ClientStream.header("leasehold-name", "billing"))
+        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build(), granted);
+    AuthGrpc.newStub(lagging).roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build(), added);
+    catchUpBehind(2);
+
+    long lease = granted.next().getID();
+    assertThat(cluster.replica("n2").leases().get(lease).holder().description().name())
+        .isEqualTo("billing");
+    assertThat(added.end().getCode()).isEqualTo(Status.Code.OK);
+  }
+
+  @Test
+  void sendsNoBackupAndNoUsersToAClientThatItAdmittedBeforeItKnewOfPermissions() {
+    cluster.elect("n1");
+    new Users(cluster).enable();
+    Answers<SnapshotResponse> backup = new Answers<>();
+    Answers<AuthUserListResponse> users = new Answers<>();
+    MaintenanceGrpc.newStub(lagging).snapshot(SnapshotRequest.getDefaultInstance(), backup);
+    AuthGrpc.newStub(lagging).userList(AuthUserListRequest.getDefaultInstance(), users);
+    catchUpBehind(2);
+
+    for (Answers<?> call : List.of(backup, users)) {
+      assertThat(call.end().getDescription()).isEqualTo(EtcdError.BEHIND.status().getDescription());
+      assertThat(call.answered()).isZero();
+    }
+  }
+}
