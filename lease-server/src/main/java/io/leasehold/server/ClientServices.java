@@ -192,6 +192,7 @@ final class ClientServices implements ClientPort.Services {
         new BackupSender(
             replica.maintenance(),
             router,
+            auth.access(),
             environment.clock(),
             environment.wallClock(),
             ServerThreads.named("backups"));
@@ -375,10 +376,11 @@ final class ClientServices implements ClientPort.Services {
   public List<ServerInterceptor> interceptors() {
     return List.of(
         auth.watcherLimit(),
-        progress,
-        bypassed.requireLeader(),
         new HolderInterceptor(),
         auth.interceptor(),
+        // These two refuse at once, so they run before a call can wait for its authentication.
+        progress,
+        bypassed.requireLeader(),
         bypassed.history(),
         bypassed.calls());
   }

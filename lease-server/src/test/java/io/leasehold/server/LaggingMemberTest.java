@@ -11,6 +11,8 @@ import io.leasehold.api.etcdserverpb.AuthRoleAddRequest;
 import io.leasehold.api.etcdserverpb.AuthRoleAddResponse;
 import io.leasehold.api.etcdserverpb.AuthUserListRequest;
 import io.leasehold.api.etcdserverpb.AuthUserListResponse;
+import io.leasehold.api.etcdserverpb.DefragmentRequest;
+import io.leasehold.api.etcdserverpb.DefragmentResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
@@ -39,7 +41,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that n2, which has applied nothing yet, does not take its own state for the cluster's. */
+/** Tests that n2, which is behind, does not take its own state for the cluster's. */
 class LaggingMemberTest {
   @AutoClose private final TestCluster cluster = TestCluster.startWithoutLeader("n1", "n2");
   private final Channel lagging = cluster.channel("n2");
@@ -57,9 +59,9 @@ class LaggingMemberTest {
     }
   }
 
-  /** Lets n2 apply the log once so many calls wait for it, beside the barrier of its start. */
-  private void catchUpBehind(int calls) {
-    await().until(() -> cluster.replica("n2").barriers() > calls);
+  /** Lets n2 apply the log once it has begun more than so many read barriers; its start has one. */
+  private void catchUpBehind(int barriers) {
+    await().until(() -> cluster.replica("n2").barriers() > barriers);
     cluster.replica("n2").holdApply(false);
   }
 
@@ -83,8 +85,15 @@ class LaggingMemberTest {
   }
 
   @Test
-  void servesEachCallOfLocksOnceItHasCaughtUp() {
+  void servesEachCallOfLocksOnceItHasAppliedTheNewVersion() {
+    cluster.replicas().version(ClusterVersion.HISTORIES);
     cluster.elect("n1");
+    catchUpBehind(0);
+    cluster.put("n2", "caught", "up");
+    cluster.replica("n2").holdApply(true);
+    cluster.replicas().version(ClusterVersion.NEWEST);
+    cluster.elect("n1");
+    int earlier = cluster.replica("n2").barriers();
     LockStatus toRelease = hold("released");
     LockStatus toFollow = hold("followed");
     Answers<LockStatus> acquired = new Answers<>();
@@ -104,7 +113,7 @@ class LaggingMemberTest {
     locks.follow(FollowRequest.newBuilder().setStream(1).addLocks(lock).build(), followed);
     locks.handOver(HandOverRequest.newBuilder().setName(copyFromUtf8("free")).build(), asked);
     Answers<LockResponses> exchanged = exchange("exchanged");
-    catchUpBehind(5);
+    catchUpBehind(earlier + 4);
 
     assertThat(acquired.next().getState()).isEqualTo(State.HELD);
     assertThat(released.next().getState()).isEqualTo(State.RELEASED);
@@ -145,18 +154,40 @@ class LaggingMemberTest {
   }
 
   @Test
-  void sendsNoBackupAndNoUsersToAClientThatItAdmittedBeforeItKnewOfPermissions() {
+  void checksPermissionsThatItHadNotAppliedWhenTheCallsArrived() {
     cluster.elect("n1");
-    new Users(cluster).enable();
+    Users users = new Users(cluster);
+    users.enable();
     Answers<SnapshotResponse> backup = new Answers<>();
-    Answers<AuthUserListResponse> users = new Answers<>();
-    MaintenanceGrpc.newStub(lagging).snapshot(SnapshotRequest.getDefaultInstance(), backup);
-    AuthGrpc.newStub(lagging).userList(AuthUserListRequest.getDefaultInstance(), users);
-    catchUpBehind(2);
+    Answers<AuthUserListResponse> listed = new Answers<>();
+    Answers<DefragmentResponse> defragmented = new Answers<>();
+    Answers<LeaseGrantResponse> granted = new Answers<>();
 
-    for (Answers<?> call : List.of(backup, users)) {
-      assertThat(call.end().getDescription()).isEqualTo(EtcdError.BEHIND.status().getDescription());
-      assertThat(call.answered()).isZero();
-    }
+    MaintenanceGrpc.newStub(lagging).snapshot(SnapshotRequest.getDefaultInstance(), backup);
+    AuthGrpc.newStub(lagging).userList(AuthUserListRequest.getDefaultInstance(), listed);
+    MaintenanceGrpc.newStub(lagging)
+        .defragment(DefragmentRequest.newBuilder().build(), defragmented);
+    LeaseGrpc.newStub(users.withToken(users.token(Users.ROOT, "n1"), "n2"))
+        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build(), granted);
+    catchUpBehind(4);
+
+    assertEnds(backup, EtcdError.LOG_IN_NOW);
+    assertEnds(listed, EtcdError.EMPTY_USER_NAME);
+    assertEnds(defragmented, EtcdError.EMPTY_USER_NAME);
+    assertThat(granted.next().getTTL()).isEqualTo(60);
+  }
+
+  @Test
+  void sendsNoEmptyBackupWhileItKnowsALeader() {
+    cluster.elect("n1");
+    Answers<SnapshotResponse> backup = new Answers<>();
+    MaintenanceGrpc.newStub(lagging).snapshot(SnapshotRequest.getDefaultInstance(), backup);
+
+    assertEnds(backup, EtcdError.BEHIND);
+  }
+
+  private static void assertEnds(Answers<?> call, EtcdError error) {
+    assertThat(call.end().getDescription()).isEqualTo(error.status().getDescription());
+    assertThat(call.answered()).isZero();
   }
 }

@@ -44,6 +44,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
   private final Metadata metadata;
   private final ServerCallHandler<Q, A> next;
   private final Executor loop;
+  private final Context context = Context.current();
   private final SynchronizationContext events =
       new SynchronizationContext((thread, failure) -> failed(failure));
 
@@ -76,10 +77,13 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     this.loop = loop;
   }
 
-  void begin() {
+  /**
+   * @param isBehind whether the call must wait for a read barrier before it is authenticated
+   */
+  void begin(boolean isBehind) {
     events.execute(
         () -> {
-          Caller found = decisions.caller();
+          Caller found = isBehind ? null : decisions.caller();
           if (found != null) {
             start(found);
           } else {
@@ -102,7 +106,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     if (call instanceof AuditedCall<Q, A> audited) {
       audited.isFrom(found);
     }
-    service = Contexts.interceptCall(found.inContext(Context.current()), responses, metadata, next);
+    service = Contexts.interceptCall(found.inContext(context), responses, metadata, next);
   }
 
   @Override

@@ -29,7 +29,10 @@ import io.leasehold.server.lock.LockMessages;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Defines the permissions that each RPC requires. A call without a rule is refused. Immutable. */
@@ -64,6 +67,20 @@ final class RpcRules {
    */
   record Rule(Kind kind, Function<Object, List<RequiredPermission>> needs) {}
 
+  /** The calls that an operator needs from a member that finds no leader. */
+  private static final Set<String> FOR_REPAIRS =
+      Stream.of(
+              ClusterGrpc.getMemberListMethod(),
+              MaintenanceGrpc.getStatusMethod(),
+              MaintenanceGrpc.getHashMethod(),
+              MaintenanceGrpc.getHashKVMethod(),
+              MaintenanceGrpc.getSnapshotMethod(),
+              MembersGrpc.getLogMethod(),
+              InsightGrpc.getExamineMethod(),
+              InsightGrpc.getOverviewMethod())
+          .map(MethodDescriptor::getFullMethodName)
+          .collect(Collectors.toUnmodifiableSet());
+
   private final Map<String, Rule> rules = new HashMap<>();
 
   RpcRules() {
@@ -77,6 +94,12 @@ final class RpcRules {
   /** Returns the rule of a call; null when there is none. */
   @Nullable Rule of(MethodDescriptor<?, ?> method) {
     return rules.get(method.getFullMethodName());
+  }
+
+  /** Returns whether a call must not be authorized from the state that a member starts with. */
+  static boolean waitsForCatchUp(MethodDescriptor<?, ?> method, Rule rule) {
+    return (rule.kind() == Kind.READ || rule.kind() == Kind.CHANGE)
+        && !FOR_REPAIRS.contains(method.getFullMethodName());
   }
 
   /** Returns the rule of a call by its full name. */

@@ -187,6 +187,10 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
                 });
   }
 
+  boolean isClosed() {
+    return isClosed;
+  }
+
   /** Returns whether the client reads its responses. Any thread. */
   boolean hasRoom() {
     return writer.hasRoom();

@@ -17,12 +17,12 @@ import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.core.command.Command;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
-import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.PendingCall;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.lease.HolderInterceptor;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -128,27 +128,33 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
     return stream;
   }
 
-  /** Serves a call on its event loop unless it is cancelled by then, or ends it. */
-  private void ifAvailable(Runnable serve, OpenStreams.OpenStream call) {
+  private void ifAvailable(Runnable serve, PendingCall<?> call) {
+    ifAvailable(serve, call::isOver, call::cut);
+  }
+
+  private void ifAvailable(Runnable serve, LockStream stream) {
+    ifAvailable(serve, stream::isClosed, stream::cut);
+  }
+
+  /** Serves a call on its event loop and in its context, unless it has ended by then. */
+  private void ifAvailable(Runnable serve, BooleanSupplier hasEnded, Consumer<EtcdError> refused) {
     Context grpc = Context.current();
     EventExecutor loop = loops.current();
     Runnable resume =
         () -> {
-          if (!grpc.isCancelled()) {
+          if (!hasEnded.getAsBoolean()) {
             grpc.run(serve);
           }
         };
-    context
-        .proposer()
-        .ifAvailable(
-            () -> {
-              if (loop.inEventLoop()) {
-                resume.run();
-              } else {
-                loop.execute(resume);
-              }
-            },
-            call::cut);
+    Runnable onLoop =
+        () -> {
+          if (loop.inEventLoop()) {
+            resume.run();
+          } else {
+            loop.execute(resume);
+          }
+        };
+    context.proposer().ifAvailable(onLoop, refused);
   }
 
   /** Answers a unary call. */

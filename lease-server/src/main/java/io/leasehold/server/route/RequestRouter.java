@@ -79,6 +79,8 @@ public final class RequestRouter implements AutoCloseable {
   /** When the last stall was detected. */
   private volatile long stalledNanos;
 
+  private volatile boolean hasCaughtUp;
+
   /**
    * Lists the ways to reach a leader.
    *
@@ -224,8 +226,14 @@ public final class RequestRouter implements AutoCloseable {
             Reply.of(isPassed -> passed.run(), failed)));
   }
 
-  private static void answerBarrier(boolean isPassed, Reply<Boolean> answer) {
+  /** Returns whether a read barrier has passed since this member started. */
+  public boolean hasCaughtUp() {
+    return hasCaughtUp;
+  }
+
+  private void answerBarrier(boolean isPassed, Reply<Boolean> answer) {
     if (isPassed) {
+      hasCaughtUp = true;
       answer.answered(true);
     } else {
       answer.failed(RequestFailure.NO_LEADER);

@@ -26,8 +26,6 @@ public final class StartupCatchUp {
   @GuardedBy("this")
   private @Nullable List<Runnable> waiting = new ArrayList<>();
 
-  private volatile boolean isOver;
-
   /**
    * @param scheduler of the router
    */
@@ -49,7 +47,7 @@ public final class StartupCatchUp {
 
   /** Returns whether this member has applied everything committed before its start. */
   public boolean isOver() {
-    return isOver;
+    return router.hasCaughtUp();
   }
 
   /**
@@ -71,7 +69,6 @@ public final class StartupCatchUp {
     synchronized (this) {
       actions = waiting;
       waiting = null;
-      isOver = true;
     }
     if (actions != null) {
       actions.forEach(Runnable::run);
