@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -177,6 +178,9 @@ class RestoredClusterTest {
         cluster.wipe(name);
         starts.add(cluster.startInBackground(name, ClusterState.NEW, !byThemselves));
       }
+      await("neither stops the other")
+          .during(Duration.ofSeconds(1))
+          .until(() -> starts.stream().noneMatch(CompletableFuture::isDone));
       cluster.link("n1").heal();
       if (byThemselves) {
         // The leader steps down before the second voter has anything, and must be elected again.
@@ -200,26 +204,53 @@ class RestoredClusterTest {
   @Test
   void memberFromAnotherBackupStopsAloneAndNamesBoth() throws RaftStartException {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
-      try (StateCopy copy = cluster.replica(cluster.awaitLeader()).maintenance().copyState()) {
-        cluster.stopAll();
-        for (String name : cluster.names()) {
-          cluster.wipe(name);
-          new RestoredMember(
-                  cluster.dataDirectory(name),
-                  name,
-                  cluster.addresses(),
-                  LocalCluster.TOKEN,
-                  name.equals("n1") ? "Monday's backup" : "Tuesday's backup",
-                  Set.copyOf(cluster.names()))
-              .create(copy, now(), RANDOM);
-        }
-      }
-      cluster.names().forEach(cluster::start);
+      restoreAll(cluster, name -> name.equals("n1") ? "Monday's backup" : "Tuesday's backup");
 
       assertThat(cluster.awaitFatalLine("n1", "Monday's backup")).contains("Tuesday's backup");
       cluster.assertGrants(1);
       assertThat(cluster.fatalLines()).hasSize(1);
     }
+  }
+
+  @Test
+  void twoFoundersThatStartEmptyStopAndTheRestoredOneRunsOn() throws RaftStartException {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      restoreAll(cluster, name -> "5f0c");
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
+      cluster.awaitSameState();
+      List<String> emptied = List.of("n1", "n2");
+      cluster.stopAll();
+      emptied.forEach(cluster::wipe);
+      emptied.stream()
+          .map(name -> cluster.startInBackground(name, ClusterState.NEW, false))
+          .toList()
+          .forEach(LocalCluster::resultOf);
+      cluster.assertGrants(1);
+
+      cluster.start("n3");
+
+      await("two stop").until(() -> cluster.fatalLines().size() == 2);
+      assertThat(cluster.fatalLines()).allMatch(line -> line.contains("founded by mistake"));
+    }
+  }
+
+  private static void restoreAll(LocalCluster cluster, UnaryOperator<String> backupOf)
+      throws RaftStartException {
+    try (StateCopy copy = cluster.replica(cluster.awaitLeader()).maintenance().copyState()) {
+      cluster.stopAll();
+      for (String name : cluster.names()) {
+        cluster.wipe(name);
+        new RestoredMember(
+                cluster.dataDirectory(name),
+                name,
+                cluster.addresses(),
+                LocalCluster.TOKEN,
+                backupOf.apply(name),
+                Set.copyOf(cluster.names()))
+            .create(copy, now(), RANDOM);
+      }
+    }
+    cluster.names().forEach(cluster::start);
   }
 
   @Test

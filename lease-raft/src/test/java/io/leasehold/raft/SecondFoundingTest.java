@@ -79,6 +79,34 @@ class SecondFoundingTest {
   }
 
   @Test
+  void emptyFounderWithAnotherClusterIdStopsAlthoughTheOtherVoterHasNoLeader() {
+    try (LocalCluster cluster = LocalCluster.started(root, 1)) {
+      cluster.join("n2", false, null);
+      cluster.awaitVoters("n1", "n2");
+      cluster.awaitSameState();
+      cluster.stop("n1");
+      cluster.copy("n1", "real");
+      cluster.wipe("n1");
+      await("n2 has no leader")
+          .until(() -> cluster.replica("n2").log().leadership().leader() == null);
+      cluster.link("n1").refuse();
+      cluster.forget("n1", "n2");
+      cluster.tell("n1", "n1", new PeerAddress("127.0.0.1", cluster.link("n1").port()));
+      cluster.start("n1");
+      assertThat(cluster.member("n1").clusterId()).isNotEqualTo(cluster.member("n2").clusterId());
+      cluster.link("n1").heal();
+
+      await("one stops").until(() -> !cluster.fatalLines().isEmpty());
+      assertThat(cluster.fatalLines()).singleElement().asString().contains(MISTAKE);
+      cluster.stop("n1");
+      cluster.copy("real", "n1");
+      cluster.start("n1");
+      cluster.assertGrants(1);
+      assertThat(cluster.fatalLines()).hasSize(1);
+    }
+  }
+
+  @Test
   void twoEmptyFoundersOfThreeStopWhenTheThirdReturns() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);

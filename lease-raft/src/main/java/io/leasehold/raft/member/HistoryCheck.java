@@ -5,7 +5,6 @@ import io.leasehold.core.state.MemberRecord;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.ReplicatedState;
-import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.LogProgress;
 import io.leasehold.raft.directory.Quarantine;
@@ -13,8 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognises a member of another history that has the same cluster ID, and stops this member if it
- * is the one that must not run.
+ * Recognises a member of another history, and stops this member if it is the one that must not run.
  *
  * <p>Founders with empty directories found the cluster again. The real cluster then has their names
  * on record under other identities, while they have never seen its members. That asymmetry shows
@@ -65,8 +63,7 @@ final class HistoryCheck {
     }
     String recorded = view.recordedIdentity();
     boolean knowsAnother = !recorded.isEmpty() && !recorded.equals(directory.identity());
-    boolean isStranger =
-        recordedIdentity(roster.raftAddressOf(peer.name(), peer.addedId())).isEmpty();
+    boolean isStranger = isStranger(peer);
     boolean differ = own != 0 && view.history() != 0;
     // Without both IDs: only a replacement has had another identity in its own history.
     if (!differ && !(knowsAnother && isStranger && !recorded.equals(REMOVED) && hasFounded())) {
@@ -101,21 +98,24 @@ final class HistoryCheck {
   }
 
   /**
-   * Stops a member that has founded a cluster alone, where a running cluster expects it. The
-   * cluster IDs differ if the member has moved since the first founding, or was never its only
-   * founder.
+   * Stops a member that has founded a cluster where the caller's expects it, and returns whether it
+   * does. The cluster IDs differ if the caller's was restored, or was founded by other members or
+   * at other addresses.
    */
-  void calledByOtherCluster(Peer peer) {
-    ClusterIdentity cluster = roster.own().cluster();
-    String recorded = peer.view().recordedIdentity();
+  boolean yieldsToOtherCluster(Peer peer) {
     boolean isExpected =
-        peer.view().hasLeader()
-            && peer.view().recipient().equals(label(roster.own().name()))
-            && !List.of("", REMOVED, directory.identity()).contains(recorded);
-    boolean beganAloneAndEmpty = cluster.raftAddresses().size() == 1 && cluster.origin().isEmpty();
-    if (isExpected && beganAloneAndEmpty && hasFounded() && !isDeliberate()) {
+        peer.view().recipient().equals(label(roster.own().name()))
+            && !List.of("", REMOVED, directory.identity()).contains(peer.view().recordedIdentity());
+    boolean beganEmpty = roster.own().cluster().origin().isEmpty();
+    if (isExpected && beganEmpty && isStranger(peer) && hasFounded() && !isDeliberate()) {
       stopAsMistaken(peer);
+      return true;
     }
+    return false;
+  }
+
+  private boolean isStranger(Peer peer) {
+    return recordedIdentity(roster.raftAddressOf(peer.name(), peer.addedId())).isEmpty();
   }
 
   private void stopAsMistaken(Peer peer) {

@@ -99,8 +99,8 @@ public final class PeerAdmission implements PeerGuard {
   }
 
   @Override
-  public void calledByOtherCluster(Peer peer) {
-    histories.calledByOtherCluster(peer);
+  public boolean yieldsToOtherCluster(Peer peer) {
+    return histories.yieldsToOtherCluster(peer);
   }
 
   @Override

@@ -22,8 +22,8 @@ public interface PeerGuard {
   /** Returns why a member belongs to another history; null if it may belong to this one. */
   @Nullable String otherHistory(Peer peer);
 
-  /** Notes a call from a member with another cluster ID, which is refused. */
-  void calledByOtherCluster(Peer peer);
+  /** Notes a call from a member with another cluster ID; returns whether this one stops for it. */
+  boolean yieldsToOtherCluster(Peer peer);
 
   /** Returns why no Raft message and no request may pass to or from a member; null if they may. */
   @Nullable String objection(Peer peer);

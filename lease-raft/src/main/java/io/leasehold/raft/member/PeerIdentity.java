@@ -170,7 +170,7 @@ public final class PeerIdentity {
           return refuse(call, "this is a peer port; only cluster members may connect", null);
         }
         if (!cluster.equals(headers.get(CLUSTER))) {
-          guard.calledByOtherCluster(caller);
+          boolean unused = guard.yieldsToOtherCluster(caller);
           String why = ClusterIdentity.mismatch(caller.name(), headers.get(CLUSTER), cluster);
           return refuse(call, why, null);
         }
@@ -199,7 +199,13 @@ public final class PeerIdentity {
       @Override
       public <Q, A> ServerCall.Listener<Q> interceptCall(
           ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Peer caller = cluster.equals(headers.get(CLUSTER)) ? peerOf(headers) : null;
+        Peer caller = peerOf(headers);
+        if (caller != null && !cluster.equals(headers.get(CLUSTER))) {
+          // An answer as another cluster could stop the caller too.
+          return guard.yieldsToOtherCluster(caller)
+              ? refuse(call, "this member was founded by mistake, and stops", null)
+              : next.startCall(call, headers);
+        }
         String why = caller == null ? null : guard.otherHistory(caller);
         return why == null ? next.startCall(call, headers) : refuse(call, why, caller);
       }

@@ -44,5 +44,7 @@ public class OpenGuard implements PeerGuard {
   }
 
   @Override
-  public void calledByOtherCluster(Peer peer) {}
+  public boolean yieldsToOtherCluster(Peer peer) {
+    return false;
+  }
 }
