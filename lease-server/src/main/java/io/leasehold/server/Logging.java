@@ -5,10 +5,13 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.util.IllegalReferenceCountException;
 import io.leasehold.server.config.ServerConfig;
 import java.util.regex.Pattern;
 import net.logstash.logback.encoder.LogstashEncoder;
@@ -31,7 +34,9 @@ public final class Logging {
     context.reset();
     Level own = Level.toLevel(level, Level.INFO);
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-    root.addAppender(console(context, format, true));
+    ConsoleAppender<ILoggingEvent> console = console(context, format, true);
+    console.addFilter(new WithoutLateConnections());
+    root.addAppender(console);
     root.setLevel(own);
     if (own.isGreaterOrEqual(Level.INFO)) {
       quietenLibraries(context, format);
@@ -60,6 +65,22 @@ public final class Logging {
     // gone.
     context.getLogger("io.grpc.internal.ManagedChannelImpl").setLevel(Level.ERROR);
     context.getLogger("io.netty").setLevel(Level.WARN);
+  }
+
+  /**
+   * Drops Netty's warning about a connection that arrives while its port closes. grpc-java releases
+   * the port's resources before it refuses connections; Netty closes this one.
+   */
+  private static final class WithoutLateConnections extends Filter<ILoggingEvent> {
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+      IThrowableProxy cause = event.getThrowableProxy();
+      return cause != null
+              && event.getLoggerName().equals(ChannelInitializer.class.getName())
+              && cause.getClassName().equals(IllegalReferenceCountException.class.getName())
+          ? FilterReply.DENY
+          : FilterReply.NEUTRAL;
+    }
   }
 
   /** Drops JRaft's errors about a member that is down or has not started yet; it retries. */

@@ -8,6 +8,8 @@ import ch.qos.logback.classic.util.ContextInitializer;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.util.IllegalReferenceCountException;
 import io.leasehold.server.config.ServerConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -48,6 +50,16 @@ final class LoggingTest {
     assertThat(written.toString(StandardCharsets.UTF_8))
         .contains("another error")
         .doesNotContain("n4");
+  }
+
+  @Test
+  void connectionThatArrivesWhileItsPortClosesLogsNoStackTrace() {
+    var netty = LoggerFactory.getLogger(ChannelInitializer.class);
+    netty.warn("a late connection", new IllegalReferenceCountException(0, 1));
+    netty.warn("another failure", new IllegalStateException());
+    assertThat(written.toString(StandardCharsets.UTF_8))
+        .contains("another failure")
+        .doesNotContain("a late connection");
   }
 
   /** Its container may be gone for long, and is asked for all the time. */

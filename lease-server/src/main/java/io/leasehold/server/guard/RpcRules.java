@@ -67,7 +67,7 @@ final class RpcRules {
    */
   record Rule(Kind kind, Function<Object, List<RequiredPermission>> needs) {}
 
-  /** The calls that an operator needs from a member that finds no leader. */
+  /** The calls that an operator needs from a member that finds no leader, beside Insight's. */
   private static final Set<String> FOR_REPAIRS =
       Stream.of(
               ClusterGrpc.getMemberListMethod(),
@@ -75,9 +75,7 @@ final class RpcRules {
               MaintenanceGrpc.getHashMethod(),
               MaintenanceGrpc.getHashKVMethod(),
               MaintenanceGrpc.getSnapshotMethod(),
-              MembersGrpc.getLogMethod(),
-              InsightGrpc.getExamineMethod(),
-              InsightGrpc.getOverviewMethod())
+              MembersGrpc.getLogMethod())
           .map(MethodDescriptor::getFullMethodName)
           .collect(Collectors.toUnmodifiableSet());
 
@@ -99,6 +97,7 @@ final class RpcRules {
   /** Returns whether a call must not be authorized from the state that a member starts with. */
   static boolean waitsForCatchUp(MethodDescriptor<?, ?> method, Rule rule) {
     return (rule.kind() == Kind.READ || rule.kind() == Kind.CHANGE)
+        && !InsightGrpc.SERVICE_NAME.equals(method.getServiceName())
         && !FOR_REPAIRS.contains(method.getFullMethodName());
   }
 
