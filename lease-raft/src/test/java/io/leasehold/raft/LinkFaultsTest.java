@@ -4,6 +4,8 @@ import static io.leasehold.core.Polling.await;
 import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.entity.PeerId;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.log.ProposalResult;
@@ -12,9 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.commons.lang3.reflect.FieldUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +46,44 @@ class LinkFaultsTest {
               () ->
                   followers.stream()
                       .anyMatch(name -> cluster.replica(name).log().lessor() != null));
+    }
+  }
+
+  /**
+   * JRaft's replicators sleep until the log wakes them, while heartbeats go on (sofa-jraft#1271).
+   */
+  @Test
+  void leaderWhoseReplicatorsAreNeverWokenGivesWay() throws IllegalAccessException {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
+      String leader = cluster.awaitLeader();
+      ReplicatedLog log = cluster.replica(leader).log();
+      long term = log.leadership().term();
+      PeerId peer = PeerId.parsePeer(cluster.addresses().get(leader).toString());
+      Object logManager =
+          FieldUtils.readField(
+              NodeManager.getInstance().get("leasehold", peer), "logManager", true);
+      Map<?, ?> sleeping = (Map<?, ?>) FieldUtils.readField(logManager, "waitMap", true);
+      Lock lock = (Lock) FieldUtils.readField(logManager, "writeLock", true);
+      await("both replicators sleep").until(() -> dropsBoth(sleeping, lock));
+
+      var unused = cluster.propose(leader, new Command.Grant(1, 600_000));
+
+      await("a new term begins").until(() -> log.leadership().term() > term);
+      cluster.assertGrants(2);
+    }
+  }
+
+  private static boolean dropsBoth(Map<?, ?> sleeping, Lock lock) {
+    lock.lock();
+    try {
+      boolean areBoth = sleeping.size() == 2;
+      if (areBoth) {
+        sleeping.clear();
+      }
+      return areBoth;
+    } finally {
+      lock.unlock();
     }
   }
 
