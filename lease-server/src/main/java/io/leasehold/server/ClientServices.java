@@ -192,7 +192,6 @@ final class ClientServices implements ClientPort.Services {
         new BackupSender(
             replica.maintenance(),
             router,
-            auth.access(),
             environment.clock(),
             environment.wallClock(),
             ServerThreads.named("backups"));

@@ -17,6 +17,8 @@ import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.api.etcdserverpb.MoveLeaderRequest;
+import io.leasehold.api.etcdserverpb.MoveLeaderResponse;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
 import io.leasehold.api.v1.AcquireRequest;
@@ -40,6 +42,8 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that n2, which is behind, does not take its own state for the cluster's. */
 class LaggingMemberTest {
@@ -154,27 +158,52 @@ class LaggingMemberTest {
   }
 
   @Test
-  void checksPermissionsThatItHadNotAppliedWhenTheCallsArrived() {
+  void authenticatesAChangeOnlyOnceItHasCaughtUp() {
     cluster.elect("n1");
     Users users = new Users(cluster);
     users.enable();
+    Answers<MoveLeaderResponse> moved = new Answers<>();
+    Answers<LeaseGrantResponse> granted = new Answers<>();
+
+    MaintenanceGrpc.newStub(lagging).moveLeader(MoveLeaderRequest.getDefaultInstance(), moved);
+    LeaseGrpc.newStub(users.withToken(users.token(Users.ROOT, "n1"), "n2"))
+        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build(), granted);
+    catchUpBehind(2);
+
+    assertEnds(moved, EtcdError.EMPTY_USER_NAME);
+    assertThat(granted.next().getTTL()).isEqualTo(60);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void answersNoReadThatItAdmittedBeforeItLearnedOfUsers(boolean hadCaughtUp) {
+    cluster.elect("n1");
+    if (hadCaughtUp) {
+      catchUpBehind(0);
+      cluster.put("n2", "caught", "up");
+      cluster.replica("n2").holdApply(true);
+    }
+    new Users(cluster).enable();
+    await().until(() -> cluster.replica("n2").barriers() > 0);
+    int earlier = cluster.replica("n2").barriers();
     Answers<SnapshotResponse> backup = new Answers<>();
     Answers<AuthUserListResponse> listed = new Answers<>();
-    Answers<DefragmentResponse> defragmented = new Answers<>();
-    Answers<LeaseGrantResponse> granted = new Answers<>();
 
     MaintenanceGrpc.newStub(lagging).snapshot(SnapshotRequest.getDefaultInstance(), backup);
     AuthGrpc.newStub(lagging).userList(AuthUserListRequest.getDefaultInstance(), listed);
-    MaintenanceGrpc.newStub(lagging)
-        .defragment(DefragmentRequest.newBuilder().build(), defragmented);
-    LeaseGrpc.newStub(users.withToken(users.token(Users.ROOT, "n1"), "n2"))
-        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build(), granted);
-    catchUpBehind(4);
+    catchUpBehind(earlier + 1);
 
-    assertEnds(backup, EtcdError.LOG_IN_NOW);
-    assertEnds(listed, EtcdError.EMPTY_USER_NAME);
-    assertEnds(defragmented, EtcdError.EMPTY_USER_NAME);
-    assertThat(granted.next().getTTL()).isEqualTo(60);
+    assertEnds(backup, EtcdError.BEHIND);
+    assertEnds(listed, EtcdError.BEHIND);
+  }
+
+  @Test
+  void defragmentsWithoutEverHavingHadALeader() {
+    Answers<DefragmentResponse> defragmented = new Answers<>();
+    MaintenanceGrpc.newStub(lagging)
+        .defragment(DefragmentRequest.getDefaultInstance(), defragmented);
+
+    assertThat(defragmented.end().getCode()).isEqualTo(Status.Code.OK);
   }
 
   @Test

@@ -3,17 +3,13 @@ package io.leasehold.server.backup;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
 import io.leasehold.backup.BackupWriter;
-import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.time.WallClock;
-import io.leasehold.server.auth.AccessChecker;
-import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.route.RequestRouter;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -38,7 +34,6 @@ public final class BackupSender implements AutoCloseable {
 
   private final ReplicaMaintenance maintenance;
   private final RequestRouter router;
-  private final AccessChecker access;
   private final NanoClock clock;
   private final WallClock wallClock;
   private final ExecutorService threads;
@@ -46,13 +41,11 @@ public final class BackupSender implements AutoCloseable {
   public BackupSender(
       ReplicaMaintenance maintenance,
       RequestRouter router,
-      AccessChecker access,
       NanoClock clock,
       WallClock wallClock,
       ThreadFactory threads) {
     this.maintenance = maintenance;
     this.router = router;
-    this.access = access;
     this.clock = clock;
     this.wallClock = wallClock;
     this.threads =
@@ -66,9 +59,8 @@ public final class BackupSender implements AutoCloseable {
    */
   public void send(ServerCallStreamObserver<SnapshotResponse> client) {
     BackupStream stream = new BackupStream(client, clock);
-    Caller caller = Caller.current();
     router.readBarrier(
-        () -> start(stream, caller),
+        () -> start(stream),
         why -> {
           if (router.knowsLeader() && !router.hasCaughtUp()) {
             stream.fail(EtcdError.BEHIND.status()); // its state may still be empty
@@ -77,17 +69,11 @@ public final class BackupSender implements AutoCloseable {
           LOG.warn(
               "the backup may be missing recent changes: cannot confirm with a leader that this member is up to date ({})",
               why);
-          start(stream, caller);
+          start(stream);
         });
   }
 
-  private void start(BackupStream stream, Caller caller) {
-    // A member that was behind may have learned only now that permissions are checked.
-    EtcdError refusal = access.refusal(caller, List.of(RequiredPermission.Level.ADMIN));
-    if (refusal != null) {
-      stream.fail(refusal.status());
-      return;
-    }
+  private void start(BackupStream stream) {
     try {
       threads.execute(() -> run(stream));
     } catch (RejectedExecutionException e) {

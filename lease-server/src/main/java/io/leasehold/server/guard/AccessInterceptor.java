@@ -84,12 +84,18 @@ public final class AccessInterceptor implements ServerInterceptor {
       call.close(EtcdError.PERMISSION_DENIED.status(), new Metadata());
       return new ServerCall.Listener<>() {};
     }
+    boolean isUnchecked = rule.kind() == Kind.READ && !access.isOn();
+    return admit(rule, isUnchecked ? new UncheckedRead<>(call, access) : call, metadata, next);
+  }
+
+  private <Q, A> ServerCall.Listener<Q> admit(
+      Rule rule, ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
     AuditLog log = audit;
     CallDecisions decisions = new CallDecisions(rule, call, metadata);
     // A member that was replaced starts without users, and would admit any client.
-    boolean isEarly =
+    boolean mustCatchUp =
         !router.hasCaughtUp() && RpcRules.waitsForCatchUp(call.getMethodDescriptor(), rule);
-    if (log == null && !isEarly && access.auth().mode() == AuthMode.OFF) {
+    if (log == null && !mustCatchUp && access.auth().mode() == AuthMode.OFF) {
       Caller found = callers.find(call.getAttributes(), null, false);
       Caller caller = found == null ? Caller.UNKNOWN : found;
       ServerCall.Listener<Q> service =
@@ -103,7 +109,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         log == null ? told : new AuditedCall<>(told, Caller.UNKNOWN, rule.kind(), log);
     GuardedCall<Q, A> guarded =
         new GuardedCall<>(decisions, heard, metadata, next, loops.currentOrDirect());
-    guarded.begin(isEarly);
+    guarded.begin(mustCatchUp);
     return guarded;
   }
 

@@ -78,12 +78,12 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
   }
 
   /**
-   * @param isBehind whether the call must wait for a read barrier before it is authenticated
+   * @param mustCatchUp whether the call must wait for a read barrier before it is authenticated
    */
-  void begin(boolean isBehind) {
+  void begin(boolean mustCatchUp) {
     events.execute(
         () -> {
-          Caller found = isBehind ? null : decisions.caller();
+          Caller found = mustCatchUp ? null : decisions.caller();
           if (found != null) {
             start(found);
           } else {

@@ -10,7 +10,7 @@ import io.grpc.Status;
  * Wraps a gRPC call, and drops what its service sends after a permission check has closed it. A
  * guard may refuse a stream while the service still writes to it from another thread.
  */
-final class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   @GuardedBy("this")
   private boolean isClosed;
 

@@ -29,10 +29,7 @@ import io.leasehold.server.lock.LockMessages;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Defines the permissions that each RPC requires. A call without a rule is refused. Immutable. */
@@ -67,18 +64,6 @@ final class RpcRules {
    */
   record Rule(Kind kind, Function<Object, List<RequiredPermission>> needs) {}
 
-  /** The calls that an operator needs from a member that finds no leader, beside Insight's. */
-  private static final Set<String> FOR_REPAIRS =
-      Stream.of(
-              ClusterGrpc.getMemberListMethod(),
-              MaintenanceGrpc.getStatusMethod(),
-              MaintenanceGrpc.getHashMethod(),
-              MaintenanceGrpc.getHashKVMethod(),
-              MaintenanceGrpc.getSnapshotMethod(),
-              MembersGrpc.getLogMethod())
-          .map(MethodDescriptor::getFullMethodName)
-          .collect(Collectors.toUnmodifiableSet());
-
   private final Map<String, Rule> rules = new HashMap<>();
 
   RpcRules() {
@@ -94,11 +79,15 @@ final class RpcRules {
     return rules.get(method.getFullMethodName());
   }
 
-  /** Returns whether a call must not be authorized from the state that a member starts with. */
+  /**
+   * Returns whether a call must not be authorized from the state that a member starts with. A
+   * defragmentation may be what a member needs before there can be a leader.
+   */
   static boolean waitsForCatchUp(MethodDescriptor<?, ?> method, Rule rule) {
-    return (rule.kind() == Kind.READ || rule.kind() == Kind.CHANGE)
-        && !InsightGrpc.SERVICE_NAME.equals(method.getServiceName())
-        && !FOR_REPAIRS.contains(method.getFullMethodName());
+    return rule.kind() == Kind.CHANGE
+        && !method
+            .getFullMethodName()
+            .equals(MaintenanceGrpc.getDefragmentMethod().getFullMethodName());
   }
 
   /** Returns the rule of a call by its full name. */

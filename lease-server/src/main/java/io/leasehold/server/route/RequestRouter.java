@@ -233,7 +233,9 @@ public final class RequestRouter implements AutoCloseable {
 
   private void answerBarrier(boolean isPassed, Reply<Boolean> answer) {
     if (isPassed) {
-      hasCaughtUp = true;
+      if (!hasCaughtUp) {
+        hasCaughtUp = true; // written once, since every call reads it
+      }
       answer.answered(true);
     } else {
       answer.failed(RequestFailure.NO_LEADER);
