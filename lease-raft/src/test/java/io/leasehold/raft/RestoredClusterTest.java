@@ -229,8 +229,10 @@ class RestoredClusterTest {
 
       cluster.start("n3");
 
-      await("two stop").until(() -> cluster.fatalLines().size() == 2);
-      assertThat(cluster.fatalLines()).allMatch(line -> line.contains("founded by mistake"));
+      emptied.forEach(name -> cluster.awaitFatalLine(name, "founded by mistake"));
+      await("n3 runs on")
+          .during(Duration.ofSeconds(1))
+          .until(() -> cluster.fatalLines().size() == 2);
     }
   }
 

@@ -98,9 +98,9 @@ final class HistoryCheck {
   }
 
   /**
-   * Stops a member that has founded a cluster where the caller's expects it, and returns whether it
-   * does. The cluster IDs differ if the caller's was restored, or was founded by other members or
-   * at other addresses.
+   * Stops this member if it has founded a cluster although the caller's cluster expects it, and
+   * returns whether it stops. The cluster IDs differ if the caller's cluster was restored, or was
+   * founded by other members or at other addresses.
    */
   boolean yieldsToOtherCluster(Peer peer) {
     boolean isExpected =
@@ -124,7 +124,8 @@ final class HistoryCheck {
             "its history was founded by mistake, from an empty or restored directory: member %s at %s belongs to"
                 + " an older one, which knows %s with another data directory. Move this one"
                 + " aside, and start the member once with --replace-member and the older"
-                + " cluster's members in --initial-cluster",
+                + " cluster's members in --initial-cluster. If the older cluster was given up, stop"
+                + " its members instead",
             peer.name(), PeerAddress.shown(peer.peerUrl()), roster.own().name()));
   }
 

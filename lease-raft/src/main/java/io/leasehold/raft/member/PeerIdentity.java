@@ -201,7 +201,7 @@ public final class PeerIdentity {
           ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Peer caller = peerOf(headers);
         if (caller != null && !cluster.equals(headers.get(CLUSTER))) {
-          // An answer as another cluster could stop the caller too.
+          // Told of another cluster here, the caller could take itself for the odd member.
           return guard.yieldsToOtherCluster(caller)
               ? refuse(call, "this member was founded by mistake, and stops", null)
               : next.startCall(call, headers);
