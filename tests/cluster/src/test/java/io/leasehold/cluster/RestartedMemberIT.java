@@ -52,7 +52,7 @@ final class RestartedMemberIT {
 
     member.start();
     Conditions.await(
-        "the member is ready", START_MAX, () -> member.logText().indexOf("ready ", logged) > 0);
+        "the member is ready", START_MAX, () -> member.logText().indexOf(" ready ", logged) > 0);
 
     assertThat(member.status().getRaftAppliedIndex()).isGreaterThanOrEqualTo(committed);
   }

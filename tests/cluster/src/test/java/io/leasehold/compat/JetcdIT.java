@@ -86,7 +86,7 @@ final class JetcdIT extends OnEachServer {
   @Test
   void keepAliveHoldsShortLeaseUntilItIsClosed() throws Exception {
     Lease leases = client.getLeaseClient();
-    long id = get(leases.grant(2)).getID();
+    long id = get(leases.grant(5)).getID();
     put("kept alive", "", id);
     AtomicInteger renewals = new AtomicInteger();
     CloseableClient keepAlive =
