@@ -6,11 +6,11 @@ import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
 import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.harness.WithTools;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /** Tests python-etcd3 against the leader and a follower. */
 @Tag("tools")
@@ -18,7 +18,7 @@ final class PythonIT extends OnEachServer {
   /** Debian's own, for which Debian's packages are; another may be first on the path. */
   private static final String PYTHON = "/usr/bin/python3";
 
-  @Test
+  @WithTools
   void leaseLockTransactionAndWatchWork() throws Exception {
     OptionalPrograms.assume(
         OptionalPrograms.isInstalled(PYTHON, "-c", "import etcd3"),

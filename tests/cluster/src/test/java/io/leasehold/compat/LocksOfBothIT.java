@@ -14,12 +14,12 @@ import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.OnEachServer;
+import io.leasehold.harness.WithTools;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /** Tests that jetcd and Leasehold's client exclude each other on locks of the same name. */
 @Tag("tools")
@@ -30,7 +30,7 @@ final class LocksOfBothIT extends OnEachServer {
   @AutoClose private final Client jetcd = JetcdIT.clientOf(cluster.members());
   @AutoClose private final LeaseClient client = LeaseClient.connect(cluster.endpoints());
 
-  @Test
+  @WithTools
   void jetcdWaitsForALockOfTheLeaseholdClient() throws Exception {
     String name = "both/ours-first";
     Lock theirs = jetcd.getLockClient();
@@ -52,7 +52,7 @@ final class LocksOfBothIT extends OnEachServer {
     }
   }
 
-  @Test
+  @WithTools
   void leaseholdClientWaitsForALockOfJetcd() throws Exception {
     String name = "both/theirs-first";
     Lock theirs = jetcd.getLockClient();
