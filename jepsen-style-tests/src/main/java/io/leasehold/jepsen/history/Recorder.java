@@ -35,7 +35,10 @@ public final class Recorder implements Consumer<Entry>, AutoCloseable {
     try {
       writer.append(entry);
     } catch (IOException e) {
-      failure.compareAndSet(null, e);
+      // The history may have been closed since the check above.
+      if (!isClosed) {
+        failure.compareAndSet(null, e);
+      }
     }
   }
 
