@@ -150,23 +150,17 @@ final class RenewBatchIT {
     List<MemberProcess> others = cluster.othersThan(killed);
     List<GrpcStream<RenewBatchRequest, RenewBatchResponse>> streams = new ArrayList<>();
     try {
+      // Slow grants leave checkpoints, and a renewal that clears one may be undecided.
+      others.forEach(member -> assertRenewed(member, leases, TTL_SECONDS));
       others.forEach(member -> streams.add(GrpcStream.batches(member)));
-      streams.forEach(stream -> assertNoneRefused(stream.ask(batch(1, leases)), leases));
+      streams.forEach(stream -> assertAllRenewed(stream.ask(batch(1, leases)), TTL_SECONDS));
       killed.kill();
       streams.forEach(stream -> stream.send(batch(2, leases)));
-      streams.forEach(stream -> assertNoneRefused(stream.next(), leases));
-      others.forEach(member -> assertRenewed(member, leases, TTL_SECONDS));
+      streams.forEach(stream -> assertAllRenewed(stream.next(), TTL_SECONDS));
     } finally {
       streams.forEach(GrpcStream::close);
       killed.start();
     }
-  }
-
-  /** A lease with a checkpoint waits for the log, and is undecided if that is slow. */
-  private static void assertNoneRefused(RenewBatchResponse answer, List<Long> leases) {
-    assertThat(answer.getNotFoundList()).isEmpty();
-    assertThat(answer.getUndecidedCount()).isLessThan(leases.size());
-    assertThat(answer.getTtlMillis()).isEqualTo(TTL_SECONDS * 1000);
   }
 
   /** Rule S5: what a batch acknowledged, the next leader knows. */
