@@ -91,6 +91,20 @@ class AutoReplaceTest {
   }
 
   @Test
+  void anEmptyMemberFindsALeaderThatItsListLacks() {
+    found();
+    cluster.join("n4", false, null);
+    cluster.awaitVoters("n1", "n2", "n3", "n4");
+    cluster.makeLeader("n4");
+    lose("n3");
+    cluster.forget("n3", "n4");
+
+    cluster.start("n3");
+
+    assertVotesWithTheData("n1", "n2", "n3", "n4");
+  }
+
+  @Test
   void membersReplaceThemselvesInAClusterThatHasGrownButARemovedOneDoesNot() {
     found();
     cluster.join("n4", false, null);

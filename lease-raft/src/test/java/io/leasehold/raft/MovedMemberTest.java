@@ -94,6 +94,26 @@ class MovedMemberTest {
   }
 
   @Test
+  void movedMemberFindsALeaderThatWasAddedWhileItWasAway() {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
+      cluster.stop("n3");
+      cluster.join("n4", false, "n1");
+      cluster.awaitFatalLine("n1", "was removed");
+      cluster.awaitVoters("n2", "n3", "n4");
+      cluster.makeLeader("n4");
+      PeerAddress address = cluster.moveAway("n3");
+      cluster.tell("n3", "n3", address);
+
+      cluster.start("n3");
+
+      await("the new address on record")
+          .until(() -> cluster.recordOf("n3", "n4").peerUrl().equals(address.url()));
+      cluster.awaitSameState();
+    }
+  }
+
+  @Test
   void allMembersMayMoveAtOnceWhenAllAreReconfigured() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);

@@ -1,10 +1,11 @@
 package io.leasehold.raft.member;
 
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig;
-import io.leasehold.raft.directory.MemberIdentity;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
@@ -26,7 +27,9 @@ public final class MembershipClient {
   /** A call that adds a voter returns only once the voter has caught up. */
   private static final long REPLACE_CALL_MILLIS_MAX = 10_000;
 
+  private final Roster roster;
   private final Function<String, Channel> channels;
+  private final Function<PeerAddress, ManagedChannel> newChannels;
   private final BiConsumer<String, String> reportedPeerUrls;
   private final RegisterRequest own;
   private final TwinFinder twins;
@@ -34,30 +37,34 @@ public final class MembershipClient {
 
   /**
    * @param identity that of the data directory
+   * @param newChannels opens a channel to a peer port
    * @param reportedPeerUrls receives a member's name and the peer URL that another member reports
    *     for it
    */
   public MembershipClient(
       RaftMemberConfig config,
-      MemberIdentity member,
+      Roster roster,
       String identity,
       TwinFinder twins,
       boolean usesTls,
       Function<String, Channel> channels,
+      Function<PeerAddress, ManagedChannel> newChannels,
       BiConsumer<String, String> reportedPeerUrls) {
+    this.roster = roster;
     this.channels = channels;
+    this.newChannels = newChannels;
     this.twins = twins;
     this.ownPeerUrl = (usesTls ? "https://" : "http://") + config.ownAddress();
     this.reportedPeerUrls = reportedPeerUrls;
     this.own =
         RegisterRequest.newBuilder()
-            .setClusterId(member.cluster().id())
+            .setClusterId(roster.own().cluster().id())
             .setName(config.name())
             .setIdentity(identity)
             .addAllClientUrls(config.clientUrls())
             .setPeerUrl(config.ownAddress().url())
             .setVersion(ClusterVersion.NEWEST)
-            .setMemberId(member.addedId())
+            .setMemberId(roster.own().addedId())
             .setProcess(twins.process())
             .build();
   }
@@ -77,25 +84,40 @@ public final class MembershipClient {
     HelloRequest request =
         HelloRequest.newBuilder().setClusterId(own.getClusterId()).setName(own.getName()).build();
     try {
-      return stub(peer, CALL_MILLIS_MAX).hello(request);
+      return stub(channels.apply(peer), CALL_MILLIS_MAX).hello(request);
     } catch (StatusRuntimeException e) {
       return null;
     }
   }
 
   /**
-   * Asks a member to register this one; returns null if it does not answer.
+   * Asks a member to register this one; returns null if it does not answer. If it names a leader
+   * that was added without this member's knowledge, that one is asked and answers instead.
    *
    * @param replace whether this member replaces its former identity
    * @param running whether its Raft node runs
    */
   @Nullable RegisterReply register(String peer, boolean replace, boolean running) {
     RegisterRequest request = own.toBuilder().setRunning(running).build();
+    RegisterReply reply = register(channels.apply(peer), request, replace);
+    String url = reply == null ? null : reply.getPeerUrlsMap().get(reply.getLeader());
+    if (reply == null || url == null || roster.named(reply.getLeader()) != null) {
+      return reply;
+    }
+    ManagedChannel leader = newChannels.apply(PeerAddress.ofUrl(url));
+    try {
+      return register(leader, request, replace);
+    } finally {
+      leader.shutdownNow();
+    }
+  }
+
+  private @Nullable RegisterReply register(Channel to, RegisterRequest request, boolean replace) {
     try {
       RegisterReply reply =
           replace
-              ? stub(peer, REPLACE_CALL_MILLIS_MAX).replace(request)
-              : stub(peer, REGISTER_CALL_MILLIS_MAX).register(request);
+              ? stub(to, REPLACE_CALL_MILLIS_MAX).replace(request)
+              : stub(to, REGISTER_CALL_MILLIS_MAX).register(request);
       reply
           .getPeerUrlsMap()
           .forEach(
@@ -110,8 +132,8 @@ public final class MembershipClient {
     }
   }
 
-  private MembershipGrpc.MembershipBlockingStub stub(String peer, long timeoutMillis) {
-    return MembershipGrpc.newBlockingStub(channels.apply(peer))
+  private static MembershipGrpc.MembershipBlockingStub stub(Channel to, long timeoutMillis) {
+    return MembershipGrpc.newBlockingStub(to)
         .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
   }
 }

@@ -282,6 +282,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
           RegisterReply.newBuilder()
               .setResult(Result.TRY_AGAIN)
               .setDetail("the leader is " + leadership.leader())
+              .setLeader(Objects.requireNonNullElse(leadership.leader(), ""))
               .putAllPeerUrls(peerUrls.get())
               .build());
       return;

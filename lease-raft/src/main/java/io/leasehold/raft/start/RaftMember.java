@@ -1,6 +1,7 @@
 package io.leasehold.raft.start;
 
 import io.grpc.BindableService;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -258,13 +259,11 @@ public final class RaftMember implements AutoCloseable {
     LogProgress log = replica.progress();
     RaftLinkService links =
         new RaftLinkService(replica.stickiness(), admission, inbound, traffic, workers);
-    TwinFinder twins =
-        new TwinFinder(
-            clusterId(),
-            environment.random(),
-            address ->
-                PeerChannel.open(
-                    environment.routes().toward(address), identity.clientInterceptor(), tls));
+    Function<PeerAddress, ManagedChannel> newChannels =
+        address ->
+            PeerChannel.open(
+                environment.routes().toward(address), identity.clientInterceptor(), tls);
+    TwinFinder twins = new TwinFinder(clusterId(), environment.random(), newChannels);
     ClusterJoin join =
         new ClusterJoin(
             config,
@@ -272,11 +271,12 @@ public final class RaftMember implements AutoCloseable {
             roster,
             new MembershipClient(
                 config,
-                roster.own(),
+                roster,
                 directory.identity(),
                 twins,
                 tls.dialsTls(),
                 channels::channel,
+                newChannels,
                 addresses::reported),
             replica.log(),
             log,
