@@ -138,17 +138,7 @@ class RestoredClusterTest {
         assertThat(survivor.members()).hasSize(3);
         assertThat(survivor.lastIndex()).isGreaterThanOrEqualTo(survivor.appliedIndex());
         assertThat(survivor.lastTerm()).isPositive();
-        // In place of a file.
-        Path spare = root.resolve("spare");
-        try (StateCopy copy = survivor.copyState()) {
-          assertThat(copy.summary().revision()).isEqualTo(token);
-          new RestoredMember(spare, "n1", cluster.addresses(), "spare", "5f0c", Set.of("n1"))
-              .create(copy, now(), RANDOM);
-        }
-        try (QuorumLossRecovery saved = QuorumLossRecovery.open(spare);
-            StateCopy copy = saved.copyState()) {
-          survivor.begin(copy, now(), "5f0c", RANDOM);
-        }
+        assertThat(recover(cluster, survivor)).isEqualTo(token);
         assertThat(survivor.former().resolve("raft")).exists();
       }
       cluster.start("n1");
@@ -199,6 +189,53 @@ class RestoredClusterTest {
       cluster.stop("n1");
       cluster.assertGrants(100);
     }
+  }
+
+  @Test
+  void memberThatHasRejoinedIsNotStoppedByOneThatDoesNotKnowTheNewClusterYet() throws Exception {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
+      cluster.stopAll();
+      try (QuorumLossRecovery survivor = QuorumLossRecovery.open(cluster.dataDirectory("n1"))) {
+        recover(cluster, survivor);
+      }
+      cluster.wipe("n2");
+      cluster.wipe("n3");
+      cluster.start("n1");
+      cluster.start("n2", ClusterState.NEW, true);
+      cluster.awaitVoters("n1", "n2");
+      cluster.stopAll();
+
+      // n2 finds only n3, which reaches nobody.
+      cluster.link("n2").refuse();
+      CompletableFuture<Void> third = cluster.startInBackground("n3", ClusterState.NEW, true);
+      cluster.start("n2");
+      await("neither stops the other")
+          .during(Duration.ofSeconds(2))
+          .until(() -> cluster.fatalLines().isEmpty() && !third.isDone());
+
+      cluster.link("n2").heal();
+      cluster.start("n1");
+      LocalCluster.resultOf(third);
+      cluster.awaitVoters("n1", "n2", "n3");
+    }
+  }
+
+  /** Begins a new cluster from the stopped n1, and returns the revision that it had. */
+  private long recover(LocalCluster cluster, QuorumLossRecovery survivor) throws Exception {
+    // In place of a file.
+    Path spare = root.resolve("spare");
+    long revision;
+    try (StateCopy copy = survivor.copyState()) {
+      revision = copy.summary().revision();
+      new RestoredMember(spare, "n1", cluster.addresses(), "spare", "5f0c", Set.of("n1"))
+          .create(copy, now(), RANDOM);
+    }
+    try (QuorumLossRecovery saved = QuorumLossRecovery.open(spare);
+        StateCopy copy = saved.copyState()) {
+      survivor.begin(copy, now(), "5f0c", RANDOM);
+    }
+    return revision;
   }
 
   @Test
