@@ -11,6 +11,7 @@ import io.leasehold.api.etcdserverpb.AuthRoleAddRequest;
 import io.leasehold.api.etcdserverpb.AuthRoleAddResponse;
 import io.leasehold.api.etcdserverpb.AuthUserListRequest;
 import io.leasehold.api.etcdserverpb.AuthUserListResponse;
+import io.leasehold.api.etcdserverpb.AuthUserRevokeRoleRequest;
 import io.leasehold.api.etcdserverpb.DefragmentRequest;
 import io.leasehold.api.etcdserverpb.DefragmentResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
@@ -195,6 +196,39 @@ class LaggingMemberTest {
 
     assertEnds(backup, EtcdError.BEHIND);
     assertEnds(listed, EtcdError.BEHIND);
+  }
+
+  @Test
+  void answersNoReadWhosePermissionWasRevokedWhileItLagged() {
+    cluster.elect("n1");
+    catchUpBehind(0);
+    Users users = new Users(cluster);
+    users.addUser("former");
+    users.addUser("present");
+    users.enable();
+    users.grant("former", Users.ROOT);
+    users.grant("present", Users.ROOT);
+    Channel former = users.as("former", "n2");
+    Channel present = users.as("present", "n2");
+    AuthGrpc.newBlockingStub(present).userList(AuthUserListRequest.getDefaultInstance());
+    cluster.replica("n2").holdApply(true);
+    users
+        .admin()
+        .userRevokeRole(
+            AuthUserRevokeRoleRequest.newBuilder().setName("former").setRole(Users.ROOT).build());
+    int earlier = cluster.replica("n2").barriers();
+    Answers<SnapshotResponse> backup = new Answers<>();
+    Answers<AuthUserListResponse> refused = new Answers<>();
+    Answers<AuthUserListResponse> listed = new Answers<>();
+
+    MaintenanceGrpc.newStub(former).snapshot(SnapshotRequest.getDefaultInstance(), backup);
+    AuthGrpc.newStub(former).userList(AuthUserListRequest.getDefaultInstance(), refused);
+    AuthGrpc.newStub(present).userList(AuthUserListRequest.getDefaultInstance(), listed);
+    catchUpBehind(earlier + 2);
+
+    assertEnds(backup, EtcdError.BEHIND);
+    assertEnds(refused, EtcdError.BEHIND);
+    assertThat(listed.next().getUsersList()).contains("former");
   }
 
   @Test

@@ -84,14 +84,19 @@ public final class AccessInterceptor implements ServerInterceptor {
       call.close(EtcdError.PERMISSION_DENIED.status(), new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    boolean isUnchecked = rule.kind() == Kind.READ && !access.isOn();
-    return admit(rule, isUnchecked ? new UncheckedRead<>(call, access) : call, metadata, next);
+    CallDecisions decisions = new CallDecisions(rule, call, metadata);
+    ServerCall<Q, A> checked =
+        rule.kind() == Kind.READ ? new RecheckedRead<>(call, decisions::isStillAdmitted) : call;
+    return admit(decisions, checked, metadata, next);
   }
 
   private <Q, A> ServerCall.Listener<Q> admit(
-      Rule rule, ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+      CallDecisions decisions,
+      ServerCall<Q, A> call,
+      Metadata metadata,
+      ServerCallHandler<Q, A> next) {
     AuditLog log = audit;
-    CallDecisions decisions = new CallDecisions(rule, call, metadata);
+    Rule rule = decisions.rule;
     // A member that was replaced starts without users, and would admit any client.
     boolean mustCatchUp =
         !router.hasCaughtUp() && RpcRules.waitsForCatchUp(call.getMethodDescriptor(), rule);
@@ -131,6 +136,9 @@ public final class AccessInterceptor implements ServerInterceptor {
     return token == null ? metadata.get(AUTHORIZATION) : token;
   }
 
+  /** What a caller needed for a request, and the auth revision at which that was checked. */
+  private record Check(Caller caller, List<RequiredPermission> needs, long revision) {}
+
   /** Authenticates and authorizes one call. */
   private final class CallDecisions implements GuardedCall.Decisions {
     private final Rule rule;
@@ -139,6 +147,9 @@ public final class AccessInterceptor implements ServerInterceptor {
 
     /** The auth revision at which the caller was authenticated. */
     private long recognisedAt;
+
+    /** The last check of the request; null if permissions were not enforced. */
+    private volatile @Nullable Check check;
 
     CallDecisions(Rule rule, ServerCall<?, ?> call, Metadata metadata) {
       this.rule = rule;
@@ -185,6 +196,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         needs = rule.needs().apply(request);
       } catch (IllegalArgumentException e) {
         LOG.debug("a request that its service will refuse", e);
+        check = new Check(caller, List.of(), auth.revision());
         return null;
       }
       if (auth.mode() == AuthMode.REPORT_ONLY) {
@@ -192,6 +204,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             caller, String.valueOf(call.getMethodDescriptor().getBareMethodName()), needs);
         return null;
       }
+      check = new Check(caller, needs, auth.revision());
       EtcdError refusal = access.refusal(caller, needs);
       if (refusal == null && auth.revision() != recognisedAt && caller() == null) {
         // The call was opened before a change, such as a new password, that invalidated its token.
@@ -200,6 +213,16 @@ public final class AccessInterceptor implements ServerInterceptor {
       return refusal == null && !needs.isEmpty() && !rates.request(auth, caller.user())
           ? EtcdError.REQUEST_LIMIT
           : refusal;
+    }
+
+    /** Returns whether the present permissions allow the admitted request. Any thread. */
+    boolean isStillAdmitted() {
+      Check last = check;
+      if (last == null) {
+        return !access.isOn();
+      }
+      return last.revision() == access.auth().revision()
+          || access.refusal(last.caller(), last.needs()) == null;
     }
 
     @Override

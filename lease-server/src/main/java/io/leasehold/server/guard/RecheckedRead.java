@@ -3,29 +3,29 @@ package io.leasehold.server.guard;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.call.EtcdError;
+import java.util.function.BooleanSupplier;
 
 /**
- * Fails a read that was admitted without a permission check, if checks are enabled before its first
- * response. A member that is behind learns of them only at the read's barrier. Any thread.
+ * Fails a read whose admission no longer holds at its first response. A member that is behind
+ * learns of new users and revoked permissions only at the read's barrier. Any thread.
  */
-final class UncheckedRead<Q, A> extends RefusableCall<Q, A> {
-  private final AccessChecker access;
+final class RecheckedRead<Q, A> extends RefusableCall<Q, A> {
+  private final BooleanSupplier isAdmitted;
 
   @GuardedBy("this")
   private boolean hasResponded;
 
   private volatile boolean isRefused;
 
-  UncheckedRead(ServerCall<Q, A> call, AccessChecker access) {
+  RecheckedRead(ServerCall<Q, A> call, BooleanSupplier isAdmitted) {
     super(call);
-    this.access = access;
+    this.isAdmitted = isAdmitted;
   }
 
   @Override
   public synchronized void sendMessage(A message) {
-    if (!hasResponded && access.isOn()) {
+    if (!hasResponded && !isAdmitted.getAsBoolean()) {
       isRefused = true;
       // The client may well have the permission, so the error is one that it retries.
       close(EtcdError.BEHIND.status(), new Metadata());
