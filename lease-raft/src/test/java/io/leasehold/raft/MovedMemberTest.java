@@ -114,6 +114,48 @@ class MovedMemberTest {
   }
 
   @Test
+  void movedMemberAsksThoseInItsSettingsIfAllThatItKnewAreGone() {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
+      cluster.stop("n3");
+      cluster.join("n4", false, "n1");
+      cluster.awaitFatalLine("n1", "was removed");
+      cluster.awaitVoters("n2", "n3", "n4");
+      cluster.join("n5", false, "n2");
+      cluster.awaitFatalLine("n2", "was removed");
+      cluster.awaitVoters("n3", "n4", "n5");
+      PeerAddress address = cluster.moveAway("n3");
+      cluster.tell("n3", "n3", address);
+
+      cluster.start("n3");
+
+      await("the new address on record")
+          .until(() -> cluster.recordOf("n3", "n4").peerUrl().equals(address.url()));
+      cluster.awaitSameState();
+    }
+  }
+
+  @Test
+  void replacementFindsTheLeaderAlthoughAFollowerHasItsFormerAddress() {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
+      cluster.stop("n1");
+      cluster.tell("n1", "n1", cluster.moveAway("n1"));
+      cluster.start("n1");
+      cluster.makeLeader("n1");
+      cluster.stop("n3");
+      cluster.wipe("n3");
+      cluster.tell("n3", "n3", cluster.moveAway("n3"));
+      cluster.tell("n3", "n1", new PeerAddress("127.0.0.1", cluster.link("n2").port()));
+
+      cluster.start("n3", ClusterState.NEW, true);
+
+      cluster.awaitVoters("n1", "n2", "n3");
+      assertThat(cluster.awaitLeader()).isEqualTo("n1");
+    }
+  }
+
+  @Test
   void allMembersMayMoveAtOnceWhenAllAreReconfigured() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);

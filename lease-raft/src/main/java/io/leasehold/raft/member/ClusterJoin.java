@@ -47,6 +47,9 @@ public final class ClusterJoin implements MembershipService.Self {
   /** Without a leader for so long, a member asks whether it was removed. */
   private static final long LEADERLESS_NANOS = 3_000_000_000L;
 
+  /** After so long, a starting member also asks those that its roster lacks. */
+  private static final long UNLISTED_NANOS = 3_000_000_000L;
+
   private static final long LOOK_NANOS = 1_000_000_000;
 
   private final RaftMemberConfig config;
@@ -366,24 +369,40 @@ public final class ClusterJoin implements MembershipService.Self {
     List<String> voters = log.voters();
     OtherClusters others = new OtherClusters(roster.own(), voters.isEmpty() ? named() : voters);
     for (String member : members) {
-      RegisterReply reply = calls.register(member, replace, running);
-      if (reply == null) {
-        continue;
+      if (settles(calls.register(member, replace, running), member, others)) {
+        return true;
       }
-      switch (reply.getResult()) {
-        case DONE, ON_RECORD -> {
+    }
+    // Removed members may be silent, and must not delay an ordinary start.
+    if (clock.nanoTime() - begunNanos > UNLISTED_NANOS) {
+      for (String url : calls.unlistedUrls()) {
+        if (settles(calls.registerUnlisted(url, replace, running), url, others)) {
           return true;
         }
-        case CONFLICT -> {
-          beginReplacement(reply);
-          return true;
-        }
-        case RUNS_ELSEWHERE -> throw new RaftStartException(quarantine.mark(reply.getDetail()));
-        case REFUSED -> refused(member, reply, others);
-        default -> {}
       }
     }
     stopIfOdd(others);
+    return false;
+  }
+
+  /** Acts on the reply to a registration, and returns whether nobody else needs to be asked. */
+  private boolean settles(@Nullable RegisterReply reply, String peer, OtherClusters others)
+      throws RaftStartException, DataDirectoryException {
+    if (reply == null) {
+      return false;
+    }
+    switch (reply.getResult()) {
+      case DONE, ON_RECORD -> {
+        return true;
+      }
+      case CONFLICT -> {
+        beginReplacement(reply);
+        return true;
+      }
+      case RUNS_ELSEWHERE -> throw new RaftStartException(quarantine.mark(reply.getDetail()));
+      case REFUSED -> refused(peer, reply, others);
+      default -> {}
+    }
     return false;
   }
 

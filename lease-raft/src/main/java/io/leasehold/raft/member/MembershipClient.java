@@ -11,7 +11,10 @@ import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import io.leasehold.raft.proto.v1.RegisterRequest;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -34,6 +37,7 @@ public final class MembershipClient {
   private final RegisterRequest own;
   private final TwinFinder twins;
   private final String ownPeerUrl;
+  private final Map<String, String> namesByUrl = new ConcurrentHashMap<>();
 
   /**
    * @param identity that of the data directory
@@ -51,6 +55,8 @@ public final class MembershipClient {
       Function<PeerAddress, ManagedChannel> newChannels,
       BiConsumer<String, String> reportedPeerUrls) {
     this.roster = roster;
+    config.initialCluster().forEach((name, address) -> namesByUrl.put(address.url(), name));
+    namesByUrl.remove(config.ownAddress().url());
     this.channels = channels;
     this.newChannels = newChannels;
     this.twins = twins;
@@ -91,8 +97,19 @@ public final class MembershipClient {
   }
 
   /**
-   * Asks a member to register this one; returns null if it does not answer. If it names a leader
-   * that was added without this member's knowledge, that one is asked and answers instead.
+   * Returns the peer URLs that the settings or other members give for names that the roster lacks.
+   * Such a member was either added or removed.
+   */
+  List<String> unlistedUrls() {
+    return namesByUrl.entrySet().stream()
+        .filter(known -> roster.named(known.getValue()) == null)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /**
+   * Asks a member to register this one, and follows its reply to a leader that the roster does not
+   * lead to. Returns null if the last member asked does not answer.
    *
    * @param replace whether this member replaces its former identity
    * @param running whether its Raft node runs
@@ -100,15 +117,37 @@ public final class MembershipClient {
   @Nullable RegisterReply register(String peer, boolean replace, boolean running) {
     RegisterRequest request = own.toBuilder().setRunning(running).build();
     RegisterReply reply = register(channels.apply(peer), request, replace);
-    String url = reply == null ? null : reply.getPeerUrlsMap().get(reply.getLeader());
-    if (reply == null || url == null || roster.named(reply.getLeader()) != null) {
-      return reply;
-    }
-    ManagedChannel leader = newChannels.apply(PeerAddress.ofUrl(url));
+    // If it names the member that was called, another one has that member's former address.
+    return reply != null
+            && (reply.getLeader().equals(peer) || roster.named(reply.getLeader()) == null)
+        ? follow(reply, request, replace)
+        : reply;
+  }
+
+  /**
+   * As {@link #register(String, boolean, boolean)}, at one of the {@link #unlistedUrls}. A refusal
+   * from there counts as no answer, since a stranger may have the address of a removed member.
+   */
+  @Nullable RegisterReply registerUnlisted(String url, boolean replace, boolean running) {
+    RegisterRequest request = own.toBuilder().setRunning(running).build();
+    RegisterReply reply = registerAt(url, request, replace);
+    return reply == null || reply.getResult() == RegisterReply.Result.REFUSED
+        ? null
+        : follow(reply, request, replace);
+  }
+
+  private @Nullable RegisterReply follow(
+      RegisterReply reply, RegisterRequest request, boolean replace) {
+    String url = reply.getPeerUrlsMap().get(reply.getLeader());
+    return url == null ? reply : registerAt(url, request, replace);
+  }
+
+  private @Nullable RegisterReply registerAt(String url, RegisterRequest request, boolean replace) {
+    ManagedChannel channel = newChannels.apply(PeerAddress.ofUrl(url));
     try {
-      return register(leader, request, replace);
+      return register(channel, request, replace);
     } finally {
-      leader.shutdownNow();
+      channel.shutdownNow();
     }
   }
 
@@ -123,6 +162,7 @@ public final class MembershipClient {
           .forEach(
               (name, url) -> {
                 if (!name.equals(own.getName())) {
+                  namesByUrl.put(url, name);
                   reportedPeerUrls.accept(name, url);
                 }
               });
