@@ -96,43 +96,42 @@ class MovedMemberTest {
   @Test
   void movedMemberFindsALeaderThatWasAddedWhileItWasAway() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
-      cluster.names().forEach(cluster::awaitMembersOnRecord);
-      cluster.stop("n3");
-      cluster.join("n4", false, "n1");
-      cluster.awaitFatalLine("n1", "was removed");
-      cluster.awaitVoters("n2", "n3", "n4");
+      replaceN1WhileN3IsDown(cluster);
       cluster.makeLeader("n4");
-      PeerAddress address = cluster.moveAway("n3");
-      cluster.tell("n3", "n3", address);
 
-      cluster.start("n3");
-
-      await("the new address on record")
-          .until(() -> cluster.recordOf("n3", "n4").peerUrl().equals(address.url()));
-      cluster.awaitSameState();
+      assertN3ReturnsAtAnotherAddress(cluster);
     }
   }
 
   @Test
   void movedMemberAsksThoseInItsSettingsIfAllThatItKnewAreGone() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
-      cluster.names().forEach(cluster::awaitMembersOnRecord);
-      cluster.stop("n3");
-      cluster.join("n4", false, "n1");
-      cluster.awaitFatalLine("n1", "was removed");
-      cluster.awaitVoters("n2", "n3", "n4");
+      replaceN1WhileN3IsDown(cluster);
       cluster.join("n5", false, "n2");
       cluster.awaitFatalLine("n2", "was removed");
       cluster.awaitVoters("n3", "n4", "n5");
-      PeerAddress address = cluster.moveAway("n3");
-      cluster.tell("n3", "n3", address);
 
-      cluster.start("n3");
-
-      await("the new address on record")
-          .until(() -> cluster.recordOf("n3", "n4").peerUrl().equals(address.url()));
-      cluster.awaitSameState();
+      assertN3ReturnsAtAnotherAddress(cluster);
     }
+  }
+
+  private static void replaceN1WhileN3IsDown(LocalCluster cluster) {
+    cluster.names().forEach(cluster::awaitMembersOnRecord);
+    cluster.stop("n3");
+    cluster.join("n4", false, "n1");
+    cluster.awaitFatalLine("n1", "was removed");
+    cluster.awaitVoters("n2", "n3", "n4");
+  }
+
+  private static void assertN3ReturnsAtAnotherAddress(LocalCluster cluster) {
+    PeerAddress address = cluster.moveAway("n3");
+    cluster.tell("n3", "n3", address);
+
+    cluster.start("n3");
+
+    await("the new address on record")
+        .until(() -> cluster.recordOf("n3", "n4").peerUrl().equals(address.url()));
+    cluster.awaitSameState();
   }
 
   @Test
