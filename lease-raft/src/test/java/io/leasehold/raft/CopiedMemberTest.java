@@ -33,6 +33,9 @@ class CopiedMemberTest {
   private LocalCluster registered() {
     LocalCluster cluster = LocalCluster.started(root, 3);
     cluster.names().forEach(cluster::awaitMembersOnRecord);
+    // Without this note a copy starts its node, which JRaft refuses beside its twin in one JVM.
+    Path started = cluster.dataDirectory("n3").resolve("started");
+    await("n3 has noted its URL").until(() -> !Files.readString(started).isBlank());
     cluster.makeLeader("n1");
     return cluster;
   }

@@ -483,7 +483,12 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Grants a lease as {@link #grant} does, and checks that it is new. */
   public void assertGrants(long leaseId) {
-    assertThat(grant(leaseId)).isEqualTo(new Outcome.Granted(leaseId, 600_000));
+    List<Outcome> right = new ArrayList<>(List.of(new Outcome.Granted(leaseId, 600_000)));
+    // An attempt whose result is unknown may have been applied.
+    Outcome outcome =
+        apply(
+            new Command.Grant(leaseId, 600_000), () -> right.add(new Outcome.LeaseExists(leaseId)));
+    assertThat(outcome).isIn(right);
   }
 
   /** Puts a key whose value is its name. */
@@ -495,6 +500,10 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   public Outcome apply(Command command) {
+    return apply(command, () -> {});
+  }
+
+  private Outcome apply(Command command, Runnable onUnknown) {
     return await("applied: " + command)
         .until(
             () -> {
@@ -503,6 +512,9 @@ public final class LocalCluster implements AutoCloseable {
                 return null;
               }
               ProposalResult result = resultOf(propose(leader, command));
+              if (result instanceof ProposalResult.Unknown) {
+                onUnknown.run();
+              }
               return result instanceof ProposalResult.Applied applied ? applied.outcome() : null;
             },
             Objects::nonNull);
