@@ -4,6 +4,7 @@ import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.core.member.MemberChange;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
@@ -106,13 +107,39 @@ class MovedMemberTest {
   @Test
   void movedMemberAsksThoseInItsSettingsIfAllThatItKnewAreGone() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
-      replaceN1WhileN3IsDown(cluster);
-      cluster.join("n5", false, "n2");
-      cluster.awaitFatalLine("n2", "was removed");
-      cluster.awaitVoters("n3", "n4", "n5");
+      replaceBothOthersWhileN3IsDown(cluster);
 
       assertN3ReturnsAtAnotherAddress(cluster);
     }
+  }
+
+  @Test
+  void movedMemberReturnsAlthoughAnotherClusterHasTheAddressesThatItKnew() {
+    try (LocalCluster cluster = LocalCluster.started(root.resolve("own"), 3);
+        LocalCluster other = LocalCluster.started(root.resolve("other"), 2)) {
+      replaceBothOthersWhileN3IsDown(cluster);
+      other.names().forEach(name -> cluster.link(name).pointAt(other.link(name).port()));
+
+      assertN3ReturnsAtAnotherAddress(cluster);
+    }
+  }
+
+  @Test
+  void memberLearnsOfItsRemovalFromMembersThatOnlyItsSettingsName() {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      replaceBothOthersWhileN3IsDown(cluster);
+      cluster.change(new MemberChange.Remove(cluster.memberId("n3")));
+      cluster.awaitVoters("n4", "n5");
+
+      assertThat(cluster.startUntilItStops("n3", ClusterState.NEW, false)).contains("was removed");
+    }
+  }
+
+  private static void replaceBothOthersWhileN3IsDown(LocalCluster cluster) {
+    replaceN1WhileN3IsDown(cluster);
+    cluster.join("n5", false, "n2");
+    cluster.awaitFatalLine("n2", "was removed");
+    cluster.awaitVoters("n3", "n4", "n5");
   }
 
   private static void replaceN1WhileN3IsDown(LocalCluster cluster) {

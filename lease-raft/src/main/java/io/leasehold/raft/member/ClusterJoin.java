@@ -374,7 +374,7 @@ public final class ClusterJoin implements MembershipService.Self {
       }
     }
     // Removed members may be silent, and must not delay an ordinary start.
-    if (clock.nanoTime() - begunNanos > UNLISTED_NANOS) {
+    if (clock.nanoTime() - begunNanos > UNLISTED_NANOS || others.verdict() != null) {
       for (String url : calls.unlistedUrls()) {
         if (settles(calls.registerUnlisted(url, replace, running), url, others)) {
           return true;

@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
@@ -126,14 +127,17 @@ public final class MembershipClient {
 
   /**
    * As {@link #register(String, boolean, boolean)}, at one of the {@link #unlistedUrls}. A refusal
-   * from there counts as no answer, since a stranger may have the address of a removed member.
+   * from there counts only if it names this cluster, since a stranger may have the address of a
+   * removed member.
    */
   @Nullable RegisterReply registerUnlisted(String url, boolean replace, boolean running) {
     RegisterRequest request = own.toBuilder().setRunning(running).build();
     RegisterReply reply = registerAt(url, request, replace);
-    return reply == null || reply.getResult() == RegisterReply.Result.REFUSED
-        ? null
-        : follow(reply, request, replace);
+    if (reply == null || reply.getResult() != RegisterReply.Result.REFUSED) {
+      return reply == null ? null : follow(reply, request, replace);
+    }
+    ClusterIdentity formed = ClusterIdentity.of(reply.getCluster());
+    return formed != null && formed.id() == own.getClusterId() ? reply : null;
   }
 
   private @Nullable RegisterReply follow(
