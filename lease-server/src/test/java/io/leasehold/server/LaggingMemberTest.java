@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthRoleAddRequest;
 import io.leasehold.api.etcdserverpb.AuthRoleAddResponse;
+import io.leasehold.api.etcdserverpb.AuthUserChangePasswordRequest;
 import io.leasehold.api.etcdserverpb.AuthUserListRequest;
 import io.leasehold.api.etcdserverpb.AuthUserListResponse;
 import io.leasehold.api.etcdserverpb.AuthUserRevokeRoleRequest;
@@ -198,8 +199,9 @@ class LaggingMemberTest {
     assertEnds(listed, EtcdError.BEHIND);
   }
 
-  @Test
-  void answersNoReadWhosePermissionWasRevokedWhileItLagged() {
+  @ParameterizedTest
+  @ValueSource(strings = {"role", "password"})
+  void answersNoReadWhoseRoleOrPasswordWasRevokedWhileItLagged(String revoked) {
     cluster.elect("n1");
     catchUpBehind(0);
     Users users = new Users(cluster);
@@ -212,10 +214,14 @@ class LaggingMemberTest {
     Channel present = users.as("present", "n2");
     AuthGrpc.newBlockingStub(present).userList(AuthUserListRequest.getDefaultInstance());
     cluster.replica("n2").holdApply(true);
-    users
-        .admin()
-        .userRevokeRole(
-            AuthUserRevokeRoleRequest.newBuilder().setName("former").setRole(Users.ROOT).build());
+    var admin = users.admin();
+    if (revoked.equals("role")) {
+      admin.userRevokeRole(
+          AuthUserRevokeRoleRequest.newBuilder().setName("former").setRole(Users.ROOT).build());
+    } else {
+      admin.userChangePassword(
+          AuthUserChangePasswordRequest.newBuilder().setName("former").setPassword("new").build());
+    }
     int earlier = cluster.replica("n2").barriers();
     Answers<SnapshotResponse> backup = new Answers<>();
     Answers<AuthUserListResponse> refused = new Answers<>();

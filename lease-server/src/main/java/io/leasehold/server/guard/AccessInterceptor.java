@@ -184,7 +184,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             (request instanceof LockRequests
                     || (request instanceof WatchRequest watch && watch.hasCreateRequest()))
                 && auth.revision() != recognisedAt
-                && callers.find(call.getAttributes(), token(metadata), true) == null;
+                && isTokenVoid();
         return isTokenVoid ? EtcdError.INVALID_TOKEN : null;
       }
       if (rule.kind() == Kind.RENEWALS) {
@@ -215,14 +215,19 @@ public final class AccessInterceptor implements ServerInterceptor {
           : refusal;
     }
 
-    /** Returns whether the present permissions allow the admitted request. Any thread. */
+    /** Returns whether the present permissions and password allow the request. Any thread. */
     boolean isStillAdmitted() {
       Check last = check;
       if (last == null) {
         return !access.isOn();
       }
       return last.revision() == access.auth().revision()
-          || access.refusal(last.caller(), last.needs()) == null;
+          || (access.refusal(last.caller(), last.needs()) == null && !isTokenVoid());
+    }
+
+    /** Returns whether the user is gone or has a new password; expiry does not count. */
+    private boolean isTokenVoid() {
+      return callers.find(call.getAttributes(), token(metadata), true) == null;
     }
 
     @Override
