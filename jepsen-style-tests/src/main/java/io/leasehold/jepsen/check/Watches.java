@@ -1,6 +1,7 @@
 package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.Phase;
 import io.leasehold.jepsen.history.Entry.WatchAnswer;
 import io.leasehold.jepsen.history.Entry.WatchClosed;
 import io.leasehold.jepsen.history.Entry.WatchOpened;
@@ -96,7 +97,8 @@ final class Watches implements Checker {
 
     /**
      * Whether a watch that ended then must have delivered this revision. Allows time for a
-     * returning member to catch up and for a new watch to be served.
+     * returning member to catch up and for a new watch to be served. A removed member that cannot
+     * reach the cluster runs on without receiving events.
      */
     boolean wasDue(long revision, WatchOpened opened, long closedNanos) {
       long until = closedNanos - parameters.watchLagNanosMax();
@@ -105,6 +107,7 @@ final class Watches implements Checker {
       return hasRecovered
           && lastFaultNanos <= until
           && opened.atNanos() <= until
+          && history.begin(Phase.without(opened.node())).isEmpty()
           && log.firstSeenNanos(revision) <= until;
     }
   }

@@ -59,6 +59,11 @@ public sealed interface Entry
 
     /** The cluster ran before the history began; the one read before this phase shows its keys. */
     public static final String INHERITED = "inherited";
+
+    /** Returns the name of a phase in which a node has no member of the cluster. */
+    public static String without(String node) {
+      return "without " + node;
+    }
   }
 
   /**

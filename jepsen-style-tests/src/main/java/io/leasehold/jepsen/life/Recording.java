@@ -139,6 +139,11 @@ final class Recording implements AutoCloseable {
     long revision =
         fleet.members.stream().mapToLong(member -> readAll(member).revision()).max().orElse(0);
     List<String> watched = fleet.members.stream().map(member -> member.machine.name()).toList();
+    for (Machine machine : fleet.machines) {
+      if (!watched.contains(machine.name())) {
+        context.record(new Phase(Phase.without(machine.name()), clock.nowNanos()));
+      }
+    }
     CanonicalWatches open = Objects.requireNonNull(watches);
     expect.await(
         Property.COMPLETE_WATCHES,

@@ -180,6 +180,14 @@ class WatchesTest {
     lastingUntil(3000, 12_000).with(fault).isRefused(checker, "never told of revision 2");
   }
 
+  @Test
+  void onlyAWatchOnARemovedMemberMayFallSilent() {
+    lastingUntil(2000, 7000).with(new Phase(Phase.without("n2"), nanos(7000))).isFine(checker);
+    lastingUntil(2000, 7000)
+        .with(new Phase(Phase.without("n3"), nanos(7000)))
+        .isRefused(checker, "never told of revision 2");
+  }
+
   /** A watch from the first revision that receives nothing. */
   private static HistoryBuilder lastingUntil(long openedMillis, long closedMillis) {
     return log().with(watch(2, openedMillis)).with(new WatchClosed(5, 0, "", nanos(closedMillis)));
