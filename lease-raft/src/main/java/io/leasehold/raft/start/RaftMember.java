@@ -374,10 +374,15 @@ public final class RaftMember implements AutoCloseable {
     if (thread != null) {
       thread.interrupt();
     }
+    // An interrupted start ends here. Its port must be closed before the event loops are.
+    boolean wasInterrupted = Thread.interrupted();
     replica.close(handOver);
     closePort();
     channels.close();
     release();
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void release() {
