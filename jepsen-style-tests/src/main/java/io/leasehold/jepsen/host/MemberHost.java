@@ -133,7 +133,11 @@ public final class MemberHost {
         if (isStarting
             && (!isMember || isWaiting || System.nanoTime() - begunNanos > START_NANOS_MAX)) {
           thread.interrupt();
-          return;
+          if (!isMember || isWaiting) {
+            return;
+          }
+          // Other steps of a start may swallow the interrupt.
+          begunNanos = System.nanoTime();
         }
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
