@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests members that restart at another address with their data. */
 @Timeout(180)
@@ -104,21 +106,29 @@ class MovedMemberTest {
     }
   }
 
-  @Test
-  void movedMemberAsksThoseInItsSettingsIfAllThatItKnewAreGone() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void movedMemberAsksThoseInItsSettingsIfAllThatItKnewAreGone(boolean isNeeded) {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       replaceBothOthersWhileN3IsDown(cluster);
+      if (isNeeded) {
+        leaveN4WithoutALeader(cluster);
+      }
 
       assertN3ReturnsAtAnotherAddress(cluster);
     }
   }
 
-  @Test
-  void movedMemberReturnsAlthoughAnotherClusterHasTheAddressesThatItKnew() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void movedMemberReturnsAlthoughAnotherClusterHasTheAddressesThatItKnew(boolean isNeeded) {
     try (LocalCluster cluster = LocalCluster.started(root.resolve("own"), 3);
         LocalCluster other = LocalCluster.started(root.resolve("other"), 2)) {
       replaceBothOthersWhileN3IsDown(cluster);
       other.names().forEach(name -> cluster.link(name).pointAt(other.link(name).port()));
+      if (isNeeded) {
+        leaveN4WithoutALeader(cluster);
+      }
 
       assertN3ReturnsAtAnotherAddress(cluster);
     }
@@ -133,6 +143,11 @@ class MovedMemberTest {
 
       assertThat(cluster.startUntilItStops("n3", ClusterState.NEW, false)).contains("was removed");
     }
+  }
+
+  private static void leaveN4WithoutALeader(LocalCluster cluster) {
+    cluster.stop("n5");
+    await().until(() -> cluster.replica("n4").log().leadership().leader() == null);
   }
 
   private static void replaceBothOthersWhileN3IsDown(LocalCluster cluster) {
@@ -159,6 +174,7 @@ class MovedMemberTest {
     await("the new address on record")
         .until(() -> cluster.recordOf("n3", "n4").peerUrl().equals(address.url()));
     cluster.awaitSameState();
+    assertThat(cluster.fatalLines()).noneMatch(line -> line.startsWith("n3"));
   }
 
   @Test

@@ -376,8 +376,12 @@ public final class ClusterJoin implements MembershipService.Self {
     // Removed members may be silent, and must not delay an ordinary start.
     if (clock.nanoTime() - begunNanos > UNLISTED_NANOS || others.verdict() != null) {
       for (String url : calls.unlistedUrls()) {
-        if (settles(calls.registerUnlisted(url, replace, running), url, others)) {
+        RegisterReply reply = calls.registerUnlisted(url, replace, running);
+        if (settles(reply, url, others)) {
           return true;
+        }
+        if (reply != null && reply.getResult() == RegisterReply.Result.TRY_AGAIN) {
+          others.doubtVoters();
         }
       }
     }

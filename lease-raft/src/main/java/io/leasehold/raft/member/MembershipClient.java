@@ -14,6 +14,7 @@ import io.leasehold.raft.proto.v1.RegisterReply;
 import io.leasehold.raft.proto.v1.RegisterRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -133,8 +134,11 @@ public final class MembershipClient {
   @Nullable RegisterReply registerUnlisted(String url, boolean replace, boolean running) {
     RegisterRequest request = own.toBuilder().setRunning(running).build();
     RegisterReply reply = registerAt(url, request, replace);
-    if (reply == null || reply.getResult() != RegisterReply.Result.REFUSED) {
-      return reply == null ? null : follow(reply, request, replace);
+    if (reply == null) {
+      return null;
+    }
+    if (reply.getResult() != RegisterReply.Result.REFUSED) {
+      return Objects.requireNonNullElse(follow(reply, request, replace), reply);
     }
     ClusterIdentity formed = ClusterIdentity.of(reply.getCluster());
     return formed != null && formed.id() == own.getClusterId() ? reply : null;

@@ -23,10 +23,8 @@ import io.leasehold.raft.proto.v1.MembershipGrpc;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import io.leasehold.raft.proto.v1.RegisterReply.Result;
 import io.leasehold.raft.proto.v1.RegisterRequest;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +48,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private final ReplicatedState state;
   private final VoterChanges voterChanges;
   private final Self self;
-  private final Supplier<Map<String, String>> peerUrls;
+  private final PeerAddressBook addresses;
   private final InboundLinks links;
   private final TwinFinder twins;
 
@@ -70,8 +68,6 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
    * Creates the service of one member.
    *
    * @param roster lists the cluster's members
-   * @param peerUrls returns, without blocking, the peer URL that each member last announced, by
-   *     name
    */
   public MembershipService(
       Roster roster,
@@ -79,7 +75,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       ReplicatedState state,
       VoterChanges voterChanges,
       Self self,
-      Supplier<Map<String, String>> peerUrls,
+      PeerAddressBook addresses,
       InboundLinks links,
       TwinFinder twins) {
     this.roster = roster;
@@ -88,7 +84,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     this.state = state;
     this.voterChanges = voterChanges;
     this.self = self;
-    this.peerUrls = peerUrls;
+    this.addresses = addresses;
     this.links = links;
     this.twins = twins;
   }
@@ -139,9 +135,18 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                     // Recording the copy's address would direct other members to the copy.
                     answer(answers, Result.TRY_AGAIN, why);
                   } else {
+                    noteAddressForElection(request);
                     whenCertainlyLeading(answers, term -> register(request, term, answers));
                   }
                 });
+  }
+
+  /** A moved member sends no Raft message to voters that were added while it was away. */
+  private void noteAddressForElection(RegisterRequest request) {
+    MemberRecord known = log.leadership().leader() == null ? record(request.getName()) : null;
+    if (known != null && known.identity().equals(request.getIdentity())) {
+      addresses.reported(request.getName(), request.getPeerUrl());
+    }
   }
 
   @Override
@@ -283,7 +288,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
               .setResult(Result.TRY_AGAIN)
               .setDetail("the leader is " + leadership.leader())
               .setLeader(Objects.requireNonNullElse(leadership.leader(), ""))
-              .putAllPeerUrls(peerUrls.get())
+              .putAllPeerUrls(addresses.peerUrls())
               .build());
       return;
     }

@@ -21,6 +21,7 @@ final class OtherClusters {
   private final SortedMap<String, String> findings = new TreeMap<>();
 
   private @Nullable String successor;
+  private boolean areVotersInDoubt;
 
   /**
    * @param voters the names of the voters in this member's cluster
@@ -44,6 +45,11 @@ final class OtherClusters {
         && formed.token().equals(own.cluster().token())) {
       successor = finding;
     }
+  }
+
+  /** Records that an unlisted member has not refused this one, so the voters may have changed. */
+  void doubtVoters() {
+    areVotersInDoubt = true;
   }
 
   private String describe(String peer, RegisterReply reply, ClusterIdentity formed) {
@@ -72,7 +78,10 @@ final class OtherClusters {
    * leader counts it as a member. Returns null otherwise.
    */
   @Nullable String verdict() {
+    if (successor != null || areVotersInDoubt) {
+      return successor;
+    }
     long left = voters.stream().filter(name -> !findings.containsKey(name)).count();
-    return successor == null && left <= voters.size() / 2 ? finding() : successor;
+    return left <= voters.size() / 2 ? finding() : null;
   }
 }

@@ -136,8 +136,8 @@ public final class PeerAddressBook implements PeerRoutes {
   }
 
   /**
-   * Records an address reported by a third member. It may be stale, so it is tried only after the
-   * current first address.
+   * Records an address reported by a third member or in a registration. It may be stale or a
+   * copy's, so it is tried only after the current first address.
    */
   public synchronized void reported(String name, String url) {
     Entry entry = entryOf(name);

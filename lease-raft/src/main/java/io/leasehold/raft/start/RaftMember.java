@@ -293,7 +293,7 @@ public final class RaftMember implements AutoCloseable {
                 replica.state(),
                 replica.voterChanges(),
                 join,
-                addresses::peerUrls,
+                addresses,
                 inbound,
                 twins),
             forMembers);
@@ -374,7 +374,7 @@ public final class RaftMember implements AutoCloseable {
     if (thread != null) {
       thread.interrupt();
     }
-    // An interrupted start ends here. Its port must be closed before the event loops are.
+    // A pending interrupt would skip the wait for the port, which must close before the loops.
     boolean wasInterrupted = Thread.interrupted();
     replica.close(handOver);
     closePort();
