@@ -10,6 +10,8 @@ import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthRoleAddRequest;
 import io.leasehold.api.etcdserverpb.AuthRoleAddResponse;
 import io.leasehold.api.etcdserverpb.AuthUserChangePasswordRequest;
+import io.leasehold.api.etcdserverpb.AuthUserGetRequest;
+import io.leasehold.api.etcdserverpb.AuthUserGetResponse;
 import io.leasehold.api.etcdserverpb.AuthUserListRequest;
 import io.leasehold.api.etcdserverpb.AuthUserListResponse;
 import io.leasehold.api.etcdserverpb.AuthUserRevokeRoleRequest;
@@ -225,15 +227,22 @@ class LaggingMemberTest {
     int earlier = cluster.replica("n2").barriers();
     Answers<SnapshotResponse> backup = new Answers<>();
     Answers<AuthUserListResponse> refused = new Answers<>();
+    Answers<AuthUserGetResponse> concealed = new Answers<>();
+    Answers<AuthUserGetResponse> missing = new Answers<>();
     Answers<AuthUserListResponse> listed = new Answers<>();
 
     MaintenanceGrpc.newStub(former).snapshot(SnapshotRequest.getDefaultInstance(), backup);
     AuthGrpc.newStub(former).userList(AuthUserListRequest.getDefaultInstance(), refused);
     AuthGrpc.newStub(present).userList(AuthUserListRequest.getDefaultInstance(), listed);
-    catchUpBehind(earlier + 2);
+    AuthUserGetRequest unknown = AuthUserGetRequest.newBuilder().setName("unknown").build();
+    AuthGrpc.newStub(former).userGet(unknown, concealed);
+    AuthGrpc.newStub(present).userGet(unknown, missing);
+    catchUpBehind(earlier + 4);
 
     assertEnds(backup, EtcdError.BEHIND);
     assertEnds(refused, EtcdError.BEHIND);
+    assertEnds(concealed, EtcdError.BEHIND);
+    assertEnds(missing, EtcdError.USER_NOT_FOUND);
     assertThat(listed.next().getUsersList()).contains("former");
   }
 

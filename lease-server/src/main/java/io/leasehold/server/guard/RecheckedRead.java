@@ -3,6 +3,7 @@ package io.leasehold.server.guard;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.Status;
 import io.leasehold.server.call.EtcdError;
 import java.util.function.BooleanSupplier;
 
@@ -25,13 +26,27 @@ final class RecheckedRead<Q, A> extends RefusableCall<Q, A> {
 
   @Override
   public synchronized void sendMessage(A message) {
+    recheck();
+    super.sendMessage(message);
+  }
+
+  @Override
+  public synchronized void close(Status status, Metadata trailers) {
+    // Such an error is a result too: it says that a user or a role does not exist.
+    if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
+      recheck();
+    }
+    super.close(status, trailers);
+  }
+
+  @GuardedBy("this")
+  private void recheck() {
     if (!hasResponded && !isAdmitted.getAsBoolean()) {
       isRefused = true;
       // The client may well have the permission, so the error is one that it retries.
-      close(EtcdError.BEHIND.status(), new Metadata());
+      super.close(EtcdError.BEHIND.status(), new Metadata());
     }
     hasResponded = true;
-    super.sendMessage(message);
   }
 
   /** A refused call takes any message, so that a backup does not wait for its client. */
