@@ -60,7 +60,7 @@ public sealed interface Entry
     /** The cluster ran before the history began; the one read before this phase shows its keys. */
     public static final String INHERITED = "inherited";
 
-    /** Returns the name of a phase in which a node has no member of the cluster. */
+    /** Returns the name of a phase in which a node's removed member may not find the cluster. */
     public static String without(String node) {
       return "without " + node;
     }

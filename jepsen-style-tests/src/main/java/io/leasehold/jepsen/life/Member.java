@@ -52,6 +52,11 @@ final class Member {
     return program != null && !isRunning() && !mayExit;
   }
 
+  /** Returns whether its settings name another member at that member's present address. */
+  boolean lists(Member other) {
+    return List.of(initialCluster.split(",")).contains(list(List.of(other)));
+  }
+
   /** The file whose existence makes the syncs of this member hang. */
   Path hangMarker() {
     return Path.of(data + ".hang");

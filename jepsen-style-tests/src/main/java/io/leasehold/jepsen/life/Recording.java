@@ -26,7 +26,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -139,9 +141,12 @@ final class Recording implements AutoCloseable {
     long revision =
         fleet.members.stream().mapToLong(member -> readAll(member).revision()).max().orElse(0);
     List<String> watched = fleet.members.stream().map(member -> member.machine.name()).toList();
-    for (Machine machine : fleet.machines) {
-      if (!watched.contains(machine.name())) {
-        context.record(new Phase(Phase.without(machine.name()), clock.nowNanos()));
+    Map<Machine, Member> lastRetired = new HashMap<>();
+    fleet.retired.forEach(former -> lastRetired.put(former.machine, former));
+    for (Member former : lastRetired.values()) {
+      String machine = former.machine.name();
+      if (!watched.contains(machine) && fleet.those(former::lists).isEmpty()) {
+        context.record(new Phase(Phase.without(machine), clock.nowNanos()));
       }
     }
     CanonicalWatches open = Objects.requireNonNull(watches);
