@@ -1,17 +1,19 @@
 package io.leasehold.cluster;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.net.HttpURLConnection.HTTP_OK;
 import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.api.etcdserverpb.Compare;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
+import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.v1.ExamineRequest;
 import io.leasehold.api.v1.ExpiryLoadRequest;
 import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.api.v1.LogRequest;
 import io.leasehold.api.v1.MembersGrpc;
-import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.FreePorts;
 import io.leasehold.harness.LoopbackCluster;
@@ -47,7 +49,7 @@ final class RestartedMemberIT {
   void logsReadyOnlyAfterItHasCaughtUp() {
     member.kill();
     int logged = member.logText().length();
-    BulkGrants.many(cluster.running(), 50_000, 3600, 64);
+    writeEntriesThatAreSlowToApply(cluster.leader());
     long committed = cluster.leader().status().getRaftAppliedIndex();
 
     member.start();
@@ -55,6 +57,27 @@ final class RestartedMemberIT {
         "the member is ready", START_MAX, () -> member.logText().indexOf(" ready ", logged) > 0);
 
     assertThat(member.status().getRaftAppliedIndex()).isGreaterThanOrEqualTo(committed);
+  }
+
+  /** Each entry compares all keys many times, so applying them takes far longer than a start. */
+  private static void writeEntriesThatAreSlowToApply(MemberProcess leader) {
+    Compare.Builder allKeys =
+        Compare.newBuilder()
+            .setKey(copyFromUtf8("k"))
+            .setRangeEnd(copyFromUtf8("l"))
+            .setTarget(Compare.CompareTarget.VERSION)
+            .setResult(Compare.CompareResult.LESS)
+            .setVersion(2);
+    for (int entry = 0; entry < 150; entry++) {
+      TxnRequest.Builder txn = TxnRequest.newBuilder();
+      for (int key = 0; key < 20; key++) {
+        txn.addCompare(allKeys);
+        txn.addSuccessBuilder()
+            .getRequestPutBuilder()
+            .setKey(copyFromUtf8("k" + entry + "/" + key));
+      }
+      assertThat(leader.keys().txn(txn.build()).getSucceeded()).isTrue();
+    }
   }
 
   @Test
