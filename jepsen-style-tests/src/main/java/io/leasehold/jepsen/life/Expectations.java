@@ -59,13 +59,16 @@ final class Expectations {
 
   /**
    * After a crash, the former release does not know the addresses of members that were added since
-   * its last snapshot. If its log is the longest, nobody is elected until it is upgraded. While a
-   * member of this release runs, a standstill may be its fault, and is not excused.
+   * its last snapshot. If its log is the longest, nobody is elected until it is upgraded. Members
+   * of this release are left running, so a standstill that is their fault remains.
    */
   private boolean upgradesStrandedMembers() {
-    List<Member> former = fleet.those(Member::isRunning);
-    if (!former.stream().allMatch(member -> member.isFormerRelease)
-        || former.stream().noneMatch(member -> member.isExisting)) {
+    List<Member> former = fleet.those(member -> member.isFormerRelease && member.isRunning());
+    boolean isExcused =
+        former.equals(fleet.running())
+            ? former.stream().anyMatch(member -> member.isExisting)
+            : fleet.leader() == null && former.stream().anyMatch(this::omitsAVoter);
+    if (!isExcused) {
       return false;
     }
     journal.note("  no progress with the former release after a change of members");
@@ -75,6 +78,10 @@ final class Expectations {
       fleet.start(member);
     }
     return true;
+  }
+
+  private boolean omitsAVoter(Member member) {
+    return fleet.voters().stream().anyMatch(voter -> fleet.probe.omits(member, voter));
   }
 
   /** Returns by how much the bound grows because other programs take the processors. */

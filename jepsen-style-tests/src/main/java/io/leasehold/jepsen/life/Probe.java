@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.HashRequest;
@@ -136,7 +137,6 @@ final class Probe implements AutoCloseable {
 
   /** Returns for each member's peer URL whether it votes, as of a linearizable read. */
   Map<String, Boolean> memberList(Member to) {
-
     Map<String, Boolean> votes = new HashMap<>();
     ask(
             to.machine,
@@ -145,6 +145,17 @@ final class Probe implements AutoCloseable {
         .getMembersList()
         .forEach(member -> votes.put(member.getPeerURLs(0), !member.getIsLearner()));
     return votes;
+  }
+
+  /** Returns whether a member answers, from its own state, with a list that lacks another one. */
+  boolean omits(Member asked, Member other) {
+    MemberListRequest local = MemberListRequest.getDefaultInstance();
+    try {
+      return ask(asked.machine, ClusterGrpc.getMemberListMethod(), local).getMembersList().stream()
+          .noneMatch(listed -> listed.getName().equals(other.name));
+    } catch (StatusRuntimeException e) {
+      return false;
+    }
   }
 
   /** Returns the names of those whose majority this member would take as proof that it leads. */
