@@ -120,7 +120,6 @@ final class ChartIT {
     await("the pod is updated", () -> kubelet.get(SET).at("/status/updatedReplicas").asInt() == 1);
     assertThat(stoppedPods()).isEmpty();
     kubelet.down.clear();
-    await("the rollout continues", this::retryRollout);
     awaitRollout(3);
     assertServes(3);
 
@@ -144,13 +143,6 @@ final class ChartIT {
 
     assertThatThrownBy(() -> helm(Chart.DIRECTORY, "replicas", 5))
         .hasMessageContaining("kubectl -n locks delete pvc data-leasehold-3 data-leasehold-4");
-  }
-
-  /** Skips the controller's back-off of up to 1,000 s, and returns whether a second pod is new. */
-  private boolean retryRollout() throws Exception {
-    String annotation = "{\"metadata\": {\"annotations\": {\"retry\": \"%s\"}}}";
-    kubelet.send("PATCH", SET, annotation.formatted(Instant.now()));
-    return kubelet.get(SET).at("/status/updatedReplicas").asInt() > 1;
   }
 
   private void install() {
