@@ -34,7 +34,10 @@ public final class RecordedWatch implements AutoCloseable {
   public enum Reading {
     /** As they come. */
     ALL_THE_TIME,
-    /** Reads only the creation response until {@link RecordedWatch#read} is called. */
+    /**
+     * Only after {@link RecordedWatch#read}. The watch counts as opened from then on: until then
+     * nothing is due, and the client cannot learn that the member has died.
+     */
     WHEN_TOLD
   }
 
@@ -147,7 +150,7 @@ public final class RecordedWatch implements AutoCloseable {
     @Override
     public void beforeStart(ClientCallStreamObserver<WatchRequest> stream) {
       if (reading == Reading.WHEN_TOLD) {
-        stream.disableAutoRequestWithInitial(1);
+        stream.disableAutoRequestWithInitial(0);
       }
     }
 

@@ -14,6 +14,7 @@ import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.Entry.WatchAnswer;
+import io.leasehold.jepsen.history.Entry.WatchOpened;
 import io.leasehold.jepsen.history.RecordedKeyRange;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class RecordedWatchTest {
   private static final Duration SOON = Duration.ofSeconds(10);
+  private static final Duration QUIET = Duration.ofMillis(300);
 
   private final List<Entry> told = new CopyOnWriteArrayList<>();
 
@@ -66,8 +68,9 @@ class RecordedWatchTest {
   }
 
   @Test
-  void unreadEventsStayOnTheMemberUntilRead() throws Exception {
+  void anUnreadWatchHoldsUpTheMemberAndCountsAsOpenedOnceItIsRead() throws Exception {
     Teller teller = new Teller();
+    RunClock clock = new RunClock();
     try (FakeEtcdMember member = new FakeEtcdMember(teller);
         RecordedWatch watch =
             new RecordedWatch(
@@ -76,18 +79,19 @@ class RecordedWatchTest {
                 "n1",
                 WatchPlan.of(RecordedKeyRange.prefix("k"), 1),
                 RecordedWatch.Reading.WHEN_TOLD,
-                new RunClock(),
+                clock,
                 told::add)) {
       int sent = teller.sent.get();
-      await("the watch is open").atMost(SOON).until(watch::isOpen);
 
       assertThat(sent).as("until the network took no more").isLessThan(Teller.MESSAGES_MAX);
-      assertThat(answers()).isEmpty();
+      await("nothing is recorded").during(QUIET).atMost(SOON).until(told::isEmpty);
 
+      long readNanos = clock.nowNanos();
       watch.read();
 
       await("all is told").atMost(SOON).until(() -> answers().size() == sent);
       assertThat(watch.nextRevision()).isEqualTo(sent + 1);
+      assertThat(((WatchOpened) told.get(0)).atNanos()).isGreaterThanOrEqualTo(readNanos);
     }
   }
 
