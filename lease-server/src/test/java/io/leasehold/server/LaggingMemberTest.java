@@ -17,6 +17,8 @@ import io.leasehold.api.etcdserverpb.AuthUserListResponse;
 import io.leasehold.api.etcdserverpb.AuthUserRevokeRoleRequest;
 import io.leasehold.api.etcdserverpb.DefragmentRequest;
 import io.leasehold.api.etcdserverpb.DefragmentResponse;
+import io.leasehold.api.etcdserverpb.HashKVRequest;
+import io.leasehold.api.etcdserverpb.HashKVResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
@@ -237,11 +239,15 @@ class LaggingMemberTest {
     AuthUserGetRequest unknown = AuthUserGetRequest.newBuilder().setName("unknown").build();
     AuthGrpc.newStub(former).userGet(unknown, concealed);
     AuthGrpc.newStub(present).userGet(unknown, missing);
-    catchUpBehind(earlier + 4);
+    Answers<HashKVResponse> future = new Answers<>();
+    MaintenanceGrpc.newStub(former)
+        .hashKV(HashKVRequest.newBuilder().setRevision(Long.MAX_VALUE).build(), future);
+    catchUpBehind(earlier + 5);
 
     assertEnds(backup, EtcdError.BEHIND);
     assertEnds(refused, EtcdError.BEHIND);
     assertEnds(concealed, EtcdError.BEHIND);
+    assertEnds(future, EtcdError.BEHIND);
     assertEnds(missing, EtcdError.USER_NOT_FOUND);
     assertThat(listed.next().getUsersList()).contains("former");
   }

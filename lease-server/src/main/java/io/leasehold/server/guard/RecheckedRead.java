@@ -32,8 +32,9 @@ final class RecheckedRead<Q, A> extends RefusableCall<Q, A> {
 
   @Override
   public synchronized void close(Status status, Metadata trailers) {
-    // Such an error is a result too: it says that a user or a role does not exist.
-    if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
+    // Such an error is a result too: it says that a user, a role or a revision does not exist.
+    Status.Code code = status.getCode();
+    if (code == Status.Code.FAILED_PRECONDITION || code == Status.Code.OUT_OF_RANGE) {
       recheck();
     }
     super.close(status, trailers);
