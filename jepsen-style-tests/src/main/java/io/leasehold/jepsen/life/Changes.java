@@ -39,7 +39,6 @@ final class Changes {
     Member member =
         new Member(name, fleet.freeMachine(), fleet.newPath(name), fleet.members.get(0).token);
     member.isExisting = true;
-    member.isFormerRelease = !fleet.isUpgraded();
     member.initialCluster = Member.list(with(fleet.members, member));
     return member;
   }
@@ -202,6 +201,7 @@ final class Changes {
   }
 
   private void join(Member joiner) {
+    joiner.isFormerRelease = !fleet.isUpgraded();
     fleet.members.add(joiner);
     fleet.start(joiner);
   }

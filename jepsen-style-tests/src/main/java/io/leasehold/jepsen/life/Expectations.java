@@ -59,20 +59,22 @@ final class Expectations {
 
   /**
    * After a crash, the former release does not know the addresses of members that were added since
-   * its last snapshot. If its log is the longest, nobody is elected until it is upgraded. Members
-   * of this release are left running, so a standstill that is their fault remains.
+   * its last snapshot. If its log is the longest, nobody is elected until it is upgraded. In a
+   * mixed cluster only such members are upgraded, so a standstill with another cause remains.
    */
   private boolean upgradesStrandedMembers() {
     List<Member> former = fleet.those(member -> member.isFormerRelease && member.isRunning());
+    boolean isMixed = !former.equals(fleet.running());
+    List<Member> stranded = isMixed ? former.stream().filter(this::omitsAVoter).toList() : former;
     boolean isExcused =
-        former.equals(fleet.running())
-            ? former.stream().anyMatch(member -> member.isExisting)
-            : fleet.leader() == null && former.stream().anyMatch(this::omitsAVoter);
+        isMixed
+            ? !stranded.isEmpty() && fleet.leader() == null
+            : former.stream().anyMatch(member -> member.isExisting);
     if (!isExcused) {
       return false;
     }
     journal.note("  no progress with the former release after a change of members");
-    for (Member member : former) {
+    for (Member member : stranded) {
       fleet.kill(member);
       member.isFormerRelease = false;
       fleet.start(member);
