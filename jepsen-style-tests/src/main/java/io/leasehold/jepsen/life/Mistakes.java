@@ -94,6 +94,11 @@ final class Mistakes {
     expect.service();
     journal.linger(1500);
     fleet.end(member);
+    // A leader would send it the missing entries at once.
+    expect.await(
+        Property.MISTAKES_CONTAINED,
+        () -> "a minority keeps its leader",
+        () -> behind == 0 || fleet.leader() == null);
     member.data = old;
     fleet.start(member);
     expect.await(
