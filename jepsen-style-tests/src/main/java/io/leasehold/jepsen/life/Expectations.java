@@ -60,7 +60,7 @@ final class Expectations {
   /**
    * After a crash, the former release does not know the addresses of members that were added since
    * its last snapshot. If its log is the longest, nobody is elected until it is upgraded. In a
-   * mixed cluster only such members are upgraded, so a standstill with another cause remains.
+   * mixed cluster only members that omit a voter are upgraded, which includes lagging ones.
    */
   private boolean upgradesStrandedMembers() {
     List<Member> former = fleet.those(member -> member.isFormerRelease && member.isRunning());

@@ -98,7 +98,7 @@ final class Foundings {
     Member odd = last.twin(last.machine, last.data);
     for (Member member : journal.shuffled(fleet.members)) {
       fleet.start(isMixedUp && member.equals(last) ? odd : member);
-      // A member may then meet the odd one before any of its own kind.
+      // A member may then meet the one from the other backup before any from the same backup.
       journal.linger(isMixedUp ? 2000 : 0);
     }
     expect.service();

@@ -101,10 +101,13 @@ final class Mistakes {
         () -> behind == 0 || fleet.leader() == null);
     member.data = old;
     fleet.start(member);
+    // In a minority it could only catch up by voting.
     expect.await(
         Property.MISTAKES_CONTAINED,
-        () -> member + " has neither noticed its short log nor caught up",
-        () -> Files.exists(old.resolve("short-log")) || Probe.succeeds(fleet.probe.read(member)));
+        () -> member + " has not noticed its short log",
+        () ->
+            Files.exists(old.resolve("short-log"))
+                || (behind == 0 && Probe.succeeds(fleet.probe.read(member))));
     if (behind > 0) {
       others.subList(behind, others.size()).forEach(fleet::kill);
       others.subList(0, behind).forEach(fleet::start);
