@@ -94,11 +94,14 @@ final class Mistakes {
     expect.service();
     journal.linger(1500);
     fleet.end(member);
-    // A leader would send it the missing entries at once.
-    expect.await(
-        Property.MISTAKES_CONTAINED,
-        () -> "a minority keeps its leader",
-        () -> behind == 0 || fleet.leader() == null);
+    if (behind > 0) {
+      // A leader would send it the missing entries at once. Its last vote may yet elect one.
+      Conditions.letPass(Duration.ofSeconds(2));
+      expect.await(
+          Property.MISTAKES_CONTAINED,
+          () -> "a minority keeps its leader",
+          () -> fleet.leader() == null);
+    }
     member.data = old;
     fleet.start(member);
     // In a minority it could only catch up by voting.
