@@ -50,6 +50,8 @@
     <module>clients/examples/java</module>
 
     <module>tests/harness</module>
+    <!-- Maven starts modules in this order, and the tests of this one take longest. -->
+    <module>tests/client</module>
     <module>tests/cluster</module>
     <module>tests/bench</module>
     <module>tests/jmh</module>
@@ -142,6 +144,7 @@
     <test.jvm.args>-Dleasehold.root="${maven.multiModuleProjectDirectory}" -Xmx1g ${test.archunit} -XX:+UseSerialGC ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
     <test.native.args/>
     <unit.skip>false</unit.skip>
+    <client-tests.skip>true</client-tests.skip>
     <!-- How many test classes run in parallel, each in its own JVM. Tests spend most of their time waiting. -->
     <test.forks>2</test.forks>
     <!-- The JDK that scripts use in tests. Each further JDK would train start-up archives of its own. -->
@@ -838,8 +841,10 @@
     <profile>
       <!-- Adds several minutes of tests against real members, for work on the client: -P client-tests. -->
       <id>client-tests</id>
+      <properties>
+        <client-tests.skip>false</client-tests.skip>
+      </properties>
       <modules>
-        <module>tests/client</module>
         <module>tests/client/beside/older</module>
         <module>tests/client/beside/newer</module>
       </modules>

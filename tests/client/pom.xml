@@ -80,6 +80,9 @@
     <plugins>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <skipITs>${client-tests.skip}</skipITs>
+        </configuration>
       </plugin>
     </plugins>
   </build>
