@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Directories;
 import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.workload.LifeCycleLoad;
@@ -7,7 +8,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -83,23 +86,25 @@ final class Foundings {
   void restore() {
     List<Backup> choice = journal.shuffled(backups);
     Backup backup = choice.get(0);
+    Backup other = choice.get(choice.size() - 1);
+    boolean isMixedUp = journal.chance(0.6) && !other.keys().equals(backup.keys());
+    int size = journal.any(isMixedUp ? List.of(3, 3, 5) : SIZES);
     endHistory();
-    create(
-        journal.shuffled(fleet.machines).subList(0, journal.any(SIZES)), "restored-" + ++restores);
-    Member last = fleet.members.get(fleet.members.size() - 1);
-    boolean isMixedUp =
-        journal.chance(0.6)
-            && fleet.members.size() > 1
-            && !choice.get(choice.size() - 1).keys().equals(backup.keys());
+    create(journal.shuffled(fleet.machines).subList(0, size), "restored-" + ++restores);
+    Member last = fleet.members.get(size - 1);
     for (Member member : fleet.members) {
-      restore(member, isMixedUp && member.equals(last) ? choice.get(choice.size() - 1) : backup);
+      restore(member, isMixedUp && member.equals(last) ? other : backup);
     }
     sessions.historyBegins(true);
     Member odd = last.twin(last.machine, last.data);
-    for (Member member : journal.shuffled(fleet.members)) {
+    List<Member> order = journal.shuffled(fleet.members);
+    if (journal.chance(0.7)) {
+      Collections.swap(order, 0, order.indexOf(last));
+    }
+    for (Member member : order) {
       fleet.start(isMixedUp && member.equals(last) ? odd : member);
       // A member may then meet the one from the other backup before any from the same backup.
-      journal.linger(isMixedUp ? 2000 : 0);
+      Conditions.letPass(Duration.ofSeconds(isMixedUp ? 1 : 0));
     }
     expect.service();
     if (isMixedUp) {
