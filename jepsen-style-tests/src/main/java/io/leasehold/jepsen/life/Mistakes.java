@@ -95,7 +95,7 @@ final class Mistakes {
     journal.linger(1500);
     fleet.end(member);
     if (behind > 0) {
-      // A leader would send it the missing entries at once. Its last vote may yet elect one.
+      // A leader would send the missing entries at once, and one may just have been elected.
       Conditions.letPass(Duration.ofSeconds(2));
       expect.await(
           Property.MISTAKES_CONTAINED,
@@ -107,7 +107,7 @@ final class Mistakes {
     // In a minority it could only catch up by voting.
     expect.await(
         Property.MISTAKES_CONTAINED,
-        () -> member + " has not noticed its short log",
+        () -> member + " has not noticed its short log" + (behind == 0 ? " or caught up" : ""),
         () ->
             Files.exists(old.resolve("short-log"))
                 || (behind == 0 && Probe.succeeds(fleet.probe.read(member))));
