@@ -28,9 +28,6 @@ import io.leasehold.raft.jraft.JraftReplica;
 import io.leasehold.raft.start.RaftMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,10 +42,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
@@ -65,8 +60,6 @@ public final class LocalCluster implements AutoCloseable {
   private static final int HEARTBEAT_MILLIS = 50;
   public static final int ELECTION_TIMEOUT_MILLIS = 500;
   private static final long CHECKPOINT_INTERVAL_MILLIS = 60_000;
-  private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, 31_000));
 
   private final Path root;
   private final int snapshotEntries;
@@ -78,6 +71,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private final Map<String, PeerTls> secured = new ConcurrentHashMap<>();
   private final Map<String, String> twins = new ConcurrentHashMap<>();
+  private final ReservedPorts reserved = new ReservedPorts();
   private final Map<String, Integer> ports = new ConcurrentHashMap<>();
   private final Map<String, RaftMember> running = new ConcurrentHashMap<>();
   private final List<String> fatalLines = new CopyOnWriteArrayList<>();
@@ -94,7 +88,7 @@ public final class LocalCluster implements AutoCloseable {
   /** Gives a member that does not exist yet an address, and settings that name all. */
   public void giveAddress(String name) {
     try {
-      int port = freePort();
+      int port = reserved.next();
       FaultyLink link = new FaultyLink(port);
       ports.put(name, port);
       links.put(name, link);
@@ -304,7 +298,7 @@ public final class LocalCluster implements AutoCloseable {
   /** Gives the stopped member another port; its advertised address is unchanged. */
   public void move(String name) {
     try {
-      int port = freePort();
+      int port = reserved.next();
       ports.put(name, port);
       link(name).pointAt(port);
       link(name).cut();
@@ -320,7 +314,7 @@ public final class LocalCluster implements AutoCloseable {
   public PeerAddress moveAway(String name) {
     try {
       link(name).close();
-      int port = freePort();
+      int port = reserved.next();
       FaultyLink link = new FaultyLink(port);
       ports.put(name, port);
       links.put(name, link);
@@ -351,7 +345,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** As {@link #prepareTwin}, at the member's own address. Only new connections reach the twin. */
   public void prepareTwinAtSameAddress(String label, String name) throws IOException {
-    int port = freePort();
+    int port = reserved.next();
     ports.put(label, port);
     twins.put(label, name);
     link(name).pointAt(port);
@@ -581,18 +575,6 @@ public final class LocalCluster implements AutoCloseable {
   public void close() {
     stopAll();
     links.values().forEach(FaultyLink::close);
-  }
-
-  /**
-   * Returns a port below the range for outgoing connections, so that it stays free for restarts.
-   */
-  private static int freePort() throws IOException {
-    for (int port = NEXT_PORT.getAndIncrement(); ; port = NEXT_PORT.getAndIncrement()) {
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
-      } catch (BindException taken) {
-        // The next one may be free.
-      }
-    }
+    reserved.close();
   }
 }
