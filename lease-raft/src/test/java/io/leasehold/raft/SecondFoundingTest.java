@@ -124,6 +124,8 @@ class SecondFoundingTest {
           .toList()
           .forEach(LocalCluster::resultOf);
       cluster.grantEach(10, 20);
+      await("both have registered")
+          .until(() -> cluster.replica("n1").state().members().size() == 2);
 
       cluster.start("n3");
 
