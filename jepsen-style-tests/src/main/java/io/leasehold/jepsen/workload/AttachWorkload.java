@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 
 /**
  * Attaches zero to many keys to leases, moves or detaches keys, then revokes the leases or lets
@@ -13,6 +15,7 @@ import java.util.Map;
  */
 final class AttachWorkload implements Workload {
   private static final int OWNERS = 4;
+  private static final int REUSERS = 3;
   private static final int LEASES_PER_OWNER = 4;
   private static final int KEYS_MAX = 200;
   private static final int KEYS_OF_A_TRANSACTION = 50;
@@ -30,7 +33,9 @@ final class AttachWorkload implements Workload {
     for (int i = 0; i < OWNERS; i++) {
       context.startClient("owner-" + i, i, new Owner());
     }
-    context.startClient("hoarder", OWNERS, AttachWorkload::hoard);
+    BlockingQueue<String> toReuse = new ArrayBlockingQueue<>(REUSERS);
+    context.startClient("hoarder", OWNERS, client -> hoard(client, toReuse));
+    context.startClients(REUSERS, "reuser", client -> reuse(client, toReuse.take()));
   }
 
   @Override
@@ -38,32 +43,32 @@ final class AttachWorkload implements Workload {
     return Map.of("ops ok", 8.0, "leases", 0.3);
   }
 
-  private static void hoard(WorkloadClient client) throws InterruptedException {
+  private static void hoard(WorkloadClient client, BlockingQueue<String> toReuse)
+      throws InterruptedException {
     Long lease = client.grant(client.between(5, 12));
     if (lease != null) {
       int keys = client.between(HOARD_KEYS_MIN, HOARD_KEYS_MAX);
       attach(client, lease, keys);
       if (client.chance(0.8)) {
+        // Background deletion reaches these keys last.
+        for (int i = 1; i <= REUSERS; i++) {
+          toReuse.offer(key(lease, keys - i));
+        }
         client.call(new Request.Revoke(lease));
-        lookAtOnce(client, lease, key(lease, keys - 1));
+        client.call(Request.Range.of(RecordedKeyRange.prefix(prefix(lease))));
       }
     }
     client.sleepAbout(300);
   }
 
   /**
-   * Checks that all keys are gone, or immediately reuses the key that background deletion reaches
-   * last.
+   * Puts a key while its lease is being revoked, and reads it after the background deletion. A put
+   * sent after the revoke's answer would usually find that deletion finished.
    */
-  private static void lookAtOnce(WorkloadClient client, long lease, String last)
-      throws InterruptedException {
-    if (client.chance(0.5)) {
-      client.call(Request.Range.of(RecordedKeyRange.prefix(prefix(lease))));
-    } else {
-      client.put(last, 0);
-      client.sleep(SETTLED_MILLIS);
-      client.call(Request.Range.of(last));
-    }
+  private static void reuse(WorkloadClient client, String key) throws InterruptedException {
+    client.put(key, 0);
+    client.sleep(SETTLED_MILLIS);
+    client.call(Request.Range.of(key));
   }
 
   private static void attach(WorkloadClient client, long lease, int keys) {
