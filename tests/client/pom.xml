@@ -14,6 +14,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <skipITs>${client-tests.skip}</skipITs>
     <!-- Also under -P long, which asks for tagged tests elsewhere. -->
     <it.groups/>
   </properties>
@@ -80,9 +81,6 @@
     <plugins>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <skipITs>${client-tests.skip}</skipITs>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -96,6 +96,7 @@ final class Mistakes {
     fleet.end(member);
     if (behind > 0) {
       // A leader would send the missing entries at once, and one may just have been elected.
+      // No status shows an election in progress, so four election timeouts pass first.
       Conditions.letPass(Duration.ofSeconds(2));
       expect.await(
           Property.MISTAKES_CONTAINED,

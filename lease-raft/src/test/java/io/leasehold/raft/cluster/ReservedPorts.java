@@ -12,7 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Reserves loopback ports below the ephemeral range, so that they stay free while a member is down.
  *
- * <p>A UDP socket with the same number shows the reservation to other test JVMs. Thread-safe.
+ * <p>A UDP socket with the same number excludes other instances, in any JVM. Thread-safe.
  */
 final class ReservedPorts implements AutoCloseable {
   private final List<DatagramSocket> reservations = new CopyOnWriteArrayList<>();
