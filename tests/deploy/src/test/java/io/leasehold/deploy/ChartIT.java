@@ -38,10 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the pods listen on several loopback addresses")
 final class ChartIT {
   private static final Duration SOON = Duration.ofMinutes(4);
-
-  /** The longest pause of the StatefulSet controller after a rejection; see deployment.md. */
-  private static final Duration BACKOFF_MAX = Duration.ofSeconds(1000);
-
   private static final Duration SYNC_PERIOD = Duration.ofMillis(500);
   private static final String NAMESPACE = "locks";
   private static final String SET = "statefulsets/leasehold";
@@ -112,7 +108,6 @@ final class ChartIT {
   }
 
   @Test
-  @Timeout(1900)
   void aRolloutIsHeldWhileAMemberIsDown() throws Exception {
     install();
     fail("leasehold-0");
@@ -125,7 +120,6 @@ final class ChartIT {
     await("the pod is updated", () -> kubelet.get(SET).at("/status/updatedReplicas").asInt() == 1);
     assertThat(stoppedPods()).isEmpty();
     kubelet.down.clear();
-    await("the rollout continues", BACKOFF_MAX.plus(SOON), () -> !stoppedPods().isEmpty());
     awaitRollout(3);
     assertServes(3);
 
@@ -240,16 +234,12 @@ final class ChartIT {
     await(pod + " logs " + text, () -> kubelet.logs(pod).contains(text));
   }
 
-  private void await(String what, Callable<Boolean> condition) {
-    await(what, SOON, condition);
-  }
-
   /** Runs the kubelet until a condition holds. */
-  private void await(String what, Duration max, Callable<Boolean> condition) {
+  private void await(String what, Callable<Boolean> condition) {
     System.out.println(Instant.now() + " waiting until " + what);
     Conditions.await(
         what + "; see " + home.resolve("pods.log"),
-        max,
+        SOON,
         () -> {
           Conditions.letPass(SYNC_PERIOD);
           kubelet.sync();
