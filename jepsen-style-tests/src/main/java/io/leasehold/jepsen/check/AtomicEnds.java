@@ -92,6 +92,7 @@ final class AtomicEnds implements Checker {
           (request, answer) -> {
             if (request instanceof Request.Range range && answer instanceof Answer.Ranged ranged) {
               long revision = range.revision() > 0 ? range.revision() : op.revision();
+              boolean isCurrent = !range.serializable() && range.revision() == 0;
               for (RecordedKeyValue found : ranged.found()) {
                 Long death = deaths.get(found.leaseId());
                 if (death != null && revision >= death) {
@@ -99,10 +100,25 @@ final class AtomicEnds implements Checker {
                       "%s is read at revision %d, after its lease %d ended at %d"
                           .formatted(found.key(), revision, found.leaseId(), death),
                       op);
+                } else if (isCurrent) {
+                  judgeCurrentRead(evidence, op, found, findings);
                 }
               }
             }
           });
+    }
+  }
+
+  /** A lease that leaves all its keys behind ends at no revision, so time decides. */
+  private static void judgeCurrentRead(
+      Evidence evidence, Op read, RecordedKeyValue found, Findings findings) {
+    LeaseLife life = evidence.leases().get(found.leaseId());
+    LeaseLife.Sighting dead = life == null ? null : life.dead();
+    if (dead != null && dead.toNanos() < read.invokedNanos()) {
+      findings.violated(
+          "%s is read after its lease %d was seen gone".formatted(found.key(), found.leaseId()),
+          dead.entry(),
+          read);
     }
   }
 

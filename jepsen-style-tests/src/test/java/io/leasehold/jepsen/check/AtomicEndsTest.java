@@ -155,6 +155,28 @@ class AtomicEndsTest {
   }
 
   @Test
+  void keyOfALeaseSeenGoneAfterTheLastWriteMustNotBeRead() {
+    RecordedKeyValue key = new RecordedKeyValue("a", "va", 2, 2, 1, 1);
+    twoKeysOfOne()
+        .gone(1, 5000, 5010)
+        .read("a", 3, 5011, 5020, key)
+        .isRefused(checker, "a is read after its lease 1 was seen gone");
+    twoKeysOfOne().gone(1, 5000, 5010).read("a", 3, 5010, 5020, key).doesNotApply(checker);
+  }
+
+  @Test
+  void serializableReadMayShowKeysOfALeaseSeenGone() {
+    ended()
+        .ok(
+            new Request.Range(RecordedKeyRange.one("a"), 0, true, 0, false, Request.Order.KEY),
+            new Answer.Ranged(List.of(new RecordedKeyValue("a", "va", 2, 2, 1, 1)), 1, false),
+            3,
+            5000,
+            5010)
+        .isFine(checker);
+  }
+
+  @Test
   void logWithoutItsBeginningIsInconclusive() {
     leaseOf(4)
         .canonical(1)
