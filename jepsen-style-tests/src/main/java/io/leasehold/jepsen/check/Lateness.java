@@ -146,11 +146,14 @@ final class Lateness implements Checker {
   private static long lateNanos(
       History history, RunParameters parameters, long promisedNanos, long dueNanos, long endNanos) {
     long from = dueNanos;
+    long graceNanos = 0;
     for (FaultWindow fault : history.faults()) {
       // TTLs do not run without a quorum: each lease keeps its remaining time.
       if (parameters.quorumLossFaults().contains(fault.kind())
-          && fault.overlaps(promisedNanos, Math.min(from, endNanos))) {
+          && fault.overlaps(promisedNanos, Math.min(from + graceNanos, endNanos))) {
         from += fault.toNanos() - Math.max(fault.fromNanos(), promisedNanos);
+        // The lease may now end this late, and the next outage may come first.
+        graceNanos = parameters.latenessNanosMaxByFault().getOrDefault(fault.kind(), 0L);
       }
     }
     return endNanos <= from

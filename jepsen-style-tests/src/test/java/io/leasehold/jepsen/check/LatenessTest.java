@@ -209,6 +209,28 @@ class LatenessTest {
   }
 
   @Test
+  void aSecondOutageIsSubtractedOnlyIfTheLeaseWasNotYetTooLate() {
+    // The first outage moves the deadline to 6010, and allows five more seconds.
+    assertThat(afterTwoOutages(11_000, 61_010)).isEqualTo(Ruling.OK);
+    assertThat(afterTwoOutages(11_000, 61_011)).isEqualTo(Ruling.VIOLATED);
+    assertThat(afterTwoOutages(11_011, 60_100)).isEqualTo(Ruling.VIOLATED);
+  }
+
+  private Ruling afterTwoOutages(long secondFromMillis, long goneMillis) {
+    RunParameters parameters =
+        RunParameters.defaults()
+            .withObservationNanosMax(nanos(100_000))
+            .withLeaderChangeNanosMax(nanos(1000))
+            .withLatenessNanosMaxByFault(Map.of("kill all", nanos(5000)))
+            .withQuorumLossFaults(Set.of("kill all"));
+    return leftAlone()
+        .with(new FaultWindow("kill all", "all", nanos(3000), nanos(5000)))
+        .with(new FaultWindow("kill all", "all", nanos(secondFromMillis), nanos(60_000)))
+        .gone(1, goneMillis - 100, goneMillis)
+        .rulingOf(checker, parameters);
+  }
+
+  @Test
   void slowerStartsExtendOnlyTheBudgetsThatIncludeARestart() {
     RunParameters usual =
         RunParameters.defaults()
