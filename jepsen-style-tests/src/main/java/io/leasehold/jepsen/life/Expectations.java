@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -32,6 +33,9 @@ final class Expectations {
 
   /** Whether no client writes, so that the log stands still. Any thread reads it. */
   volatile boolean isIdle;
+
+  /** How many recorded clients are in a turn that writes. */
+  final AtomicInteger writingTurns = new AtomicInteger();
 
   Expectations(Fleet fleet, Journal journal, Duration bound) {
     this.fleet = fleet;
@@ -151,6 +155,19 @@ final class Expectations {
             return voters.equals(seen.get());
           });
     }
+  }
+
+  /** Checks that the leases of the recorded clients end, once these begin no more turns. */
+  void leasesEnd() {
+    // A turn may rightly outlast the bound: it waits for a lock, and then pauses.
+    Conditions.until(bound, () -> writingTurns.get() == 0);
+    Member first = fleet.members.get(0);
+    await(
+        Property.BOUNDED_LATE,
+        () -> "leases that are not renewed still have their keys",
+        () ->
+            fleet.probe.keys(first, "leased/").isEmpty()
+                && fleet.probe.keys(first, "lock/").isEmpty());
   }
 
   /** Checks that a stray stops by itself. */

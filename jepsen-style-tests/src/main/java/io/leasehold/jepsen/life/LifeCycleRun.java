@@ -1,6 +1,5 @@
 package io.leasehold.jepsen.life;
 
-import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.jepsen.check.MemberLogs;
 import io.leasehold.jepsen.check.Property;
@@ -12,7 +11,6 @@ import io.leasehold.jepsen.nemesis.CutShape;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,8 +27,6 @@ final class LifeCycleRun {
   private static final List<CutShape> TWO_WAY = List.of(CutShape.HALF, CutShape.BRIDGE);
   private static final List<CutShape> ONE_WAY =
       List.of(CutShape.DEAF, CutShape.MUTE, CutShape.RING);
-
-  private static final Duration LAST_WRITE_MAX = Duration.ofSeconds(5);
 
   private final LifeCyclePlan plan;
   private final long seed;
@@ -164,7 +160,8 @@ final class LifeCycleRun {
     if (journal.chance(0.7) && fleet.isUpgraded()) {
       journal.note("  the last leases and holds end");
       expect.wholeCluster();
-      Conditions.letPass(LAST_WRITE_MAX);
+      sessions.requireLocksFree();
+      expect.leasesEnd();
       for (Member member : journal.shuffled(fleet.members)) {
         // Only a power cut leaves a member of a shared JVM with entries to apply again.
         if (launcher.canCutPower()) {

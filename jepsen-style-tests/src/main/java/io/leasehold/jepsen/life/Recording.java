@@ -76,7 +76,7 @@ final class Recording implements AutoCloseable {
     for (Machine machine : fleet.machines) {
       tasks.add(new RepeatingTask("poll-" + machine.name(), round -> poll(machine)));
     }
-    new LifeCycleLoad(name, () -> expect.isIdle).begin(context);
+    new LifeCycleLoad(name, () -> expect.isIdle, expect.writingTurns).begin(context);
   }
 
   private void poll(Machine machine) throws InterruptedException {
@@ -115,13 +115,7 @@ final class Recording implements AutoCloseable {
   /** Stops the clients of a healthy cluster, lets their leases end, and reads every member. */
   void finish() {
     context.close();
-    Member first = fleet.members.get(0);
-    expect.await(
-        Property.BOUNDED_LATE,
-        () -> "leases that are not renewed still have their keys",
-        () ->
-            fleet.probe.keys(first, "leased/").isEmpty()
-                && fleet.probe.keys(first, "lock/").isEmpty());
+    expect.leasesEnd();
     tasks.forEach(RepeatingTask::close);
     context.record(new Phase(Phase.FINAL, clock.nowNanos()));
     List<MemberState> states = new ArrayList<>();

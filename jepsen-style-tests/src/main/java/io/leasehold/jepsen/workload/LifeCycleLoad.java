@@ -4,6 +4,7 @@ import io.leasehold.jepsen.client.LeaseKeeper;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Request;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -25,15 +26,18 @@ public final class LifeCycleLoad {
 
   private final String history;
   private final BooleanSupplier isIdle;
+  private final AtomicInteger writingTurns;
   private final AtomicLong registerWrites = new AtomicLong();
 
   /**
    * @param history separates the keys from those that a restored cluster has inherited
    * @param isIdle whether clients only read and renew, so that the log stands still
+   * @param writingTurns counts the turns under way, which may write although the load is idle
    */
-  public LifeCycleLoad(String history, BooleanSupplier isIdle) {
+  public LifeCycleLoad(String history, BooleanSupplier isIdle, AtomicInteger writingTurns) {
     this.history = history;
     this.isIdle = isIdle;
+    this.writingTurns = writingTurns;
   }
 
   /** Starts the clients, which run until the context is closed. */
@@ -67,7 +71,12 @@ public final class LifeCycleLoad {
       if (isIdle.getAsBoolean()) {
         client.sleep(REST_MILLIS);
       } else {
-        turn.take(client);
+        writingTurns.incrementAndGet();
+        try {
+          turn.take(client);
+        } finally {
+          writingTurns.decrementAndGet();
+        }
       }
     };
   }
