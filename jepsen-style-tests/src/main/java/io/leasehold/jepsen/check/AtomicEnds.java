@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * Checks rule S7: revoking or expiring a lease deletes exactly its attached keys, atomically, in
  * one revision that contains no other change. None of these keys is read at that revision or later,
- * and none is attached again.
+ * or after the lease was seen gone, and none is attached again.
  */
 final class AtomicEnds implements Checker {
 
@@ -100,7 +100,7 @@ final class AtomicEnds implements Checker {
                       "%s is read at revision %d, after its lease %d ended at %d"
                           .formatted(found.key(), revision, found.leaseId(), death),
                       op);
-                } else if (isCurrent) {
+                } else if (death == null && isCurrent) {
                   judgeCurrentRead(evidence, op, found, findings);
                 }
               }
@@ -109,7 +109,7 @@ final class AtomicEnds implements Checker {
     }
   }
 
-  /** A lease that leaves all its keys behind ends at no revision, so time decides. */
+  /** A lease that leaves all its keys behind has no end revision, so this compares timestamps. */
   private static void judgeCurrentRead(
       Evidence evidence, Op read, RecordedKeyValue found, Findings findings) {
     LeaseLife life = evidence.leases().get(found.leaseId());

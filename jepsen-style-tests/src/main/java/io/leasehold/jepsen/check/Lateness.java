@@ -152,7 +152,7 @@ final class Lateness implements Checker {
       if (parameters.quorumLossFaults().contains(fault.kind())
           && fault.overlaps(promisedNanos, Math.min(from + graceNanos, endNanos))) {
         from += fault.toNanos() - Math.max(fault.fromNanos(), promisedNanos);
-        // The lease may now end this late, and the next outage may come first.
+        // A further outage that begins within this one's budget also postpones the end.
         graceNanos = parameters.latenessNanosMaxByFault().getOrDefault(fault.kind(), 0L);
       }
     }

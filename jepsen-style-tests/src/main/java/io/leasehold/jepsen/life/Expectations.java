@@ -157,7 +157,7 @@ final class Expectations {
     }
   }
 
-  /** Checks that the leases of the recorded clients end, once these begin no more turns. */
+  /** Checks that the recorded clients' leases end after their last turns. */
   void leasesEnd() {
     // A turn may rightly outlast the bound: it waits for a lock, and then pauses.
     Conditions.until(bound, () -> writingTurns.get() == 0);
