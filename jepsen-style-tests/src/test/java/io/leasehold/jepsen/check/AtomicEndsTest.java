@@ -166,14 +166,12 @@ class AtomicEndsTest {
 
   @Test
   void serializableReadMayShowKeysOfALeaseSeenGone() {
-    ended()
-        .ok(
-            new Request.Range(RecordedKeyRange.one("a"), 0, true, 0, false, Request.Order.KEY),
-            new Answer.Ranged(List.of(new RecordedKeyValue("a", "va", 2, 2, 1, 1)), 1, false),
-            3,
-            5000,
-            5010)
-        .isFine(checker);
+    Request read =
+        new Request.Range(RecordedKeyRange.one("a"), 0, true, 0, false, Request.Order.KEY);
+    Answer stale =
+        new Answer.Ranged(List.of(new RecordedKeyValue("a", "va", 2, 2, 1, 1)), 1, false);
+    ended().ok(read, stale, 3, 5000, 5010).isFine(checker);
+    twoKeysOfOne().gone(1, 4000, 4010).ok(read, stale, 3, 5000, 5010).doesNotApply(checker);
   }
 
   @Test
