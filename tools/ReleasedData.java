@@ -4,6 +4,7 @@ import io.leasehold.core.auth.AuthChange;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.Limit;
 import io.leasehold.core.auth.Permission;
+import io.leasehold.core.command.AcquireOptions;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
@@ -13,6 +14,7 @@ import io.leasehold.core.command.RemainingTimes;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.member.MemberChange;
@@ -72,16 +74,17 @@ public final class ReleasedData {
         expected.append(name + ".id=" + cluster.memberId(name) + "\n");
       }
       Replica replica = cluster.replica("n1");
-      expected.append("state.hash=" + Long.toHexString(replica.stateHash()) + "\n");
-      expected.append("revision=" + replica.revision() + "\n");
+      expected.append("state.hash=" + Long.toHexString(replica.state().stateHash()) + "\n");
+      expected.append("revision=" + replica.state().revision() + "\n");
+      expected.append("history=" + replica.state().history().id() + "\n");
       expected.append("cluster.id=" + cluster.member("n1").clusterId() + "\n");
       expected.append(
           "events="
-              + replica.eventsBefore(Long.MAX_VALUE, Integer.MAX_VALUE).stream()
+              + replica.state().eventsBefore(Long.MAX_VALUE, Integer.MAX_VALUE).stream()
                   .map(events -> events.index() + ":" + Arrays.hashCode(events.record().array()))
                   .collect(Collectors.joining(","))
               + "\n");
-      try (StateCopy state = replica.copyState();
+      try (StateCopy state = replica.maintenance().copyState();
           OutputStream out = Files.newOutputStream(backup)) {
         new BackupWriter(state, System.currentTimeMillis()).writeTo(out);
       }
@@ -151,9 +154,28 @@ public final class ReleasedData {
     TxnOp delete = new TxnOp.DeleteRange(KeyBounds.single(ByteArray.utf8("deleted")), false);
     expect(cluster, new Command.Transact(Transaction.of(delete)), Outcome.Transacted.class);
     expect(cluster, new Command.Compact(10), Outcome.Compacted.class);
+    addLocks(cluster);
     checkpoint(cluster, 2, 40_000_000, 0);
     checkpoint(cluster, 3, 50_000_000, 1_000_000);
     expect(cluster, new Command.SetAlarm(7, Alarm.NO_SPACE, true), Outcome.AlarmSet.class);
+  }
+
+  /** Leaves a recent release, a holder that is asked to hand over, and a waiter with a priority. */
+  private static void addLocks(LocalCluster cluster) {
+    QueueRule job = new QueueRule(ByteArray.utf8("job"), QueueRule.Mode.EXCLUSIVE, 1);
+    long released = acquire(cluster, job, 2, null, 0);
+    expect(cluster, new Command.Release(job.key(2, 0), released, 0, 0), Outcome.LockDecided.class);
+    long held = acquire(cluster, job, 8, new Command.Grant(8, DAY_MILLIS), 0);
+    acquire(cluster, job, 3, null, 7);
+    Command handOver = new Command.HandOver(job.name(), 8, held, 0, "deploy", 0);
+    expect(cluster, handOver, Outcome.HandOverDecided.class);
+  }
+
+  private static long acquire(
+      LocalCluster cluster, QueueRule rule, long leaseId, Command.Grant grant, int priority) {
+    AcquireOptions options = new AcquireOptions(true, true, priority);
+    Command acquire = new Command.Acquire(rule, 0, rule.name(), leaseId, grant, 5, 0, options);
+    return ((Outcome.LockDecided) cluster.apply(acquire)).token();
   }
 
   private static void put(LocalCluster cluster, String key, String value, long leaseId) {
@@ -164,7 +186,7 @@ public final class ReleasedData {
 
   private static void checkpoint(
       LocalCluster cluster, long leaseId, long remainingMillis, long timeMillis) {
-    long term = cluster.replica(cluster.awaitLeader()).leadership().term();
+    long term = cluster.replica(cluster.awaitLeader()).log().leadership().term();
     expect(
         cluster,
         new Command.Checkpoint(

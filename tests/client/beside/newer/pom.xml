@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>beside-grpc</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>beside-newer-grpc</artifactId>
   <description>The client in a project that has the newest gRPC and protobuf there are, on a Netty newer than gRPC's own</description>

@@ -64,7 +64,10 @@ class ReleasedDataTest {
   private static final String UNVERSIONED = "without-cluster-version";
 
   /** Made by {@code tools/released-data}: has users, events, an added and a removed member. */
-  private static final String LAST_RELEASE = "0.2.0";
+  private static final String RELEASE_0_2 = "0.2.0";
+
+  /** Also has a history ID, and a lock with a release, a priority and a hand-over. */
+  private static final String RELEASE_0_3 = "0.3.0";
 
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
@@ -88,7 +91,11 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @CsvSource({UNVERSIONED + "," + ClusterVersion.NONE, LAST_RELEASE + "," + ClusterVersion.EVENTS})
+  @CsvSource({
+    UNVERSIONED + "," + ClusterVersion.NONE,
+    RELEASE_0_2 + "," + ClusterVersion.EVENTS,
+    RELEASE_0_3 + "," + ClusterVersion.LOCKS
+  })
   void stateOfEachMemberHasTheHashThatItHad(String release, int version) throws IOException {
     unpack(release);
     for (String name : NAMES) {
@@ -105,8 +112,8 @@ class ReleasedDataTest {
   }
 
   @Test
-  void aMemberDoesNotReplaceItselfWhileTheLastReleaseMayTakePart() throws IOException {
-    unpack(LAST_RELEASE);
+  void aMemberDoesNotReplaceItselfWhileRelease02MayTakePart() throws IOException {
+    unpack(RELEASE_0_2);
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
       cluster.autoReplace();
       cluster.wipe("n3");
@@ -119,7 +126,7 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {UNVERSIONED, LAST_RELEASE})
+  @ValueSource(strings = {UNVERSIONED, RELEASE_0_2, RELEASE_0_3})
   void releasedDataIsKeptAndUpgradedToTheNewestClusterVersion(String release) throws Exception {
     unpack(release);
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
@@ -134,8 +141,12 @@ class ReleasedDataTest {
             .until(() -> cluster.replica(name).state().history().isBound());
       }
       cluster.awaitSameState();
-      NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name)));
-      if (release.equals(LAST_RELEASE)) {
+      boolean hasLocks = release.equals(RELEASE_0_3);
+      NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name), hasLocks ? 5 : 4));
+      if (hasLocks) {
+        NAMES.forEach(name -> assertKeepsHistoryAndLocks(cluster.replica(name).state()));
+      }
+      if (!release.equals(UNVERSIONED)) {
         NAMES.forEach(name -> assertKeepsUsersMembersAndEvents(cluster.member(name)));
         disableAuth(cluster);
       }
@@ -205,8 +216,16 @@ class ReleasedDataTest {
     }
   }
 
-  private void assertHoldsWhatItHeld(Replica replica) {
-    assertThat(replica.state().leases().size()).isEqualTo(4);
+  private void assertKeepsHistoryAndLocks(ReplicatedState state) {
+    assertThat(Long.toString(state.history().id())).isEqualTo(expected.getProperty("history"));
+    assertThat(state.locks().wasReleased(ByteArray.utf8("job/2"), revision() - 3)).isTrue();
+    assertThat(state.locks().notes().of(3, ByteArray.utf8("job/3")).priority()).isEqualTo(7);
+    assertThat(state.locks().notes().of(8, ByteArray.utf8("job/8")).request().reason())
+        .isEqualTo("deploy");
+  }
+
+  private void assertHoldsWhatItHeld(Replica replica, int leases) {
+    assertThat(replica.state().leases().size()).isEqualTo(leases);
     for (long leaseId : new long[] {1, 2, 3, -5}) {
       assertThat(replica.state().leases().get(leaseId).ttlMillis()).isEqualTo(86_400_000);
     }

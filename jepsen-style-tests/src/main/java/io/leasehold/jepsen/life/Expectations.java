@@ -49,9 +49,7 @@ final class Expectations {
     Callable<Boolean> isOver =
         () -> fleet.members.stream().anyMatch(Member::hasFailed) || condition.call();
     boolean holds = Conditions.until(bound, isOver) || Conditions.until(overtime(), isOver);
-    if (!holds && property == Property.AVAILABILITY && upgradesStrandedMembers()) {
-      holds = Conditions.until(bound.plus(overtime()), isOver);
-    }
+
     fleet.members.forEach(fleet::requireNoExit);
     if (!holds) {
       throw new BrokenPromise(
@@ -59,35 +57,6 @@ final class Expectations {
           "after %d s, %s"
               .formatted(TimeUnit.NANOSECONDS.toSeconds(clock.nowNanos()), complaint.get()));
     }
-  }
-
-  /**
-   * After a crash, the former release does not know the addresses of members that were added since
-   * its last snapshot. If its log is the longest, nobody is elected until it is upgraded. In a
-   * mixed cluster only members that omit a voter are upgraded, which includes lagging ones.
-   */
-  private boolean upgradesStrandedMembers() {
-    List<Member> former = fleet.those(member -> member.isFormerRelease && member.isRunning());
-    boolean isMixed = !former.equals(fleet.running());
-    List<Member> stranded = isMixed ? former.stream().filter(this::omitsAVoter).toList() : former;
-    boolean isExcused =
-        isMixed
-            ? !stranded.isEmpty() && fleet.leader() == null
-            : former.stream().anyMatch(member -> member.isExisting);
-    if (!isExcused) {
-      return false;
-    }
-    journal.note("  no progress with the former release after a change of members");
-    for (Member member : stranded) {
-      fleet.kill(member);
-      member.isFormerRelease = false;
-      fleet.start(member);
-    }
-    return true;
-  }
-
-  private boolean omitsAVoter(Member member) {
-    return fleet.voters().stream().anyMatch(voter -> fleet.probe.omits(member, voter));
   }
 
   /** Returns by how much the bound grows because other programs take the processors. */

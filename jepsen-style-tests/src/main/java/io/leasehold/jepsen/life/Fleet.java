@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts and ends the members of a run on its machines, and knows which of them can talk. */
 final class Fleet implements AutoCloseable {
-  private static final int FORMER_SNAPSHOT_COUNT = 300;
 
   /** Five members, one that joins, and a stray. */
   private static final int MACHINES = 7;
@@ -93,14 +92,7 @@ final class Fleet implements AutoCloseable {
                 member.replaces ? ", as its replacement" : "",
                 member.isFormerRelease ? ", former release" : ""));
     List<String> flags = new ArrayList<>(commonFlags);
-    if (member.isFormerRelease) {
-      // As leader, that release takes its next snapshot while a follower still copies the last one.
-      // A slow follower then never catches up, and beside an only voter neither does a fast one.
-      flags.removeIf(flag -> flag.startsWith("--snapshot-count"));
-      if (members.size() >= 3) {
-        flags.add("--snapshot-count=" + FORMER_SNAPSHOT_COUNT);
-      }
-    }
+
     flags.addAll(member.flags());
     flags.add(
         autoReplaces && !member.isStray

@@ -147,17 +147,6 @@ final class Probe implements AutoCloseable {
     return votes;
   }
 
-  /** Returns whether a member answers, from its own state, with a list that lacks another one. */
-  boolean omits(Member asked, Member other) {
-    MemberListRequest local = MemberListRequest.getDefaultInstance();
-    try {
-      return ask(asked.machine, ClusterGrpc.getMemberListMethod(), local).getMembersList().stream()
-          .noneMatch(listed -> listed.getName().equals(other.name));
-    } catch (StatusRuntimeException e) {
-      return false;
-    }
-  }
-
   /** Returns the names of those whose majority this member would take as proof that it leads. */
   Set<String> voters(Member to) {
     return ask(to.machine, InsightGrpc.getOverviewMethod(), OverviewRequest.getDefaultInstance())

@@ -40,13 +40,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a rolling upgrade from the last release and a rollback, under load. */
+/** Tests a rolling upgrade from releases 0.2 and 0.3, and a rollback, under load. */
 @Tag("long")
 @Timeout(600)
 final class UpgradeIT {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration SOON = Duration.ofSeconds(60);
-  private static final int FORMER_VERSION = 3;
+  private static final int VERSION_OF_0_2 = 3;
   private static final int NEWEST_VERSION = 5;
   private static final int LEASES = 1000;
   private static final String CLUSTER_VERSION = "leasehold_cluster_version";
@@ -56,12 +56,12 @@ final class UpgradeIT {
   @BeforeEach
   void assumeFormerRelease() {
     OptionalPrograms.assume(
-        Files.isDirectory(Distribution.FORMER),
-        "the last release is not built (tools/former-release)");
+        Files.isDirectory(Distribution.RELEASE_0_2),
+        "the earlier releases are not built (tools/former-release)");
   }
 
   @Test
-  void aMemberOfTheFormerReleaseGoesOnWithoutEtcdsVariables() {
+  void aMemberOfRelease02GoesOnWithoutEtcdsVariables() {
     int port = FreePorts.run(2);
     Path data = home.resolve("data");
     List<String> flags =
@@ -71,7 +71,8 @@ final class UpgradeIT {
             "--listen-peer-urls=http://127.0.0.1:" + (port + 1),
             "--listen-metrics-urls=");
     Map<String, String> variables = Map.of("ETCD_NAME", "other", "ETCD_CLIENT_CERT_AUTH", "true");
-    assertThat(logUntilReady(variables, Distribution.formerCommand("256m", flags)))
+    assertThat(
+            logUntilReady(variables, Distribution.command(Distribution.RELEASE_0_2, "256m", flags)))
         .contains("name=default");
     for (int start = 0; start < 2; start++) {
       assertThat(logUntilReady(variables, Distribution.command("256m", flags)))
@@ -96,8 +97,49 @@ final class UpgradeIT {
   }
 
   @Test
-  void upgradeCanBeRolledBackUntilAllMembersAreUpgraded() throws Exception {
+  void formerReleaseIsUpgradedWhileMembersAreBeingReplaced() throws Exception {
     try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
+        RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
+        KeyWriter writer = new KeyWriter(cluster.members())) {
+      List<Long> leases =
+          BulkGrants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
+      MemberProcess last = cluster.member(2);
+      for (MemberProcess member : cluster.members()) {
+        awaitVersion(member, NEWEST_VERSION);
+      }
+
+      replace(cluster, cluster.member(0), Server.LEASEHOLD, Server.LEASEHOLD);
+      replace(cluster, cluster.member(1), Server.FORMER, Server.LEASEHOLD);
+      replace(cluster, last, Server.LEASEHOLD, Server.FORMER);
+      move(cluster, load, Server.LEASEHOLD, last);
+      move(cluster, load, Server.FORMER, cluster.leader());
+
+      assertThat(writer.stop()).isGreaterThan(100);
+      for (MemberProcess member : cluster.members()) {
+        assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases);
+        writer.assertAllAreIn(member);
+      }
+    }
+  }
+
+  /** Replaces a member after the loss of its disk, and restarts it in the middle of that. */
+  private static void replace(
+      LoopbackCluster cluster, MemberProcess member, Server begins, Server ends) {
+    Path data = member.dataDirectory();
+    member.kill();
+    member.wipe();
+    member.runBy(begins);
+    member.start("--replace-member=true");
+    Conditions.await("it is on record", SOON, () -> Files.exists(data.resolve("recorded")));
+    member.kill();
+    member.runBy(ends);
+    cluster.startAgain(member);
+    Conditions.await("it votes", SOON, () -> !Files.exists(data.resolve("joining")));
+  }
+
+  @Test
+  void upgradeCanBeRolledBackUntilAllMembersAreUpgraded() throws Exception {
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.RELEASE_0_2, home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
         KeyWriter writer = new KeyWriter(cluster.members())) {
       List<Long> leases =
@@ -105,14 +147,14 @@ final class UpgradeIT {
       MemberProcess first = cluster.member(0);
       MemberProcess second = cluster.member(1);
       for (MemberProcess member : cluster.members()) {
-        awaitVersion(member, FORMER_VERSION);
+        awaitVersion(member, VERSION_OF_0_2);
       }
 
       move(cluster, load, Server.LEASEHOLD, first, second);
-      assertThat(MetricsPage.value(first, CLUSTER_VERSION)).isEqualTo(FORMER_VERSION);
+      assertThat(MetricsPage.value(first, CLUSTER_VERSION)).isEqualTo(VERSION_OF_0_2);
       assertThat(history(first).id()).as("a history ID while a member may go back").isZero();
 
-      move(cluster, load, Server.FORMER, second, first);
+      move(cluster, load, Server.RELEASE_0_2, second, first);
       move(cluster, load, Server.LEASEHOLD, first, second, cluster.member(2));
 
       for (MemberProcess member : cluster.members()) {
@@ -130,7 +172,7 @@ final class UpgradeIT {
       requests.awaitVote(joiner);
 
       assertThat(first.stop()).isZero();
-      first.runBy(Server.FORMER);
+      first.runBy(Server.RELEASE_0_2);
       first.start();
       assertThat(first.awaitExit()).as("exit code where it is too late to go back").isNotZero();
       first.runBy(Server.LEASEHOLD);
@@ -147,7 +189,7 @@ final class UpgradeIT {
 
   @Test
   void holdersAndWaitersOfBothReleasesKeepTheirPositionsThroughAnUpgrade() throws Exception {
-    try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.RELEASE_0_2, home);
         LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
       Hold holder = client.tryHold("job", Duration.ZERO, SOON).orElseThrow();
       List<CompletableFuture<Optional<Hold>>> waiters = new ArrayList<>();
@@ -210,7 +252,7 @@ final class UpgradeIT {
 
   private static ChildProcess formerLeasectl(LoopbackCluster cluster, String... arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String jars = Distribution.FORMER + "/lease-cli/target/dist/lib/*";
+    String jars = Distribution.RELEASE_0_2 + "/lease-cli/target/dist/lib/*";
     return ChildProcess.start(
         Map.of(),
         List.of(java, "-cp", jars, "io.leasehold.cli.Main", "--endpoints=" + cluster.endpoints()),

@@ -88,11 +88,11 @@ final class ChartIT {
   }
 
   @Test
-  void anUpgradeFromTheLastReleaseIsRefusedWhileAMemberIsDown() throws Exception {
+  void anUpgradeFromRelease02IsRefusedWhileAMemberIsDown() throws Exception {
     OptionalPrograms.assume(
-        Files.isDirectory(Distribution.FORMER),
-        "the last release is not built (tools/former-release)");
-    helm(Distribution.FORMER.resolve("deploy/helm/leasehold"));
+        Files.isDirectory(Distribution.RELEASE_0_2),
+        "release 0.2 is not built (tools/former-release)");
+    helm(Distribution.RELEASE_0_2.resolve("deploy/helm/leasehold"));
     awaitRollout(3);
     leasectl("put key kept");
 

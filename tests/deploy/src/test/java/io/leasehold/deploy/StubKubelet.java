@@ -176,7 +176,7 @@ final class StubKubelet implements AutoCloseable {
     return ChildProcess.start(
         variables,
         container.path("image").asText().endsWith(":0.2.0")
-            ? Distribution.formerCommand("256m", List.of())
+            ? Distribution.command(Distribution.RELEASE_0_2, "256m", List.of())
             : Distribution.command("256m", List.of()));
   }
 

@@ -4,6 +4,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Builds the command line that starts a member process, of the current build or of the last
@@ -22,34 +24,32 @@ public final class Distribution {
   /** Where {@code tools/former-release} builds the last release. */
   public static final Path FORMER = ROOT.resolve("target/former-release");
 
+  /** Where it builds the last release with a lower cluster version. */
+  public static final Path RELEASE_0_2 = ROOT.resolve("target/release-0.2");
+
+  /** By the root of a build. Found once, since it may take seconds: see the script. */
+  private static final Map<Path, List<String>> JVM_ARGUMENTS = new ConcurrentHashMap<>();
+
   /** Returns the command of a member's JVM with the given heap and server arguments. */
   public static List<String> command(String heap, List<String> arguments) {
-    return command(JvmArguments.OF_A_MEMBER, heap, arguments);
+    return command(ROOT, heap, arguments);
   }
 
   /** As {@link #command}, for a member of the last release. */
   public static List<String> formerCommand(String heap, List<String> arguments) {
-    return command(FormerJvmArguments.OF_A_MEMBER, heap, arguments);
+    return command(FORMER, heap, arguments);
   }
 
-  private static List<String> command(List<String> jvm, String heap, List<String> arguments) {
+  /** As {@link #command}, for a member of the release that was built in a directory. */
+  public static List<String> command(Path build, String heap, List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(HOME, "bin", "java").toString());
     command.add("-Xmx" + heap);
     command.add(System.getProperty("leasehold.member.jit", "-XX:TieredStopAtLevel=4"));
-    command.addAll(jvm);
+    command.addAll(JVM_ARGUMENTS.computeIfAbsent(build, root -> jvmArguments(root, HOME)));
     command.add("io.leasehold.server.Main");
     command.addAll(arguments);
     return command;
-  }
-
-  /** Found once, since it may take seconds: see the script. */
-  private static final class JvmArguments {
-    static final List<String> OF_A_MEMBER = jvmArguments(ROOT, HOME);
-  }
-
-  private static final class FormerJvmArguments {
-    static final List<String> OF_A_MEMBER = jvmArguments(FORMER, HOME);
   }
 
   /** Returns the arguments with which a JDK runs a member; the class path comes last. */

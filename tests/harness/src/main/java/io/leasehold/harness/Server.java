@@ -24,6 +24,14 @@ public enum Server {
     }
   },
 
+  /** Release 0.2, which that script builds too. */
+  RELEASE_0_2 {
+    @Override
+    List<String> command(String heap, List<String> arguments) {
+      return Distribution.command(Distribution.RELEASE_0_2, heap, arguments);
+    }
+  },
+
   /** Debian's {@code etcd-server}; the service of that name need not run. */
   ETCD {
     @Override

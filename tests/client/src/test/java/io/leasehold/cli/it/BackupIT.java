@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests backup and restore of whole clusters, and recovery from the loss of a majority. */
 @Timeout(400)
@@ -78,10 +80,12 @@ final class BackupIT {
     }
   }
 
-  /** The file was made by {@code tools/released-data}. */
-  @Test
-  void backupOfTheLastReleaseIsRestoredWhole() {
-    Path file = Distribution.ROOT.resolve("tests/client/src/test/resources/released/0.2.0.db");
+  /** The files were made by {@code tools/released-data}. */
+  @ParameterizedTest
+  @CsvSource({"0.2.0, 4", "0.3.0, 5"})
+  void backupOfAReleaseIsRestoredWhole(String release, int leases) {
+    Path file =
+        Distribution.ROOT.resolve("tests/client/src/test/resources/released/" + release + ".db");
     try (LoopbackCluster cluster =
             LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"), "256m", 1);
         LeaseClient root = LeaseClient.builder(cluster.endpoints()).user("root", "secret").build();
@@ -96,7 +100,7 @@ final class BackupIT {
       assertThatThrownBy(() -> count(web, "history")).hasMessageContaining("permission denied");
       assertThat(root.keys().get(Bytes.of("history")).orElseThrow().value().text())
           .isEqualTo("value 20");
-      assertThat(root.leases().list()).containsExactlyInAnyOrder(1L, 2L, 3L, -5L);
+      assertThat(root.leases().list()).hasSize(leases).contains(1L, 2L, 3L, -5L);
       assertThat(root.cluster().members()).hasSize(1);
       assertThat(root.keys().put(Bytes.of("next"), Bytes.empty())).isGreaterThan(BUMP_MIN);
       assertThat(
