@@ -1,6 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.raft.state.StateCopy;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,22 @@ public interface ReplicaMaintenance {
    * this does not wait for the apply thread, which may hang.
    */
   boolean leadsInRaft();
+
+  /**
+   * Returns whether the leader in {@link ReplicatedLog#leadership} still sends heartbeats to this
+   * member.
+   */
+  boolean followsLeader();
+
+  /** Returns why this member withholds its vote; null if it does not. */
+  default @Nullable String withheldVote() {
+    return null;
+  }
+
+  /** Returns the current refusals between this member and other processes, one line each. */
+  default List<String> refusals() {
+    return List.of();
+  }
 
   /** Returns how many entries this member knows to be committed, and has not applied yet. */
   default long backlog() {
@@ -59,7 +76,11 @@ public interface ReplicaMaintenance {
    * The position of an entry in the log. Of two logs, the one whose last entry has the higher term,
    * or in the same term the higher index, holds all that was committed in either.
    */
-  record LogPosition(long term, long index) {}
+  record LogPosition(long term, long index) {
+    public boolean isBefore(LogPosition other) {
+      return term < other.term || (term == other.term && index < other.index);
+    }
+  }
 
   /**
    * A point-in-time status.

@@ -26,6 +26,7 @@
 #include <unistd.h>
 
 #define PAGE_BYTES 4096
+#define STEP_MICROS 50000
 
 /* In the order of the harness's ControlPage.Field. */
 struct page {
@@ -238,9 +239,11 @@ static int hinder(int descriptor) {
     return 0;
   }
   if (delay_micros > 0) {
-    struct timespec delay = {delay_micros / 1000000, delay_micros % 1000000 * 1000};
     count(&page->syncs_delayed);
-    nanosleep(&delay, NULL);
+    /* In steps, so that a sync returns when its disk is healed. */
+    for (int64_t left = delay_micros; left > 0 && page->sync_delay_micros != 0; left -= STEP_MICROS) {
+      usleep(left < STEP_MICROS ? left : STEP_MICROS);
+    }
   }
   if (error != 0) {
     count(&page->syncs_refused);

@@ -361,12 +361,9 @@ public final class DataDirectory implements AutoCloseable {
     return Files.exists(root.resolve(RECORDED_FILE));
   }
 
-  /**
-   * Records that the previous identity has lost its vote, and that this directory is registered
-   * instead.
-   */
-  public void markReplacementOnRecord() throws DataDirectoryException {
-    mark(RECORDED_FILE, true);
+  /** Returns the file that {@link VotingRight#markRecorded} writes. */
+  Path recordedFile() {
+    return root.resolve(RECORDED_FILE);
   }
 
   /** Records that the member has become a voter, or that its replacement was refused. */

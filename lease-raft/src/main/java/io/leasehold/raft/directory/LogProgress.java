@@ -18,6 +18,12 @@ public interface LogProgress {
 
   long appliedIndex();
 
+  /** Returns whether a write of the log or the vote waits for the disk. */
+  boolean isWriting();
+
+  /** Returns how long the latest sync took; 0 before the first. */
+  long syncMicros();
+
   /** Returns whether everything is applied that the log held when it was opened. */
   boolean isReplayed();
 

@@ -11,9 +11,12 @@ import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.node.NodeInternals;
 import io.leasehold.raft.jraft.node.RaftNode;
 import io.leasehold.raft.jraft.snapshot.SnapshotTrigger;
+import io.leasehold.raft.member.Refusals;
 import io.leasehold.raft.propose.ProposalBatcher;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.storage.db.RocksSettings;
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ReplicaMaintenance} with JRaft's node and the store. */
@@ -24,7 +27,9 @@ record JraftMaintenance(
     EngineHealth health,
     SnapshotTrigger snapshotTrigger,
     ProposalBatcher proposals,
-    ClusterIdentity cluster)
+    ClusterIdentity cluster,
+    Supplier<@Nullable String> reasonWithheld,
+    Refusals peerRefusals)
     implements ReplicaMaintenance {
   @Override
   public void defragment() {
@@ -61,6 +66,21 @@ record JraftMaintenance(
   @Override
   public boolean leadsInRaft() {
     return node.isLeader();
+  }
+
+  @Override
+  public boolean followsLeader() {
+    return leadership.followsLeader();
+  }
+
+  @Override
+  public @Nullable String withheldVote() {
+    return reasonWithheld.get();
+  }
+
+  @Override
+  public List<String> refusals() {
+    return peerRefusals.current();
   }
 
   @Override

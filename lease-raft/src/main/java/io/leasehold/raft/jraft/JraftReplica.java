@@ -29,6 +29,7 @@ import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DiskSpace;
+import io.leasehold.raft.directory.VotingRight;
 import io.leasehold.raft.jraft.apply.AppliedWaiters;
 import io.leasehold.raft.jraft.apply.CommittedKeyChanges;
 import io.leasehold.raft.jraft.apply.EntryAppender;
@@ -46,6 +47,7 @@ import io.leasehold.raft.jraft.lead.LessorLifecycle;
 import io.leasehold.raft.jraft.lead.ReadBarrier;
 import io.leasehold.raft.jraft.log.StorageFault;
 import io.leasehold.raft.jraft.log.TermTracker;
+import io.leasehold.raft.jraft.node.NodeInternals;
 import io.leasehold.raft.jraft.node.RaftNode;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.rpc.AppendListener;
@@ -61,6 +63,7 @@ import io.leasehold.raft.jraft.voters.Voters;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
 import io.leasehold.raft.leaderlease.VoteWindow;
+import io.leasehold.raft.member.Refusals;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.VoterChanges;
 import io.leasehold.raft.propose.ProposalBatcher;
@@ -132,6 +135,8 @@ public final class JraftReplica implements Replica, ReplicatedLog {
       RaftMemberConfig config,
       Roster roster,
       DataDirectory directory,
+      VotingRight votingRight,
+      Refusals refusals,
       Environment environment,
       ScheduledExecutorService timer,
       Executor workers,
@@ -144,13 +149,15 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     NanoClock clock = environment.clock();
 
     long electionNanos = config.electionTimeoutMillis() * 1_000_000L;
-    TermTracker terms = new TermTracker();
+    TermTracker terms = new TermTracker(clock);
     this.stickiness = new LeaderStickiness(clock, VoteWindow.longest(electionNanos), electionNanos);
     this.lease =
         new LeaderLease(
             clock, terms::term, config.usesLeaderLease(), new VoteWindow(electionNanos));
     StorageFault fault = new StorageFault(directory.raftMeta());
-    this.node = new RaftNode(config, directory, terms, fault, workers, clock, observer::logWritten);
+    this.node =
+        new RaftNode(
+            config, directory, votingRight, terms, fault, workers, clock, observer::logWritten);
     this.proposals = new ProposalBatcher(appender, this::entryMillis);
     this.commitNotices = new CommitIndexNotifier(ownPeer(), observableIndex, proposals);
     this.leadership =
@@ -185,8 +192,9 @@ public final class JraftReplica implements Replica, ReplicatedLog {
             node::get,
             workers,
             timer,
-            (int) (config.electionTimeoutMillis() * LeadershipTransfer.ANSWER_SHARE),
-            this::appliedIndex);
+            this::voteMillis,
+            () -> node.index(NodeInternals::lastIndex),
+            () -> propose(Command.SetClusterVersion.noOp(), terms.term(), result -> {}));
     this.health =
         new EngineHealth(
             progress(),
@@ -264,7 +272,16 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     ClusterIdentity cluster = roster.own().cluster();
     this.state = new JraftState(local, stateMachine, directory, cluster.formerClusterId());
     this.maintenance =
-        new JraftMaintenance(node, state, leadership, health, snapshotTrigger, proposals, cluster);
+        new JraftMaintenance(
+            node,
+            state,
+            leadership,
+            health,
+            snapshotTrigger,
+            proposals,
+            cluster,
+            () -> votingRight.reasonWithheld(progress().heldIndex(), voters.names()),
+            refusals);
   }
 
   @Override
@@ -288,6 +305,11 @@ public final class JraftReplica implements Replica, ReplicatedLog {
 
   public LeaderLease leaderLease() {
     return lease;
+  }
+
+  /** Returns how long the answer to a vote request may take. */
+  public int voteMillis() {
+    return node.voteTimeout().millis();
   }
 
   private int clusterVersion() {
@@ -331,7 +353,14 @@ public final class JraftReplica implements Replica, ReplicatedLog {
       throws RaftStartException {
     links.registerProcessor(new ReadIndexProcessor(readBarrier));
     Node started =
-        node.start(ownPeer(), founders, stateMachine, links, options, this::transferLeadership);
+        node.start(
+            ownPeer(),
+            founders,
+            stateMachine,
+            state::members,
+            links,
+            options,
+            this::transferLeadership);
     electionTuner.start(started);
     links.onLeaderDisconnected(electionTuner::leaderDisconnected);
     links.reportSpace(space::isShort);

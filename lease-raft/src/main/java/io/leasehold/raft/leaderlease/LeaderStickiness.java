@@ -124,6 +124,11 @@ public final class LeaderStickiness {
     }
   }
 
+  /** Returns whether a vote would be considered now. */
+  public boolean mayGrantPreVote() {
+    return !abstains.getAsBoolean() && !assumesLiveLeader();
+  }
+
   /** Returns whether this member may request votes or pre-votes for {@code term}. */
   public boolean mayAskForVotes(long term, boolean preVote) {
     return !abstains.getAsBoolean() && (isSuccessor(term, preVote) || !assumesLiveLeader());

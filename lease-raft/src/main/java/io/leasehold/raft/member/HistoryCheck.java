@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognises a member of another history, and stops this member if it is the one that must not run.
+ * Recognises a member of another history, and stops this member if its own founding was a mistake.
  *
  * <p>Founders with empty directories found the cluster again. The real cluster then has their names
  * on record under other identities, while they have never seen its members. That asymmetry shows
@@ -69,18 +69,12 @@ final class HistoryCheck {
     if (!differ && !(knowsAnother && isStranger && !recorded.equals(REMOVED) && hasFounded())) {
       return null;
     }
-    if (knowsAnother
-        && isStranger
-        && progress.isReplayed()
-        && (view.hasLeader() || !isDeliberate())) {
-      stopAsMistaken(peer);
-    } else if (knowsAnother && progress.isOpen() && view.hasLeader() && !hasLeader()) {
-      quarantine.stop(
-          String.format(
-              "belongs to another history than member %s at %s, whose cluster has a leader and"
-                  + " knows %s with another data directory; check --data-dir, or move this one"
-                  + " aside and start the member once with --replace-member",
-              peer.name(), PeerAddress.shown(peer.peerUrl()), roster.own().name()));
+    if (knowsAnother && peer.addresses(roster.own().raftAddress()) && isUnfinishedFounding()) {
+      if (isStranger && progress.isReplayed()) {
+        stopAsMistaken(peer);
+      } else if (view.hasLeader() && !hasLeader()) {
+        quarantine.stop(peer.supersedes(roster.own().name()));
+      }
     }
     return String.format(
         "members %s and %s belong to different histories, which were founded or restored separately",
@@ -107,7 +101,11 @@ final class HistoryCheck {
         peer.view().recipient().equals(label(roster.own().name()))
             && !List.of("", REMOVED, directory.identity()).contains(peer.view().recordedIdentity());
     boolean beganEmpty = roster.own().cluster().origin().isEmpty();
-    if (isExpected && beganEmpty && isStranger(peer) && hasFounded() && !isDeliberate()) {
+    if (isExpected
+        && beganEmpty
+        && isStranger(peer)
+        && progress.isReplayed()
+        && isUnfinishedFounding()) {
       stopAsMistaken(peer);
       return true;
     }
@@ -134,17 +132,22 @@ final class HistoryCheck {
   }
 
   private boolean hasFounded() {
-    return progress.isReplayed() && !roster.own().isAdded() && !directory.isReplacementOnRecord();
+    return progress.isReplayed() && isFounder();
+  }
+
+  private boolean isFounder() {
+    return !roster.own().isAdded() && !directory.isReplacementOnRecord();
   }
 
   /**
-   * Returns whether several members, and all founders among them, have joined this history. A
-   * forgotten member of an older one must not stop such a cluster.
+   * Returns whether this member is a lone founder, or one of a founding that a founder never
+   * joined. No other member stops on one peer's word.
    */
-  private boolean isDeliberate() {
-    List<MemberRecord> records = state.members();
-    return records.size() > 1
-        && roster.own().cluster().raftAddresses().values().stream()
-            .noneMatch(founder -> recordedIdentity(founder).isEmpty());
+  private boolean isUnfinishedFounding() {
+    return progress.isOpen()
+        && isFounder()
+        && (state.members().size() <= 1
+            || roster.own().cluster().raftAddresses().values().stream()
+                .anyMatch(founder -> recordedIdentity(founder).isEmpty()));
   }
 }

@@ -62,6 +62,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
     /** Returns the identity of its data directory. */
     String identity();
+
+    long appliedIndex();
   }
 
   /**
@@ -389,7 +391,14 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     } else if (onRecord && (votes || (isLearner && request.getRunning()))) {
       answer(answers, Result.DONE, "member " + name + (votes ? " votes" : " receives the log"));
     } else if (onRecord && !request.getRunning()) {
-      answer(answers, Result.ON_RECORD, "member " + name + " may start");
+      answer(
+          answers,
+          RegisterReply.newBuilder()
+              .setResult(Result.ON_RECORD)
+              .setDetail("member " + name + " may start")
+              .setRecordTerm(term)
+              .setRecordIndex(self.appliedIndex())
+              .build());
     } else if (onRecord) {
       LOG.info("adding member {} to the voters", name);
       voterChanges.addVoter(name, why -> changed(answers, "adding " + name, why));

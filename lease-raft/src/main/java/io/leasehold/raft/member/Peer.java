@@ -1,5 +1,6 @@
 package io.leasehold.raft.member;
 
+import io.leasehold.net.PeerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,18 @@ public record Peer(
     int version,
     long addedId,
     View view) {
+
+  /** Returns false if the call was meant for another member than the one with this Raft address. */
+  boolean addresses(PeerAddress member) {
+    return called == null || called.equals(member.toString());
+  }
+
+  /** Returns why a member stops whose name this peer's history has given to another directory. */
+  public String supersedes(String ownName) {
+    return String.format(
+        "belongs to another history than member %s at %s, whose cluster has a leader and knows %s with another data directory; check --data-dir and the peers' addresses. If that cluster is the right one, move this directory aside, keep it, and start the member once with --replace-member",
+        name, PeerAddress.shown(peerUrl), ownName);
+  }
 
   /**
    * The part of a declaration that changes while a member runs. Earlier releases send only the last

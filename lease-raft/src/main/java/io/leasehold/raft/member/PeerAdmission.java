@@ -8,7 +8,7 @@ import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.LogProgress;
 import io.leasehold.raft.directory.Quarantine;
-import io.leasehold.raft.directory.ShortLog;
+import io.leasehold.raft.directory.VotingRight;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ public final class PeerAdmission implements PeerGuard {
   private final InboundLinks links;
   private final HistoryCheck histories;
   private final Quarantine quarantine;
-  private final ShortLog shortLog;
+  private final VotingRight votingRight;
 
   /** By Raft address. */
   private final Map<PeerAddress, Admitted> admitted = new ConcurrentHashMap<>();
@@ -61,7 +61,7 @@ public final class PeerAdmission implements PeerGuard {
       LogProgress progress,
       InboundLinks links,
       Quarantine quarantine,
-      ShortLog shortLog) {
+      VotingRight votingRight) {
     this.directory = directory;
     this.roster = roster;
     this.log = log;
@@ -70,7 +70,7 @@ public final class PeerAdmission implements PeerGuard {
     this.links = links;
     this.histories = new HistoryCheck(directory, roster, log, state, progress, quarantine);
     this.quarantine = quarantine;
-    this.shortLog = shortLog;
+    this.votingRight = votingRight;
   }
 
   @Override
@@ -125,7 +125,7 @@ public final class PeerAdmission implements PeerGuard {
                       : new AtomicLong(),
                   records));
       if (claimsMore(peer)) {
-        shortLog.wasKnownUpTo(peer.view().durableIndex());
+        votingRight.wasKnownUpTo(peer.view().durableIndex());
       }
     }
     return why;
@@ -158,9 +158,8 @@ public final class PeerAdmission implements PeerGuard {
     if (outdated != null) {
       return outdated;
     }
-    String called = peer.called();
-    if (called != null && !called.equals(roster.own().raftAddress().toString())) {
-      return "this is member " + roster.own().name() + ", not " + called;
+    if (!peer.addresses(roster.own().raftAddress())) {
+      return "this is member " + roster.own().name() + ", not " + peer.called();
     }
     String foreign = otherHistory(peer);
     if (foreign != null) {
@@ -204,7 +203,11 @@ public final class PeerAdmission implements PeerGuard {
 
   @Override
   public RaftFrame.Builder stamp(RaftFrame.Builder frame) {
-    return frame.setHistory(directory.history()).setDurableIndex(progress.durableIndex());
+    return frame
+        .setHistory(directory.history())
+        .setDurableIndex(progress.durableIndex())
+        .setWriting(progress.isWriting())
+        .setSyncMicros(progress.syncMicros());
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.leasehold.core.member.Membership;
+import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.net.tls.PeerTls;
 import io.leasehold.raft.net.PeerConnection;
@@ -26,6 +27,7 @@ public final class PeerChannels implements PeerNetwork, AutoCloseable {
   private final PeerRoutes routes;
   private final ClientInterceptor identity;
   private final PeerTls tls;
+  private final NanoClock clock;
 
   /** Keyed by the member's Raft address. */
   @GuardedBy("itself")
@@ -37,12 +39,18 @@ public final class PeerChannels implements PeerNetwork, AutoCloseable {
    * @param own where this member's own peer port is reached
    */
   public PeerChannels(
-      Roster roster, PeerAddress own, PeerRoutes routes, ClientInterceptor identity, PeerTls tls) {
+      Roster roster,
+      PeerAddress own,
+      PeerRoutes routes,
+      ClientInterceptor identity,
+      PeerTls tls,
+      NanoClock clock) {
     this.roster = roster;
     this.own = own;
     this.routes = routes;
     this.identity = identity;
     this.tls = tls;
+    this.clock = clock;
   }
 
   @Override
@@ -63,11 +71,18 @@ public final class PeerChannels implements PeerNetwork, AutoCloseable {
     }
   }
 
+  /** As {@link PeerConnection#refused}. */
+  public void refused(String memberName) {
+    if (channel(memberName) instanceof PeerConnection connection) {
+      connection.refused();
+    }
+  }
+
   private PeerConnection connect(PeerAddress peer) {
     // No route leads from a member to itself.
     PeerRoutes way = peer.equals(roster.own().raftAddress()) ? self -> own : routes;
     PeerConnection connection =
-        new PeerConnection(peer, way, PeerIdentity.addressedTo(peer, identity), tls);
+        new PeerConnection(peer, way, PeerIdentity.addressedTo(peer, identity), tls, clock);
     if (isClosed) {
       connection.close();
     }

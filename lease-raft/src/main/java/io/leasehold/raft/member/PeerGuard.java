@@ -31,7 +31,7 @@ public interface PeerGuard {
   /** Returns the cluster version that the other members must understand. */
   int requiredVersion();
 
-  /** Adds this member's history and durable index to a frame. */
+  /** Adds this member's history and the state of its disk to a frame. */
   RaftFrame.Builder stamp(RaftFrame.Builder frame);
 
   /**

@@ -53,11 +53,12 @@ public final class PeerIdentity {
   private static final int HEX = 16;
 
   private final String cluster;
-  private final MemberIdentity member;
+  private final Roster roster;
   private final String identity;
   private final int electionTimeoutMillis;
   private final String peerUrl;
   private final PeerGuard guard;
+  private final Refusals refusals;
 
   /**
    * Creates the identity of one member.
@@ -66,13 +67,15 @@ public final class PeerIdentity {
    * @param own its peer address
    */
   public PeerIdentity(
-      MemberIdentity member,
+      Roster roster,
       String identity,
       int electionTimeoutMillis,
       PeerAddress own,
-      PeerGuard guard) {
-    this.cluster = String.format(Locale.ROOT, "%016x", member.cluster().id());
-    this.member = member;
+      PeerGuard guard,
+      Refusals refusals) {
+    this.cluster = String.format(Locale.ROOT, "%016x", roster.own().cluster().id());
+    this.roster = roster;
+    this.refusals = refusals;
     this.identity = identity;
     this.electionTimeoutMillis = electionTimeoutMillis;
     this.peerUrl = own.url();
@@ -90,8 +93,9 @@ public final class PeerIdentity {
           @Override
           public void start(Listener<A> listener, Metadata headers) {
             String called = headers.get(CALLED);
-            declare(headers, called == null ? null : PeerAddress.parse(called));
-            super.start(new CheckedResponse<>(call, listener), headers);
+            PeerAddress recipient = called == null ? null : PeerAddress.parse(called);
+            declare(headers, recipient);
+            super.start(new CheckedResponse<>(call, recipient, listener), headers);
           }
         };
       }
@@ -101,11 +105,14 @@ public final class PeerIdentity {
   /** Ends a call before its first response message if the guard objects to the called member. */
   private final class CheckedResponse<A> extends SimpleForwardingClientCallListener<A> {
     private final ClientCall<?, A> call;
+    private final @Nullable PeerAddress recipient;
     private @Nullable String objection;
 
-    CheckedResponse(ClientCall<?, A> call, ClientCall.Listener<A> listener) {
+    CheckedResponse(
+        ClientCall<?, A> call, @Nullable PeerAddress recipient, ClientCall.Listener<A> listener) {
       super(listener);
       this.call = call;
+      this.recipient = recipient;
     }
 
     @Override
@@ -113,6 +120,9 @@ public final class PeerIdentity {
       Peer called = peerOf(headers); // an earlier release declares nothing
       objection = called == null ? null : guard.objection(called);
       if (objection == null) {
+        if (called != null && recipient != null) {
+          refusals.accepted(callsTo(recipient));
+        }
         super.onHeaders(headers);
       } else {
         call.cancel(objection, null);
@@ -128,12 +138,24 @@ public final class PeerIdentity {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      Peer refusing = peerOf(trailers);
-      if (refusing != null) {
-        String unused = guard.otherHistory(refusing); // this member may be the one to stop
+      Status result = objection == null ? status : refusal(objection);
+      if (recipient != null && result.getCode() == Status.Code.FAILED_PRECONDITION) {
+        refusals.refused(callsTo(recipient), String.valueOf(result.getDescription()));
+        Peer refusing = peerOf(trailers);
+        if (refusing != null && recipient.equals(guard.raftAddressOf(refusing))) {
+          String unused = guard.otherHistory(refusing); // this member may be the one to stop
+        }
       }
-      super.onClose(objection == null ? status : refusal(objection), trailers);
+      super.onClose(result, trailers);
     }
+  }
+
+  private String callsTo(PeerAddress recipient) {
+    return "calls to " + roster.nameOf(recipient);
+  }
+
+  private static String callsFrom(Peer caller) {
+    return "calls from " + caller.name() + " at " + PeerAddress.shown(caller.peerUrl());
   }
 
   /**
@@ -172,10 +194,12 @@ public final class PeerIdentity {
         if (!cluster.equals(headers.get(CLUSTER))) {
           boolean unused = guard.yieldsToOtherCluster(caller);
           String why = ClusterIdentity.mismatch(caller.name(), headers.get(CLUSTER), cluster);
+          refusals.refused(callsFrom(caller), why);
           return refuse(call, why, null);
         }
         String why = guard.objection(caller);
         if (why != null) {
+          refusals.refused(callsFrom(caller), why);
           return refuse(call, why, caller);
         }
         admitted.accept(caller);
@@ -218,7 +242,8 @@ public final class PeerIdentity {
   private <Q> ServerCall.Listener<Q> refuse(
       ServerCall<Q, ?> call, String why, @Nullable Peer caller) {
     Metadata trailers = new Metadata();
-    if (caller != null) {
+    // A caller of release 0.3 would take the declaration for that of the member it meant.
+    if (caller != null && caller.addresses(roster.own().raftAddress())) {
       declare(trailers, guard.raftAddressOf(caller));
     }
     call.close(refusal(why), trailers);
@@ -230,6 +255,7 @@ public final class PeerIdentity {
   }
 
   private void declare(Metadata headers, @Nullable PeerAddress recipient) {
+    MemberIdentity member = roster.own();
     Peer.View view = guard.viewFor(recipient);
     headers.put(CLUSTER, cluster);
     headers.put(NAME, member.name());
@@ -249,7 +275,8 @@ public final class PeerIdentity {
     headers.put(RECIPIENT, view.recipient());
   }
 
-  private static @Nullable Peer peerOf(Metadata headers) {
+  /** Returns the declaration in headers or trailers; null if there is none. */
+  public static @Nullable Peer peerOf(Metadata headers) {
     String name = headers.get(NAME);
     String declared = headers.get(IDENTITY);
     if (name == null || declared == null) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TwinFinder {
   /** A process that has answered. */
-  record Twin(String url, boolean isConfirmed) {}
+  public record Twin(String url, boolean isConfirmed) {}
 
   private final long clusterId;
   private final long process;
@@ -36,7 +36,7 @@ public final class TwinFinder {
   }
 
   /** Returns the number that distinguishes this process from every other; never 0. */
-  long process() {
+  public long process() {
     return process;
   }
 
@@ -45,7 +45,7 @@ public final class TwinFinder {
    *
    * @param other a process that does not count, since several URLs may lead to it
    */
-  CompletableFuture<@Nullable Twin> find(
+  public CompletableFuture<@Nullable Twin> find(
       @Nullable String url, String name, String identity, long other, long timeoutMillis) {
     CompletableFuture<@Nullable Twin> found = new CompletableFuture<>();
     if (url == null || url.isEmpty()) {
@@ -96,7 +96,7 @@ public final class TwinFinder {
   }
 
   /** Returns why a copy of a data directory must stop. */
-  static String copyOf(String name, Twin twin) {
+  public static String copyOf(String name, Twin twin) {
     return String.format(
         "it is a copy of the data directory of member %s, which runs at %s",
         name, PeerAddress.shown(twin.url()));

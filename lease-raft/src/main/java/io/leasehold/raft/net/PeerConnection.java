@@ -10,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.net.tls.PeerTls;
 
@@ -26,11 +27,7 @@ public final class PeerConnection extends Channel implements AutoCloseable {
   private final PeerTls tls;
   private volatile Dialled dialled;
 
-  /**
-   * Whether the member at this address rejected a call, as it does when the call is meant for
-   * another member.
-   */
-  private volatile boolean isRefused;
+  private final Redial redial;
 
   private boolean isClosed;
 
@@ -40,7 +37,12 @@ public final class PeerConnection extends Channel implements AutoCloseable {
    * @param peer the member's Raft address
    */
   public PeerConnection(
-      PeerAddress peer, PeerRoutes routes, ClientInterceptor identity, PeerTls tls) {
+      PeerAddress peer,
+      PeerRoutes routes,
+      ClientInterceptor identity,
+      PeerTls tls,
+      NanoClock clock) {
+    this.redial = new Redial(clock);
     this.peer = peer;
     this.routes = routes;
     this.identity = identity;
@@ -61,11 +63,11 @@ public final class PeerConnection extends Channel implements AutoCloseable {
       return;
     }
     Dialled current = dialled;
+    boolean isRefused = redial.takeIfDue();
     if (isRefused || PeerChannel.hasFailed(current.channel())) {
-      isRefused = false;
       routes.notReached(peer, current.address());
       PeerAddress next = routes.toward(peer);
-      if (!next.equals(current.address())) {
+      if (isRefused || !next.equals(current.address())) {
         dialled = dial(next, identity, tls);
         current.channel().shutdownNow();
         return;
@@ -82,6 +84,11 @@ public final class PeerConnection extends Channel implements AutoCloseable {
         super.start(new RefusalListener<>(listener), headers);
       }
     };
+  }
+
+  /** Reconnects soon, because the process at this address is not the member. */
+  public void refused() {
+    redial.refused();
   }
 
   @Override
@@ -103,7 +110,7 @@ public final class PeerConnection extends Channel implements AutoCloseable {
     @Override
     public void onClose(Status status, Metadata trailers) {
       if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
-        isRefused = true;
+        refused();
       }
       super.onClose(status, trailers);
     }

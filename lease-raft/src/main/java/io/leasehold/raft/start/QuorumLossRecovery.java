@@ -11,6 +11,7 @@ import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DataDirectoryException;
 import io.leasehold.raft.directory.RestoredFolder;
+import io.leasehold.raft.directory.VotingRight;
 import io.leasehold.raft.jraft.OfflineLogReplay;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.state.StateSource;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,6 +142,18 @@ public final class QuorumLossRecovery implements AutoCloseable {
   /** Returns the names of all members that vote, and of this one. */
   public Set<String> names() {
     return raftAddresses.keySet();
+  }
+
+  /** Returns why this member would withhold its vote if it were started; null if it would not. */
+  public @Nullable String withheldVote() throws RaftStartException {
+    try {
+      VotingRight right = new VotingRight(directory);
+      boolean hasJoined = !directory.isJoining() && right.acceptsConfiguration(0, members());
+      return right.reasonWithheld(
+          Math.max(lastIndex(), appliedIndex), hasJoined ? names() : Set.of());
+    } catch (DataDirectoryException e) {
+      throw new RaftStartException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** Returns the member records, sorted by name. */

@@ -28,23 +28,24 @@ import io.leasehold.raft.directory.DataDirectoryException;
 import io.leasehold.raft.directory.LogProgress;
 import io.leasehold.raft.directory.MemberIdentity;
 import io.leasehold.raft.directory.Quarantine;
-import io.leasehold.raft.directory.ShortLog;
+import io.leasehold.raft.directory.VotingRight;
+import io.leasehold.raft.join.ClusterJoin;
+import io.leasehold.raft.join.MembershipClient;
+import io.leasehold.raft.join.OtherClusterException;
 import io.leasehold.raft.jraft.JraftReplica;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.PeerLinkContext;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
-import io.leasehold.raft.member.ClusterJoin;
 import io.leasehold.raft.member.InboundLinks;
 import io.leasehold.raft.member.LeaderMemberChanges;
 import io.leasehold.raft.member.MemberChangeService;
-import io.leasehold.raft.member.MembershipClient;
 import io.leasehold.raft.member.MembershipService;
-import io.leasehold.raft.member.OtherClusterException;
 import io.leasehold.raft.member.Peer;
 import io.leasehold.raft.member.PeerAddressBook;
 import io.leasehold.raft.member.PeerAdmission;
 import io.leasehold.raft.member.PeerChannels;
 import io.leasehold.raft.member.PeerIdentity;
+import io.leasehold.raft.member.Refusals;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.RoutedMemberChanges;
 import io.leasehold.raft.member.SettingsCheck;
@@ -106,7 +107,8 @@ public final class RaftMember implements AutoCloseable {
   private final InboundLinks inbound = new InboundLinks();
   private final JraftReplica replica;
   private final Quarantine quarantine;
-  private final ShortLog shortLog;
+  private final VotingRight votingRight;
+  private final Refusals refusals;
   private final PeerAdmission admission;
   private final PeerIdentity identity;
   private final PeerAddressBook addresses;
@@ -134,6 +136,7 @@ public final class RaftMember implements AutoCloseable {
     this.directory = directory;
     NanoClock clock = environment.clock();
 
+    this.refusals = new Refusals(clock);
     AtomicReference<@Nullable JraftReplica> opened = new AtomicReference<>();
     this.roster = new Roster(member, config.initialCluster(), () -> memberships(opened.get()));
     try {
@@ -141,9 +144,19 @@ public final class RaftMember implements AutoCloseable {
       // Written before the directory's identity: without this file only the initial addresses are
       // valid.
       ClusterFile.write(directory.root(), member);
-      this.shortLog = new ShortLog(directory);
+      this.votingRight = new VotingRight(directory);
       this.replica =
-          new JraftReplica(config, roster, directory, environment, timer, workers, observer, fatal);
+          new JraftReplica(
+              config,
+              roster,
+              directory,
+              votingRight,
+              refusals,
+              environment,
+              timer,
+              workers,
+              observer,
+              fatal);
 
     } catch (DataDirectoryException | InterruptedException | RuntimeException e) {
       release();
@@ -152,23 +165,32 @@ public final class RaftMember implements AutoCloseable {
     opened.set(replica);
     this.traffic = new PeerTraffic(peer -> observerOf(roster.at(peer), observer));
     LogProgress log = replica.progress();
-    replica.stickiness().abstainWhile(() -> shortLog.isShort(log));
+    replica.stickiness().abstainWhile(() -> votingRight.isShort(log));
     this.quarantine = new Quarantine(directory, fatal, workers);
     this.admission =
         new PeerAdmission(
-            directory, roster, replica.log(), replica.state(), log, inbound, quarantine, shortLog);
+            directory,
+            roster,
+            replica.log(),
+            replica.state(),
+            log,
+            inbound,
+            quarantine,
+            votingRight);
     this.identity =
         new PeerIdentity(
-            member,
+            roster,
             directory.identity(),
             config.electionTimeoutMillis(),
             config.ownAddress(),
-            admission);
+            admission,
+            refusals);
     this.addresses =
         new PeerAddressBook(
             config.initialCluster(), roster, environment.routes(), replica.state()::members);
     this.channels =
-        new PeerChannels(roster, config.ownAddress(), addresses, identity.clientInterceptor(), tls);
+        new PeerChannels(
+            roster, config.ownAddress(), addresses, identity.clientInterceptor(), tls, clock);
     this.changes =
         new LeaderMemberChanges(replica, roster, replica::isCaughtUp, clock, timer, workers);
     this.members =
@@ -275,11 +297,12 @@ public final class RaftMember implements AutoCloseable {
                 directory.identity(),
                 twins,
                 tls.dialsTls(),
-                channels::channel,
+                channels,
                 newChannels,
                 addresses::reported),
             replica.log(),
             log,
+            votingRight,
             quarantine,
             environment.clock());
     List<BindableService> forMembers = new ArrayList<>(peerServices);
@@ -299,7 +322,7 @@ public final class RaftMember implements AutoCloseable {
             forMembers);
     Pulse pulse = new Pulse(timer, config.electionTimeoutMillis());
     pulse.every(RECONNECT_MILLIS, channels::skipBackoff);
-    new PeriodicCheck(workers, () -> shortLog.isChanged(log), () -> shortLog.persist(log))
+    new PeriodicCheck(workers, () -> votingRight.isChanged(log), () -> votingRight.persist(log))
         .start(pulse, RECONNECT_MILLIS);
 
     boolean isFounder = join.awaitAdmission();
@@ -319,7 +342,8 @@ public final class RaftMember implements AutoCloseable {
             environment.clock(),
             timer,
             workers,
-            config.electionTimeoutMillis() * 1_000_000L);
+            config.electionTimeoutMillis() * 1_000_000L,
+            replica::voteMillis);
     replica.start(
         isFounder ? roster.own().cluster().raftAddresses().values() : List.of(),
         links,

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Relays TCP traffic to one member's peer port and injects faults. Other members use the relay as
@@ -24,6 +25,7 @@ public final class FaultyLink implements AutoCloseable {
   private volatile int targetPort;
   private volatile boolean refusing;
   private boolean stalled;
+  private final AtomicLong bytesLeft = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean closed;
 
   public FaultyLink(int targetPort) throws IOException {
@@ -52,6 +54,15 @@ public final class FaultyLink implements AutoCloseable {
     cut();
   }
 
+  /** As {@link #refuse}, once so many more bytes have passed. */
+  public void refuseAfter(long bytes) {
+    bytesLeft.set(bytes);
+  }
+
+  public boolean isRefusing() {
+    return refusing;
+  }
+
   /** Holds all bytes back without closing anything, until healed. */
   public void stall() {
     synchronized (stickiness) {
@@ -61,6 +72,7 @@ public final class FaultyLink implements AutoCloseable {
 
   /** Ends refusing and stalling. */
   public void heal() {
+    bytesLeft.set(Long.MAX_VALUE);
     refusing = false;
     synchronized (stickiness) {
       stalled = false;
@@ -118,6 +130,9 @@ public final class FaultyLink implements AutoCloseable {
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         awaitOpen();
         out.write(buffer, 0, read);
+        if (bytesLeft.addAndGet(-read) < 0) {
+          refuse();
+        }
       }
     } catch (IOException | InterruptedException e) {
       // Closed by a member, or by the test.

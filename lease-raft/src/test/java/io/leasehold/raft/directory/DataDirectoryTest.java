@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.time.RandomSource;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -222,7 +223,7 @@ class DataDirectoryTest {
     try (DataDirectory directory = open()) {
       directory.markJoining();
       directory.establish();
-      directory.markReplacementOnRecord();
+      new VotingRight(directory).markRecorded(new LogPosition(2, 9));
     }
     assertThatThrownBy(() -> DataDirectory.open(dir(), "n1", 5, RANDOM))
         .hasMessageContaining("belongs to cluster");

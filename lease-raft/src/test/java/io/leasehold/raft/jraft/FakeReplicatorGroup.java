@@ -5,7 +5,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.common.reflect.Reflection;
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.raft.jraft.rpc.DiskReport;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +20,11 @@ public final class FakeReplicatorGroup {
   private final ArrayDeque<RpcResponseClosure<AppendEntriesResponse>> answers = new ArrayDeque<>();
   private final List<AppendEntriesRequest> notices = new ArrayList<>();
   private boolean failsNext;
+
+  /** What every follower reports. */
+  public long durableIndex;
+
+  public int version = ClusterVersion.NEWEST;
 
   public Replicators replicators() {
     return new Replicators(
@@ -32,7 +40,22 @@ public final class FakeReplicatorGroup {
               heartbeat((PeerId) arguments[0], answer);
               return null;
             }),
-        (follower, request) -> notice(request));
+        new Replicators.Links() {
+          @Override
+          public void sendOneWay(Endpoint follower, AppendEntriesRequest request) {
+            notice(request);
+          }
+
+          @Override
+          public int version(Endpoint follower) {
+            return version;
+          }
+
+          @Override
+          public DiskReport disk(Endpoint peer) {
+            return new DiskReport(durableIndex, false, 0);
+          }
+        });
   }
 
   private void notice(AppendEntriesRequest request) {

@@ -32,6 +32,7 @@ public final class HealthChecks {
           "process",
           "serving",
           "progress",
+          "vote",
           LEADER,
           "data_corruption",
           NON_LEARNER,
@@ -86,6 +87,7 @@ public final class HealthChecks {
         switch (name) {
           case "serving" -> isStopping.getAsBoolean() ? "the member is stopping" : null;
           case "progress" -> replica.maintenance().stall();
+          case "vote" -> replica.maintenance().withheldVote();
           case LEADER -> replica.log().leadership().leader() == null ? "no leader is known" : null;
           case "data_corruption" ->
               replica.state().alarms().stream().anyMatch(raised -> raised.alarm() == Alarm.CORRUPT)

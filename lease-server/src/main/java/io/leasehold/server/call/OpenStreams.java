@@ -117,8 +117,17 @@ public final class OpenStreams {
     all.forEach(stream -> stream.cut(why));
   }
 
+  /** Ends every stream that needs this member to apply the log. */
+  void cutAllButRenewals(EtcdError why) {
+    all.stream().filter(stream -> !stream.carriesRenewals()).forEach(stream -> stream.cut(why));
+  }
+
   /** A stream that any thread can abort. */
   public interface OpenStream {
     void cut(EtcdError why);
+
+    default boolean carriesRenewals() {
+      return false;
+    }
   }
 }

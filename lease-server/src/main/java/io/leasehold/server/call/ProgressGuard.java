@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
  * Sends clients to other members while this one cannot apply what is committed: its disk hangs, or
  * it replays a long log after its start. A waiter here would never learn that it holds the lock.
  *
- * <p>Calls about the cluster itself go on, since repairs need them. A stalled leader refuses
- * nothing: it renews leases from memory, and gives way if another member can lead. Any thread.
+ * <p>Calls about the cluster itself go on, since repairs need them. So do renewals while this
+ * member can forward them: every disk may hang at once. A stalled leader refuses nothing: it renews
+ * leases from memory, and gives way if another member can lead. Any thread.
  */
 public final class ProgressGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressGuard.class);
@@ -44,11 +45,15 @@ public final class ProgressGuard implements ServerInterceptor {
           KVGrpc.SERVICE_NAME,
           WatchGrpc.SERVICE_NAME,
           LeaseGrpc.SERVICE_NAME,
-          RenewalsGrpc.SERVICE_NAME,
           LockGrpc.SERVICE_NAME,
           LocksGrpc.SERVICE_NAME,
           ElectionGrpc.SERVICE_NAME,
           InsightGrpc.getEventsMethod().getFullMethodName());
+
+  private static final Set<String> RENEWALS =
+      Set.of(
+          LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName(),
+          RenewalsGrpc.getRenewBatchMethod().getFullMethodName());
 
   private final ReplicaMaintenance maintenance;
   private final BooleanSupplier hasCaughtUp;
@@ -101,8 +106,11 @@ public final class ProgressGuard implements ServerInterceptor {
       wasRefusing = refuses;
       changed.run();
     }
-    if (refuses) {
-      streams.cutAll(EtcdError.FELL_BEHIND); // each time, for those that were just being opened
+    // Each time, for the streams that were just being opened.
+    if (refusesRenewals()) {
+      streams.cutAll(EtcdError.FELL_BEHIND);
+    } else if (refuses) {
+      streams.cutAllButRenewals(EtcdError.FELL_BEHIND);
     }
   }
 
@@ -115,13 +123,25 @@ public final class ProgressGuard implements ServerInterceptor {
     return isReplaying() || (wasRefusing && maintenance.stall() != null);
   }
 
+  private boolean refuses(MethodDescriptor<?, ?> method) {
+    String name = method.getFullMethodName();
+    return RENEWALS.contains(name)
+        ? refusesRenewals()
+        : refuses()
+            && (GUARDED.contains(name)
+                || GUARDED.contains(String.valueOf(method.getServiceName())));
+  }
+
+  /** Returns whether renewals are refused too. */
+  public boolean refusesRenewals() {
+    return refuses() && !(hasCaughtUp.getAsBoolean() && maintenance.followsLeader());
+  }
+
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
     MethodDescriptor<Q, A> method = call.getMethodDescriptor();
-    if (refuses()
-        && (GUARDED.contains(method.getFullMethodName())
-            || GUARDED.contains(String.valueOf(method.getServiceName())))) {
+    if (refuses(method)) {
       boolean isWrite =
           KVGrpc.SERVICE_NAME.equals(method.getServiceName())
               && !method.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName());

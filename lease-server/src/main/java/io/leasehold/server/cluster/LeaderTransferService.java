@@ -24,8 +24,9 @@ public final class LeaderTransferService extends LeaderTransferGrpc.LeaderTransf
       observer.onNext(BeginTransferResponse.getDefaultInstance());
       observer.onCompleted();
     } else {
+      // Between members, FAILED_PRECONDITION refuses an identity, and closes the connection.
       observer.onError(
-          Status.FAILED_PRECONDITION
+          Status.ABORTED
               .withDescription("this member is not the leader for term " + request.getTerm())
               .asRuntimeException());
     }

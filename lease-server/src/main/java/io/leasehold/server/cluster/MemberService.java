@@ -140,6 +140,7 @@ public final class MemberService extends MembersGrpc.MembersImplBase {
             .setLastTerm(last.term())
             .setLastIndex(last.index())
             .setAppliedIndex(replica.maintenance().status().appliedIndex())
+            .setWithheldVote(Objects.requireNonNullElse(replica.maintenance().withheldVote(), ""))
             .setLeader(Objects.requireNonNullElse(replica.log().leadership().leader(), ""))
             .build());
   }

@@ -152,7 +152,7 @@ public final class KeepAliveFrames extends FrameFilter {
   private boolean isServedHere(Http2Headers headers) {
     return KeepAliveHeaders.isOrdinary(headers)
         && KeepAliveHeaders.knowsHistory(headers, bypassed.history())
-        && !bypassed.progress().refuses()
+        && !bypassed.progress().refusesRenewals()
         && !(KeepAliveHeaders.requiresLeader(headers) && bypassed.requireLeader().refuses());
   }
 

@@ -149,6 +149,11 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
   }
 
   @Override
+  public final boolean carriesRenewals() {
+    return true;
+  }
+
+  @Override
   public final void cut(EtcdError why) {
     end(why.status());
     ended();

@@ -244,6 +244,11 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   }
 
   @Override
+  public boolean carriesRenewals() {
+    return true;
+  }
+
+  @Override
   public void cut(EtcdError why) {
     sender.fail(why.status());
     ended();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.server.fake.FakeReplica;
 import io.leasehold.server.fake.KeepAliveClient;
@@ -29,16 +30,25 @@ final class ProgressGuardTest {
   }
 
   @Test
-  void stalledFollowerEndsItsStreamsAndRefusesNewOnesUntilItRecovers() throws Exception {
+  void stalledFollowerServesOnlyRenewalsUntilItRecovers() throws Exception {
     try (TestCluster cluster = TestCluster.start("n1", "n2", "n3")) {
       WatchClient waiter = WatchClient.open(cluster.channel("n2"));
       waiter.created(WatchClient.key("lock", 0));
+      long lease =
+          cluster
+              .leases("n2")
+              .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())
+              .getID();
+      KeepAliveClient holder = KeepAliveClient.open(cluster.channel("n2"));
+      assertThat(holder.renew(lease)).isEqualTo(60);
 
       cluster.replica("n1").stall("the disk is stalled");
       cluster.replica("n2").stall("the disk is stalled");
 
       assertThat(waiter.end().getDescription()).isEqualTo(EtcdError.FELL_BEHIND.text());
-      assertThat(KeepAliveClient.open(cluster.channel("n2")).end().getDescription())
+      assertThat(holder.renew(lease)).isEqualTo(60);
+      assertThat(KeepAliveClient.open(cluster.channel("n2")).renew(lease)).isEqualTo(60);
+      assertThat(WatchClient.open(cluster.channel("n2")).end().getDescription())
           .isEqualTo(EtcdError.BEHIND.text());
       assertThat(health(cluster, "n2")).isEqualTo(ServingStatus.NOT_SERVING);
       assertThat(cluster.maintenance("n2").status(StatusRequest.getDefaultInstance()).getLeader())
@@ -52,6 +62,10 @@ final class ProgressGuardTest {
       }
       assertThat(cluster.put("n1", "a leader", "goes on")).isPositive();
 
+      cluster.elect(null);
+      assertThat(holder.end().getDescription()).isEqualTo(EtcdError.FELL_BEHIND.text());
+
+      cluster.elect("n1");
       cluster.replica("n2").stall(null);
       assertThat(cluster.put("n2", "key", "value")).isPositive();
     }

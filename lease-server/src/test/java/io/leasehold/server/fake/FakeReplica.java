@@ -541,6 +541,11 @@ public final class FakeReplica
   }
 
   @Override
+  public boolean followsLeader() {
+    return !leadership.isLeader() && leadership.leader() != null;
+  }
+
+  @Override
   public long revision() {
     return revision;
   }

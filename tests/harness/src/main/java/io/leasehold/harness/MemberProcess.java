@@ -38,6 +38,7 @@ public final class MemberProcess implements Reachable, AutoCloseable {
   private final Path log;
   private final String heap;
   private final List<String> arguments;
+  private final List<String> jvmOptions = new ArrayList<>();
   private volatile ManagedChannel channel;
   private final ServerProcess process;
 
@@ -115,6 +116,11 @@ public final class MemberProcess implements Reachable, AutoCloseable {
     arguments.addAll(List.of(flag, value));
   }
 
+  /** Has the member resolve host names by a file, which may change, from its next start on. */
+  public void resolveBy(Path hosts) {
+    jvmOptions.add("-Djdk.net.hosts.file=" + hosts);
+  }
+
   /** Returns the value of a flag that the member has. */
   public String setting(String flag) {
     return arguments.get(valueAt(flag));
@@ -132,7 +138,9 @@ public final class MemberProcess implements Reachable, AutoCloseable {
   public void start(String... further) {
     List<String> all = new ArrayList<>(arguments);
     all.addAll(List.of(further));
-    process.start(server.command(heap, all));
+    List<String> command = new ArrayList<>(server.command(heap, all));
+    command.addAll(1, jvmOptions);
+    process.start(command);
     channel.resetConnectBackoff();
   }
 

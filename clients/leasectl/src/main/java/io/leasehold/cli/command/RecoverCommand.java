@@ -12,6 +12,7 @@ import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.text.Words;
 import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.start.QuorumLossRecovery;
 import io.leasehold.raft.time.SecureRandomSource;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,6 +134,7 @@ final class RecoverCommand {
 
         Done. Make sure that the other members are stopped, then start %s with its usual settings; it will serve clients
         immediately. Start the other members one at a time, each with an empty data directory and --replace-member true.
+        Move their old directories aside, and keep them until the cluster is healthy.
         Every member needs --initial-cluster-token %s, as before.
         The old data is in %s; delete it once the cluster is healthy.
         """
@@ -208,7 +211,7 @@ final class RecoverCommand {
     return null;
   }
 
-  private void requireNoMajority() {
+  private void requireNoMajority() throws RaftStartException {
     for (LogResponse other : running) {
       if (!other.getLeader().isEmpty()) {
         throw failed(
@@ -216,25 +219,41 @@ final class RecoverCommand {
                 + " is the leader, so the cluster has a quorum and needs no recovery");
       }
     }
+    int votes = countVote(survivor.name(), Objects.requireNonNullElse(survivor.withheldVote(), ""));
+    for (LogResponse other : running) {
+      votes += countVote(other.getMember(), other.getWithheldVote());
+    }
     int members = survivor.names().size();
-    if (running.size() + 1 > members / 2) {
+    if (votes > members / 2) {
       throw failed(
           "no recovery is needed: start %s, and a quorum (%d of %d) will be running"
-              .formatted(survivor.name(), running.size() + 1, members));
+              .formatted(survivor.name(), votes, members));
     }
   }
 
+  /** Returns 1 for a member that votes; otherwise prints why it does not, and returns 0. */
+  private int countVote(String name, String withheld) {
+    if (withheld.isEmpty()) {
+      return 1;
+    }
+    call.print(name + " does not vote: " + withheld + "\n");
+    return 0;
+  }
+
   private void requireMostKnown() {
+    String newest = survivor.name();
+    LogPosition last = new LogPosition(survivor.lastTerm(), survivor.lastIndex());
     for (LogResponse other : running) {
-      boolean knowsMore =
-          other.getLastTerm() > survivor.lastTerm()
-              || (other.getLastTerm() == survivor.lastTerm()
-                  && other.getLastIndex() > survivor.lastIndex());
-      if (knowsMore) {
-        throw failed(
-            "%s has a newer log; stop it, and run this command on its data directory instead"
-                .formatted(other.getMember()));
+      LogPosition its = new LogPosition(other.getLastTerm(), other.getLastIndex());
+      if (last.isBefore(its)) {
+        newest = other.getMember();
+        last = its;
       }
+    }
+    if (!newest.equals(survivor.name())) {
+      throw failed(
+          "%s has a newer log; stop it, and run this command on its data directory instead"
+              .formatted(newest));
     }
   }
 }

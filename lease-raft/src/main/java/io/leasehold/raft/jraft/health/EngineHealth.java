@@ -11,6 +11,7 @@ import io.leasehold.raft.jraft.lead.LeadershipTransfer;
 import io.leasehold.raft.jraft.node.NodeInternals;
 import io.leasehold.raft.jraft.node.RaftNode;
 import io.leasehold.raft.jraft.node.RaftSettings;
+import io.leasehold.raft.jraft.rpc.DiskReport;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.jraft.voters.MembershipSteps;
@@ -18,10 +19,11 @@ import io.leasehold.raft.jraft.voters.Voters;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.time.PeriodicCheck;
 import io.leasehold.raft.time.Pulse;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,7 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
   private final LeadershipTransfer transfer;
   private final CommitIndexNotifier commitNotices;
   private final StallMonitor stalls;
-  private final LongSupplier stateIndex;
+  private final NodeProgress own;
   private final int electionTimeoutMillis;
   private final PeriodicCheck watchdog;
   private volatile @Nullable Replicators replicators;
@@ -60,7 +62,7 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
     this.leadership = leadership;
     this.transfer = transfer;
     this.commitNotices = progress.commitNotices();
-    this.stateIndex = progress.applied();
+    this.own = progress;
     this.electionTimeoutMillis = electionTimeoutMillis;
     this.stalls =
         new StallMonitor(
@@ -78,7 +80,9 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
 
   public void start(Pulse pulse, RaftLinkService inbound) {
     links = inbound;
-    inbound.ignoreWhile(stalls::isDiskHanging);
+    node.voteTimeout()
+        .includePeers(() -> otherDisks().mapToLong(DiskReport::syncMicros).max().orElse(0));
+    inbound.spareDiskWhile(stalls::isDiskHanging);
     watchdog.start(pulse, Math.max(1, electionTimeoutMillis / LeaderWatchdog.CHECKS_PER_ELECTION));
   }
 
@@ -98,7 +102,7 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
 
   /** JRaft's index moves only after a whole replay; the state's omits changes of configuration. */
   private long appliedIndex() {
-    return Math.max(stateIndex.getAsLong(), node.index(NodeInternals::appliedIndex));
+    return Math.max(own.appliedIndex(), node.index(NodeInternals::appliedIndex));
   }
 
   /** Without a leader, the entries that this log lacks cannot be expected. */
@@ -137,7 +141,7 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
             .filter(peer -> by != null && by.version(peer) >= ClusterVersion.HISTORIES)
             .filter(peer -> !heard.contains(RaftSettings.address(peer)))
             .toList();
-    return silent.size() > (others.size() + 1) / 2 ? silent : List.of();
+    return silent.size() >= majority() ? silent : List.of();
   }
 
   @Override
@@ -146,8 +150,44 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
   }
 
   @Override
+  public long lastIndex() {
+    return node.index(NodeInternals::lastIndex);
+  }
+
+  @Override
+  public long durableIndex() {
+    return own.durableIndex();
+  }
+
+  @Override
+  public long durableIndexOfMajority() {
+    return otherDisks()
+        .map(DiskReport::durableIndex)
+        .sorted(Comparator.reverseOrder())
+        .skip(majority() - 1L)
+        .findFirst()
+        .orElse(0L);
+  }
+
+  @Override
+  public boolean waitsForDisks() {
+    Replicators by = replicators;
+    long idle = otherDisks().filter(disk -> !disk.isWriting()).count() + (own.isWriting() ? 0 : 1);
+    return idle < majority() || (by != null && by.isSendingSnapshot());
+  }
+
+  private Stream<DiskReport> otherDisks() {
+    Replicators by = replicators;
+    return by == null ? Stream.empty() : by.disks(voters.others());
+  }
+
+  private int majority() {
+    return (voters.others().size() + 1) / 2 + 1;
+  }
+
+  @Override
   public boolean hasUncommittedEntries() {
-    return node.index(NodeInternals::lastIndex) > node.index(NodeInternals::committedIndex);
+    return lastIndex() > node.index(NodeInternals::committedIndex);
   }
 
   @Override
@@ -158,7 +198,12 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
 
   @Override
   public void transferLeadership(List<PeerId> candidates) {
-    boolean unused = transfer.start(candidates.isEmpty() ? voters.others() : candidates);
+    boolean unused = transfer.start(candidates);
+  }
+
+  @Override
+  public void yieldToMajority() {
+    boolean unused = transfer.start(voters.others(), majority());
   }
 
   @Override

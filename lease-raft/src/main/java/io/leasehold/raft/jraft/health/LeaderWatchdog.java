@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A majority cannot connect to it, and so cannot forward requests. Followers ping their
  *       leader to show that they can.
- *   <li>Its disk hangs, or it applies nothing.
- *   <li>Entries wait, and its commit index stands still.
+ *   <li>Its disk hangs or it applies nothing, while a majority without it goes on.
+ *   <li>Its commit index stands still, although the entries wait for no disk.
  * </ul>
  *
  * <p>It counts checks instead of time, so a pause of this process proves nothing. One thread checks
@@ -31,7 +31,12 @@ final class LeaderWatchdog {
   /** Three election timeouts. */
   private static final int STANDSTILL_CHECKS = 12;
 
-  /** The patience doubles while elections do not help, as when a follower copies a snapshot. */
+  /**
+   * Two election timeouts: a pause or a long apply never ends on all members at the same moment.
+   */
+  private static final int OVERTAKEN_CHECKS = 8;
+
+  /** The patience doubles while elections do not help. */
   private static final int STANDSTILL_CHECKS_MAX = STANDSTILL_CHECKS << 5;
 
   /** What the watchdog sees and does. */
@@ -48,13 +53,30 @@ final class LeaderWatchdog {
 
     boolean isStalled();
 
+    /** Returns the index of the last entry, synced or not. */
+    long lastIndex();
+
+    /** Returns the index up to which this member has synced and applied the log. */
+    long durableIndex();
+
+    /** Returns the durable index that a majority without this member has reached; 0 for none. */
+    long durableIndexOfMajority();
+
     boolean hasUncommittedEntries();
+
+    /** Returns whether a commit may be waiting for this member's disk or for those of followers. */
+    boolean waitsForDisks();
 
     /** Returns a number that changes when an entry is committed or a follower catches up. */
     long progress();
 
-    /** Starts to transfer leadership to one of these voters, or to any if there is none. */
+    /** Starts to transfer leadership to one of these voters. */
     void transferLeadership(List<PeerId> candidates);
+
+    /**
+     * Starts to transfer leadership, provided that a majority without this member still goes on.
+     */
+    void yieldToMajority();
 
     /** Steps down without a successor, which a transfer would need to receive the whole log. */
     void stepDown();
@@ -63,10 +85,13 @@ final class LeaderWatchdog {
   private final Engine engine;
   private int checksAsFollower;
   private int unreachable;
-  private int stalled;
+  private int overtaken;
   private int standstill;
   private int patience = STANDSTILL_CHECKS;
   private long progress;
+
+  /** The last index when this member last tried to yield. */
+  private long yieldedIndex;
 
   LeaderWatchdog(Engine engine) {
     this.engine = engine;
@@ -79,9 +104,10 @@ final class LeaderWatchdog {
     List<PeerId> silent = isLeader ? engine.silentMajority() : List.of();
     long progressNow = engine.progress();
     unreachable = silent.isEmpty() ? 0 : unreachable + 1;
-    stalled = isLeader && isStalled ? stalled + 1 : 0;
+    overtaken = isLeader && isOvertaken() ? overtaken + 1 : 0;
     boolean isWaiting = isLeader && engine.hasUncommittedEntries();
-    standstill = isWaiting && progressNow == progress ? standstill + 1 : 0;
+    boolean isUnexplained = isWaiting && !isStalled && !engine.waitsForDisks();
+    standstill = isUnexplained && progressNow == progress ? standstill + 1 : 0;
     progress = progressNow;
     if (!isLeader) {
       if (checksAsFollower++ % CHECKS_PER_PING == 0) {
@@ -91,9 +117,11 @@ final class LeaderWatchdog {
       LOG.warn("giving up leadership: a majority cannot connect to this member's peer port");
       unreachable = 0;
       engine.transferLeadership(silent);
-    } else if (stalled % STANDSTILL_CHECKS == 1) {
-      engine.transferLeadership(List.of());
-    } else if (standstill >= patience && !isStalled) {
+    } else if (isStalled && overtaken >= OVERTAKEN_CHECKS) {
+      overtaken = 0;
+      yieldedIndex = engine.lastIndex();
+      engine.yieldToMajority();
+    } else if (standstill >= patience) {
       LOG.warn("giving up leadership: entries are waiting, but none is being committed");
       standstill = 0;
       patience = Math.min(2 * patience, STANDSTILL_CHECKS_MAX);
@@ -101,5 +129,12 @@ final class LeaderWatchdog {
     } else if (!isWaiting) {
       patience = STANDSTILL_CHECKS;
     }
+  }
+
+  /** A majority that has failed to take over counts again once it has made further progress. */
+  private boolean isOvertaken() {
+    long others = engine.durableIndexOfMajority();
+    return others > engine.durableIndex()
+        && (others > yieldedIndex || others >= engine.lastIndex());
   }
 }

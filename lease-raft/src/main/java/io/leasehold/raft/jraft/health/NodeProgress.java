@@ -32,6 +32,16 @@ public record NodeProgress(RaftNode node, LongSupplier applied, CommitIndexNotif
   }
 
   @Override
+  public boolean isWriting() {
+    return node.pendingWrite() != 0;
+  }
+
+  @Override
+  public long syncMicros() {
+    return node.syncMicros();
+  }
+
+  @Override
   public boolean isReplayed() {
     return isOpen()
         && Math.max(appliedIndex(), node.index(NodeInternals::appliedIndex))

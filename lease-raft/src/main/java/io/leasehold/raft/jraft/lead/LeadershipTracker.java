@@ -37,6 +37,7 @@ public final class LeadershipTracker {
   private final LeaderStickiness stickiness;
   private final LongSupplier currentTerm;
   private final BooleanSupplier leadsByNode;
+  private final long electionNanos;
   private final HeartbeatRounds rounds;
   private final AtomicBoolean isRenewing = new AtomicBoolean();
   private final List<Consumer<Leadership>> listeners = new CopyOnWriteArrayList<>();
@@ -62,6 +63,7 @@ public final class LeadershipTracker {
     this.stickiness = stickiness;
     this.currentTerm = currentTerm;
     this.leadsByNode = leadsByNode;
+    this.electionNanos = electionTimeoutMillis * 1_000_000L;
     this.rounds =
         new HeartbeatRounds(() -> lease.begin(ledTerm()), workers, timer, electionTimeoutMillis);
   }
@@ -98,6 +100,14 @@ public final class LeadershipTracker {
     Leadership known = leadership;
     // Until it learns of a leader, a newly started member reports its persisted term.
     return known.term() == 0 ? new Leadership(currentTerm.getAsLong(), null, false) : known;
+  }
+
+  /** As {@link io.leasehold.raft.ReplicaMaintenance#followsLeader}. */
+  public boolean followsLeader() {
+    Leadership known = leadership;
+    return known.leader() != null
+        && stickiness.wasLastContactedIn(known.term())
+        && stickiness.silenceNanos() < electionNanos;
   }
 
   public @Nullable Lessor lessor() {

@@ -5,16 +5,20 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.raft.jraft.rpc.DiskReport;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,43 +26,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership to a follower that answers a heartbeat now: the candidate with the longest
- * log.
+ * Transfers leadership to the first candidate that syncs and applies an entry appended for this
+ * purpose.
  *
- * <p>JRaft would choose by what it has sent, which says nothing about a follower that is down, and
- * a transfer to one costs the cluster an election timeout without a leader. Any thread.
+ * <p>JRaft would choose by what it has sent, which says nothing about a follower that is down or
+ * stalled. A transfer to one stops renewals until the log works again. Any thread.
  */
 public final class LeadershipTransfer {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
-  /** Fraction of the election timeout to wait for candidates' responses. */
-  public static final double ANSWER_SHARE = 0.5;
+  /** Between the heartbeats that ask a candidate for its durable index. */
+  private static final long POLL_MILLIS = 5;
 
   private final Supplier<@Nullable Node> node;
   private final Executor workers;
   private final ScheduledExecutorService timer;
-  private final int answerMillis;
-  private final LongSupplier appliedIndex;
+  private final IntSupplier answerMillis;
+  private final LongSupplier lastIndex;
+  private final Runnable proposeNoOp;
   private volatile @Nullable Replicators replicators;
 
   /**
    * @param node supplies no node while this member is not participating in Raft
    * @param workers may wait for JRaft's locks
-   * @param answerMillis a candidate that has not answered by then counts as down
-   * @param appliedIndex this member's applied index; a candidate whose log reaches it is chosen
-   *     without waiting for slower ones
+   * @param answerMillis how long candidates may take
+   * @param lastIndex of this member's log, synced or not
    */
   public LeadershipTransfer(
       Supplier<@Nullable Node> node,
       Executor workers,
       ScheduledExecutorService timer,
-      int answerMillis,
-      LongSupplier appliedIndex) {
+      IntSupplier answerMillis,
+      LongSupplier lastIndex,
+      Runnable proposeNoOp) {
     this.node = node;
     this.workers = workers;
     this.timer = timer;
     this.answerMillis = answerMillis;
-    this.appliedIndex = appliedIndex;
+    this.lastIndex = lastIndex;
+    this.proposeNoOp = proposeNoOp;
   }
 
   /** Sets the replicators that send heartbeats to followers. */
@@ -67,22 +73,25 @@ public final class LeadershipTransfer {
   }
 
   /**
-   * Starts to look for a live candidate, and transfers leadership to it.
+   * Starts to look for a candidate that makes progress, and transfers leadership to it.
    *
    * @return false when this member does not lead, or there is no candidate
    */
   public boolean start(List<PeerId> candidates) {
+    return start(candidates, 1);
+  }
+
+  /** As {@link #start(List)}, but only if so many candidates make progress. */
+  public boolean start(List<PeerId> candidates, int needed) {
     Node current = node.get();
     Replicators by = replicators;
-    if (current == null || by == null || candidates.isEmpty() || !current.isLeader(false)) {
+    if (current == null || by == null || candidates.size() < needed || !current.isLeader(false)) {
       return false;
     }
-    Search search = new Search(current, candidates.size(), appliedIndex.getAsLong());
-    search.overdue =
-        timer.schedule(() -> execute(search::decide), answerMillis, TimeUnit.MILLISECONDS);
-    for (PeerId candidate : candidates) {
-      execute(() -> ask(by, candidate, search));
-    }
+    Search search = new Search(current, by, needed);
+    execute(proposeNoOp);
+    later(search::end, answerMillis.getAsInt());
+    candidates.forEach(candidate -> execute(() -> search.ask(candidate)));
     return true;
   }
 
@@ -118,88 +127,88 @@ public final class LeadershipTransfer {
     }
   }
 
-  private void ask(Replicators by, PeerId candidate, Search search) {
+  private void later(Runnable task, long millis) {
     try {
-      by.sendHeartbeat(
-          candidate,
-          new RpcResponseClosureAdapter<AppendEntriesResponse>() {
-            @Override
-            public void run(Status status) {
-              AppendEntriesResponse response = getResponse();
-              // Success is not required: a heartbeat that overtakes entries is rejected.
-              boolean isAlive = status.isOk() && response != null && response.hasLastLogIndex();
-              search.answered(candidate, isAlive ? response.getLastLogIndex() : Search.DOWN);
-            }
-          });
-    } catch (RuntimeException e) {
-      LOG.warn("cannot send a heartbeat to {}", candidate, e);
-      search.answered(candidate, Search.DOWN);
+      var unused = timer.schedule(() -> execute(task), millis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("stopping: leadership is not transferred");
     }
   }
 
-  /** Collects the candidates' responses and picks the successor. */
+  /** Polls the candidates' durable indexes and picks the successor. Worker threads. */
   private final class Search {
-    private static final long DOWN = -1;
-
     private final Node leader;
-    private final long enough;
-    private volatile @Nullable ScheduledFuture<?> overdue;
+    private final Replicators by;
+    private final int needed;
+    private final long newIndex = lastIndex.getAsLong() + 1;
+    private final Map<PeerId, Long> durableIndexes = new ConcurrentHashMap<>();
+    private final AtomicBoolean isOver = new AtomicBoolean();
 
-    @GuardedBy("this")
-    private int outstanding;
-
-    @GuardedBy("this")
-    private long longestLog = DOWN;
-
-    @GuardedBy("this")
-    private @Nullable PeerId best;
-
-    @GuardedBy("this")
-    private boolean isDecided;
-
-    Search(Node leader, int candidates, long enough) {
+    Search(Node leader, Replicators by, int needed) {
       this.leader = leader;
-      this.enough = enough;
-      this.outstanding = candidates;
+      this.by = by;
+      this.needed = needed;
     }
 
-    void answered(PeerId candidate, long lastLogIndex) {
-      synchronized (this) {
-        outstanding--;
-        if (lastLogIndex > longestLog) {
-          longestLog = lastLogIndex;
-          best = candidate;
-        }
-        if (outstanding > 0 && longestLog < enough) {
-          return;
-        }
+    void ask(PeerId candidate) {
+      if (!leader.isLeader(false)) {
+        isOver.set(true);
       }
-      // JRaft may hold its locks here.
-      execute(this::decide);
-    }
-
-    private void decide() {
-      PeerId successor;
-      synchronized (this) {
-        if (isDecided) {
-          return;
-        }
-        isDecided = true;
-        successor = best;
-      }
-      ScheduledFuture<?> pending = overdue;
-      if (pending != null) {
-        pending.cancel(false);
-      }
-      if (successor == null) {
-        LOG.warn("cannot transfer leadership: no other voter is responding");
+      if (isOver.get()) {
         return;
       }
-      Status status = leader.transferLeadershipTo(successor);
-      LOG.info(
-          "transferring leadership to {}: {}",
-          successor,
-          status.isOk() ? "started" : status.getErrorMsg());
+      try {
+        by.sendHeartbeat(
+            candidate,
+            new RpcResponseClosureAdapter<AppendEntriesResponse>() {
+              @Override
+              public void run(Status status) {
+                // JRaft may hold its locks here.
+                execute(() -> answered(candidate, status.isOk() ? getResponse() : null));
+              }
+            });
+      } catch (RuntimeException e) {
+        LOG.warn("cannot send a heartbeat to {}", candidate, e);
+      }
+    }
+
+    private void answered(PeerId candidate, @Nullable AppendEntriesResponse response) {
+      if (response == null) {
+        durableIndexes.remove(candidate);
+        return;
+      }
+      // Release 0.2 reports no durable index.
+      durableIndexes.put(
+          candidate,
+          by.version(candidate) < ClusterVersion.HISTORIES
+              ? response.getLastLogIndex()
+              : by.disks(List.of(candidate)).mapToLong(DiskReport::durableIndex).sum());
+      transferIfReached(newIndex);
+      later(() -> ask(candidate), POLL_MILLIS);
+    }
+
+    /** A leader that cannot append the new entry accepts candidates that have its whole log. */
+    void end() {
+      transferIfReached(lastIndex.getAsLong());
+      if (isOver.compareAndSet(false, true)) {
+        LOG.warn(
+            "cannot transfer leadership: too few other voters are responding and making progress");
+      }
+    }
+
+    private void transferIfReached(long index) {
+      List<PeerId> ready =
+          durableIndexes.entrySet().stream()
+              .filter(durable -> durable.getValue() >= index)
+              .map(Map.Entry::getKey)
+              .toList();
+      if (ready.size() >= needed && isOver.compareAndSet(false, true)) {
+        Status status = leader.transferLeadershipTo(ready.get(0));
+        LOG.info(
+            "transferring leadership to {}: {}",
+            ready.get(0),
+            status.isOk() ? "started" : status.getErrorMsg());
+      }
     }
   }
 }

@@ -1,21 +1,46 @@
 package io.leasehold.raft.jraft.log;
 
+import io.leasehold.core.time.NanoClock;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
- * Shows other threads whether a synced write is in progress, and which one. One thread writes at a
- * time.
+ * Shows other threads whether a synced write is in progress, and how long the last one took. One
+ * thread writes at a time.
  */
 public final class DiskWrite {
   /** Odd during a write. */
   private final AtomicLong count = new AtomicLong();
 
-  void begin() {
-    count.incrementAndGet();
+  private final NanoClock clock;
+  private volatile long endedNanos;
+  private volatile long lastNanos;
+
+  public DiskWrite(NanoClock clock) {
+    this.clock = clock;
+    this.endedNanos = clock.nanoTime();
   }
 
-  void end() {
+  /** Runs a write, and returns its result. */
+  <T> T run(Supplier<T> write) {
+    long begunNanos = clock.nanoTime();
     count.incrementAndGet();
+    try {
+      return write.get();
+    } finally {
+      count.incrementAndGet();
+      endedNanos = clock.nanoTime();
+      lastNanos = endedNanos - begunNanos;
+    }
+  }
+
+  /** Returns how long the last write took; 0 before the first. */
+  public long lastNanos() {
+    return lastNanos;
+  }
+
+  public boolean endedAfter(DiskWrite other) {
+    return endedNanos - other.endedNanos > 0;
   }
 
   /** Returns the number of the write in progress; 0 if there is none. */

@@ -6,7 +6,8 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 import io.leasehold.core.state.StateStoreException;
-import java.util.function.BooleanSupplier;
+import io.leasehold.core.time.NanoClock;
+import java.util.function.Supplier;
 
 /**
  * Records each new term before JRaft persists it, so the current term can be read without JRaft's
@@ -16,8 +17,23 @@ import java.util.function.BooleanSupplier;
  * still returns T, this member has granted no vote in a later term and followed no later leader.
  */
 public final class TermTracker extends DefaultJRaftServiceFactory {
+  /** JRaft syncs the file, and then its directory. */
+  public static final int SYNCS_PER_WRITE = 2;
+
   private volatile long term;
-  private final DiskWrite write = new DiskWrite();
+  private final DiskWrite write;
+  private volatile Runnable beforeWrite = () -> {};
+  private volatile Runnable afterWrite = () -> {};
+
+  public TermTracker(NanoClock clock) {
+    this.write = new DiskWrite(clock);
+  }
+
+  /** Sets what runs before and after each write, under the node's lock. */
+  public void aroundWrites(Runnable before, Runnable after) {
+    beforeWrite = before;
+    afterWrite = after;
+  }
 
   /** Returns the current term, as it was or is about to be persisted. Any thread. */
   public long term() {
@@ -74,17 +90,12 @@ public final class TermTracker extends DefaultJRaftServiceFactory {
      * JRaft reports the failure, which stops this member, but would still send the unpersisted
      * vote, which this member would forget on restart.
      */
-    private boolean written(BooleanSupplier writing) {
-      boolean success;
-      write.begin();
-      try {
-        success = writing.getAsBoolean();
-      } finally {
-        write.end();
-      }
-      if (!success) {
+    private boolean written(Supplier<Boolean> writing) {
+      beforeWrite.run();
+      if (!write.run(writing)) {
         throw new StateStoreException(path + ": the vote cannot be written");
       }
+      afterWrite.run();
       return true;
     }
   }

@@ -2,7 +2,6 @@ package io.leasehold.raft.jraft.log;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.directory.LogResetMarker;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -13,7 +12,6 @@ public final class TimedLogStorage extends RaftLogStorage {
   /** The weight of the newest write in the moving average. */
   private static final double WEIGHT = 1.0 / 16;
 
-  private final NanoClock clock;
   private final DiskWrite write;
   private final LongConsumer written;
   private volatile double averageNanos;
@@ -23,11 +21,10 @@ public final class TimedLogStorage extends RaftLogStorage {
       RaftOptions options,
       LogResetMarker reset,
       StorageFault fault,
-      NanoClock clock,
       DiskWrite write,
       LongConsumer written) {
     super(path, options, reset, fault);
-    this.clock = clock;
+
     this.write = write;
     this.written = written;
   }
@@ -41,18 +38,21 @@ public final class TimedLogStorage extends RaftLogStorage {
   @Override
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
   public int appendEntries(@Nullable List<LogEntry> entries) {
-    long begunNanos = clock.nanoTime();
-    int appended;
-    write.begin();
-    try {
-      appended = super.appendEntries(entries);
-    } finally {
-      write.end();
-    }
-    long tookNanos = clock.nanoTime() - begunNanos;
+    int appended = write.run(() -> super.appendEntries(entries));
+    long tookNanos = write.lastNanos();
     written.accept(tookNanos);
     averageNanos =
         averageNanos == 0 ? tookNanos : averageNanos + (tookNanos - averageNanos) * WEIGHT;
     return appended;
+  }
+
+  @Override
+  public boolean truncatePrefix(long firstIndexKept) {
+    return write.run(() -> super.truncatePrefix(firstIndexKept));
+  }
+
+  @Override
+  public boolean truncateSuffix(long lastIndexKept) {
+    return write.run(() -> super.truncateSuffix(lastIndexKept));
   }
 }

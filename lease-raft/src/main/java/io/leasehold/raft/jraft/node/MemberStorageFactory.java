@@ -27,10 +27,11 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
   private final DataDirectory directory;
   private final StorageFault fault;
   private final MemberSnapshotStorage snapshots;
-  private final NanoClock clock;
+
   private final LongConsumer logWritten;
   private volatile @Nullable TimedLogStorage log;
-  private final DiskWrite logWrite = new DiskWrite();
+  private final DiskWrite logWrite;
+  private Runnable beforeLog = () -> {};
 
   /**
    * @param fault receives the cause of a log write failure
@@ -47,7 +48,7 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
       NanoClock clock,
       LongConsumer logWritten) {
     this.logWritten = logWritten;
-    this.clock = clock;
+    this.logWrite = new DiskWrite(clock);
     this.fault = fault;
     this.terms = terms;
     this.directory = directory;
@@ -85,7 +86,12 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
     }
   }
 
-  /** Returns the appends to the log. */
+  /** Sets what runs on the starting thread just before JRaft gets the log storage. */
+  void beforeLog(Runnable action) {
+    beforeLog = action;
+  }
+
+  /** Returns the writes to the log. */
   DiskWrite logWrite() {
     return logWrite;
   }
@@ -108,8 +114,9 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
 
   @Override
   public LogStorage createLogStorage(String uri, RaftOptions options) {
+    beforeLog.run();
     TimedLogStorage created =
-        new TimedLogStorage(uri, options, directory.logReset(), fault, clock, logWrite, logWritten);
+        new TimedLogStorage(uri, options, directory.logReset(), fault, logWrite, logWritten);
     log = created;
     return created;
   }

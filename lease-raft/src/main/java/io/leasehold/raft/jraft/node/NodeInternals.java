@@ -3,6 +3,7 @@ package io.leasehold.raft.jraft.node;
 import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -14,6 +15,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * Reads and corrects private state of JRaft's node. Reading does not take the node's lock, which
@@ -32,6 +34,7 @@ public final class NodeInternals {
   private final LogManager log;
   private final FSMCaller applier;
   private final RepeatedTimer electionTimer;
+  private final RepeatedTimer voteTimer;
 
   /**
    * @param node has been initialised
@@ -42,6 +45,7 @@ public final class NodeInternals {
     this.log = part("logManager", LogManager.class);
     this.applier = part("fsmCaller", FSMCaller.class);
     this.electionTimer = part("electionTimer", RepeatedTimer.class);
+    this.voteTimer = part("voteTimer", RepeatedTimer.class);
   }
 
   /**
@@ -54,6 +58,23 @@ public final class NodeInternals {
         && field(LogManagerImpl.class, "fsmCaller", FSMCaller.class).get(manager) == null) {
       log.set(node, (LogManager) null);
     }
+  }
+
+  /**
+   * Hides the log's last configuration from the node unless its index is accepted. A node without a
+   * configuration follows a leader, but never campaigns. Call while the node creates its log
+   * storage.
+   */
+  static void filterConfigurations(NodeImpl node, LongPredicate isAccepted) {
+    ConfigurationManager filtered =
+        new ConfigurationManager() {
+          @Override
+          public ConfigurationEntry getLastConfiguration() {
+            ConfigurationEntry last = super.getLastConfiguration();
+            return isAccepted.test(last.getId().getIndex()) ? last : new ConfigurationEntry();
+          }
+        };
+    field(NodeImpl.class, "configManager", ConfigurationManager.class).set(node, filtered);
   }
 
   /** Returns the last configuration in the log. JRaft replaces it, and never changes it. */
@@ -105,6 +126,16 @@ public final class NodeInternals {
     if (!node.isLeader(true)) {
       boolean unused = LEADER_CONTACT.compareAndSet(node, Long.MAX_VALUE, Utils.monotonicMs());
     }
+  }
+
+  /** Sets how long a candidate waits for votes, from now on. */
+  void resetVoteTimer(int millis) {
+    voteTimer.reset(millis);
+  }
+
+  /** Delays the next campaign by this time and an election timeout, unless a leader calls first. */
+  void postponeCampaign(int millis) {
+    LEADER_CONTACT.setVolatile(node, Utils.monotonicMs() + millis);
   }
 
   /** Ends this member's leadership of a term. Waits for the node's lock. */

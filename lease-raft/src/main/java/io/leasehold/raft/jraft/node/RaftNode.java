@@ -9,12 +9,15 @@ import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.directory.VotingRight;
+import io.leasehold.raft.jraft.log.DiskWrite;
 import io.leasehold.raft.jraft.log.RaftLogStorage;
 import io.leasehold.raft.jraft.log.StorageFault;
 import io.leasehold.raft.jraft.log.TermTracker;
@@ -22,8 +25,10 @@ import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
 import io.leasehold.raft.jraft.snapshot.SnapshotAudit;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +40,8 @@ public final class RaftNode {
 
   private final RaftMemberConfig config;
   private final DataDirectory directory;
+  private final VotingRight votingRight;
+  private final VoteTimeout voteTimeout;
   private final StorageFault fault;
   private final TermTracker terms;
   private final Executor workers;
@@ -50,6 +57,7 @@ public final class RaftNode {
   public RaftNode(
       RaftMemberConfig config,
       DataDirectory directory,
+      VotingRight votingRight,
       TermTracker terms,
       StorageFault fault,
       Executor workers,
@@ -63,18 +71,22 @@ public final class RaftNode {
     this.raftOptions = RaftSettings.raftOptions(config);
     this.storages =
         new MemberStorageFactory(terms, directory, fault, raftOptions, workers, clock, logWritten);
+    this.votingRight = votingRight;
+    this.voteTimeout = new VoteTimeout(config.electionTimeoutMillis(), this::syncMicros);
   }
 
   /**
    * Opens the log and starts the node.
    *
    * @param founders the initial configuration; empty for a member that is added later
+   * @param records supplies the member records in the applied state
    * @param transferLeadership runs when this member's own snapshot turns out to be damaged
    */
   public Node start(
       PeerId self,
       Collection<PeerAddress> founders,
       StateMachine stateMachine,
+      Supplier<List<MemberRecord>> records,
       RaftLinkService links,
       MemberNodeOptions options,
       Runnable transferLeadership)
@@ -85,6 +97,11 @@ public final class RaftNode {
     RaftSettings.fill(options, config, directory, initial, stateMachine, storages);
     NodeManager.getInstance().addAddress(self.getEndpoint());
     Node started = RaftServiceFactory.createRaftNode(RaftSettings.GROUP, self);
+    storages.beforeLog(
+        () ->
+            NodeInternals.filterConfigurations(
+                (NodeImpl) started,
+                index -> votingRight.acceptsConfiguration(index, records.get())));
     try {
       if (!started.init(options)) {
         throw new IllegalStateException("JRaft's node was not initialised");
@@ -107,7 +124,9 @@ public final class RaftNode {
     parts.correctCommitIndex();
     internals = parts;
     node = started;
-    links.registerProcessor(new VoteRequestProcessor(workers, this::configuration));
+    links.registerProcessor(
+        new VoteRequestProcessor(workers, this::configuration, votingRight::acceptsCandidate));
+    voteTimeout.start(parts, terms);
     // A new term or a vote is written under the node's lock, and the disk may hang.
     links.start(term -> term == terms.term() && terms.write().pending() == 0);
     SnapshotAudit audit = new SnapshotAudit(storages.snapshots(), workers, transferLeadership);
@@ -136,10 +155,32 @@ public final class RaftNode {
     return logIndexAtStart;
   }
 
-  /** Returns the last configuration in the log; an empty one before the start. Takes no lock. */
+  /**
+   * Returns the last configuration in the log; an empty one until {@link VotingRight} accepts one.
+   * Takes no lock.
+   */
   public ConfigurationEntry configuration() {
     NodeInternals current = internals;
     return current == null ? new ConfigurationEntry() : current.configuration();
+  }
+
+  /** Takes up a configuration that is accepted by now. Waits for the node's lock. */
+  public void refreshConfiguration() {
+    if (node instanceof NodeImpl current) {
+      current.updateConfigurationAfterInstallingSnapshot();
+    }
+  }
+
+  public VoteTimeout voteTimeout() {
+    return voteTimeout;
+  }
+
+  /** Returns how long this member's latest sync took; 0 before the first. */
+  public long syncMicros() {
+    DiskWrite vote = terms.write();
+    DiskWrite log = storages.logWrite();
+    return (vote.endedAfter(log) ? vote.lastNanos() / TermTracker.SYNCS_PER_WRITE : log.lastNanos())
+        / 1000;
   }
 
   /** Reads an index without waiting for the node's lock; returns 0 before the start. */

@@ -8,7 +8,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.google.protobuf.Message;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -21,28 +23,41 @@ import java.util.function.Supplier;
  */
 final class VoteRequestProcessor extends RequestVoteRequestProcessor {
   private final Supplier<ConfigurationEntry> configuration;
+  private final Predicate<LogPosition> acceptsCandidate;
 
-  VoteRequestProcessor(Executor executor, Supplier<ConfigurationEntry> configuration) {
+  VoteRequestProcessor(
+      Executor executor,
+      Supplier<ConfigurationEntry> configuration,
+      Predicate<LogPosition> acceptsCandidate) {
     super(executor);
+    this.acceptsCandidate = acceptsCandidate;
     this.configuration = configuration;
   }
 
   @Override
   public Message processRequest0(
       RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
+    if (!acceptsCandidate.test(
+        new LogPosition(request.getLastLogTerm(), request.getLastLogIndex()))) {
+      return answer(request, false);
+    }
     ConfigurationEntry known = configuration.get();
     if (!request.getPreVote() || known.contains(PeerId.parsePeer(request.getServerId()))) {
       return super.processRequest0(node, request, done);
     }
     if (known.isEmpty()) {
-      // This member has no log yet, so the candidate's is long enough.
-      return RequestVoteResponse.newBuilder()
-          .setTerm(request.getTerm() - 1)
-          .setGranted(true)
-          .build();
+      // The vote itself compares the logs.
+      return answer(request, true);
     }
     RequestVoteRequest passed =
         request.toBuilder().setServerId(known.getConf().getPeers().get(0).toString()).build();
     return super.processRequest0(node, passed, done);
+  }
+
+  private static Message answer(RequestVoteRequest request, boolean isGranted) {
+    return RequestVoteResponse.newBuilder()
+        .setTerm(request.getTerm() - 1)
+        .setGranted(isGranted)
+        .build();
   }
 }

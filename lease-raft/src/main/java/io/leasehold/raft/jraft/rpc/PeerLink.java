@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Context;
@@ -14,6 +15,7 @@ import io.grpc.stub.StreamObserver;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.net.PeerChannel;
 import io.leasehold.raft.net.PeerObserver;
+import io.leasehold.raft.net.Redial;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import io.leasehold.raft.proto.v1.RaftLinkGrpc;
 import java.util.ArrayList;
@@ -58,6 +60,7 @@ final class PeerLink {
   private record Call(
       InvokeCallback callback,
       boolean hasEntries,
+      boolean isVote,
       long sentNanos,
       long deadlineNanos,
       long bytes) {}
@@ -73,12 +76,10 @@ final class PeerLink {
   /** The address that the channel connects to. */
   private @Nullable PeerAddress dialled;
 
-  /** Whether the last stream was refused: another member may have the address now. */
-  private boolean wasRejected;
+  private final Redial redial;
 
   private @Nullable Stream stream;
   private boolean closed;
-  private final Refusals refusals = new Refusals();
 
   /** Whether the link has been trying to connect, since {@link #triedSinceNanos}. */
   private boolean trying;
@@ -90,6 +91,8 @@ final class PeerLink {
 
   /** Whether the peer lacked disk space when it last answered. */
   private volatile boolean lacksSpace;
+
+  private volatile @Nullable DiskReport disk;
 
   /** The highest cluster version that the peer understood when the link was last connected. */
   private volatile int peerVersion;
@@ -107,6 +110,7 @@ final class PeerLink {
       Runnable connected,
       @Nullable PeerLink companion) {
     this.companion = companion;
+    this.redial = new Redial(transport.clock());
     this.receivedNanos = transport.clock().nanoTime();
     this.peer = peer;
     this.transport = transport;
@@ -163,7 +167,13 @@ final class PeerLink {
       }
       current.send(
           frame(request, body).setTransfer(transfer),
-          new Call(callback, hasEntries(request), now, deadline, body.length));
+          new Call(
+              callback,
+              hasEntries(request),
+              request instanceof RequestVoteRequest,
+              now,
+              deadline,
+              body.length));
     }
   }
 
@@ -180,11 +190,11 @@ final class PeerLink {
     }
   }
 
-  /** A probe has no entries: it finds the first entry that the peer lacks. */
   private PeerObserver observer() {
     return transport.traffic().with(peer);
   }
 
+  /** A probe has no entries: it finds the first entry that the peer lacks. */
   private static boolean hasEntries(Message request) {
     return request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0;
   }
@@ -216,10 +226,10 @@ final class PeerLink {
       if (closed) {
         return true;
       }
-      if (wasRejected || hasFailedToConnect()) {
-        wasRejected = false;
+      boolean isRefused = redial.takeIfDue();
+      if (isRefused || hasFailedToConnect()) {
         observer().failed();
-        tryNextAddress();
+        tryNextAddress(isRefused);
       }
       if (stream == null) {
         open();
@@ -252,6 +262,11 @@ final class PeerLink {
     return lacksSpace;
   }
 
+  /** Returns null while the link is not connected. Takes no lock. */
+  @Nullable DiskReport disk() {
+    return disk;
+  }
+
   int peerVersion() {
     return peerVersion;
   }
@@ -277,12 +292,14 @@ final class PeerLink {
         && PeerChannel.hasFailed(channel);
   }
 
-  /** Reopens the link if the peer has an address other than the one that failed. */
-  private void tryNextAddress() {
+  /**
+   * Reopens the link after a refusal, or if the peer has an address other than the one that failed.
+   */
+  private void tryNextAddress(boolean isRefused) {
     PeerAddress tried = dialled;
     if (tried != null) {
       transport.routes().notReached(peer, tried);
-      if (!transport.routes().toward(peer).equals(tried)) {
+      if (isRefused || !transport.routes().toward(peer).equals(tried)) {
         dropChannel();
       }
     }
@@ -311,6 +328,7 @@ final class PeerLink {
 
   private void dropChannel() {
     stream = null;
+    disk = null;
     if (channel != null) {
       channel.shutdownNow();
       channel = null;
@@ -323,16 +341,11 @@ final class PeerLink {
       aborted = brokenStream.takeAll();
       if (stream == brokenStream) {
         stream = null;
+        disk = null;
         startTrying();
         // A peer that is still starting reports unavailable, but its address is correct.
-        wasRejected =
-            brokenStream.accepted.getCount() > 0 && status.getCode() != Status.Code.UNAVAILABLE;
-      }
-      // The other link meets the same refusal.
-      if (status.getCode() == Status.Code.FAILED_PRECONDITION && companion == null) {
-        String refusal = String.valueOf(status.getDescription());
-        if (refusals.isWorthAWarning(refusal, transport.clock().nanoTime())) {
-          LOG.warn("the member at {} refuses this one: {}", dialled, refusal);
+        if (brokenStream.accepted.getCount() > 0 && status.getCode() != Status.Code.UNAVAILABLE) {
+          redial.refused();
         }
       }
     }
@@ -402,7 +415,12 @@ final class PeerLink {
     }
 
     boolean isSilent(long now) {
-      long moment = now - transport.silenceNanos();
+      boolean awaitsVote = calls.values().stream().anyMatch(Call::isVote);
+      long moment =
+          now
+              - (awaitsVote
+                  ? transport.voteMillis().getAsInt() * 1_000_000L
+                  : transport.silenceNanos());
       return isWaitingSince(receivedNanos, moment)
           && (companion == null || companion.receivedNanos - moment < 0);
     }
@@ -444,6 +462,9 @@ final class PeerLink {
       boolean keepsUp;
       synchronized (PeerLink.this) {
         receivedNanos = transport.clock().nanoTime();
+        if (stream == this) {
+          disk = DiskReport.of(frame);
+        }
         if (frame.getCallId() == RaftLinkService.ACCEPTED) {
           if (frame.getVersion() < transport.guard().requiredVersion()) {
             ignoreEarlierRelease();
@@ -452,7 +473,7 @@ final class PeerLink {
           peerVersion = frame.getVersion();
           accepted.countDown();
           trying = false;
-          refusals.clear();
+          redial.accepted();
           transport.callbacks().execute(connected);
           return;
         }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * Holds the components shared by one member's peer links.
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  * @param timer handles timeouts and broken links
  * @param callbacks runs callbacks for which JRaft supplies no executor
  * @param silenceNanos a link with outstanding calls that receives nothing for this long is reopened
+ * @param voteMillis how long the answer to a vote request may take
  */
 public record PeerLinkContext(
     ClientInterceptor identity,
@@ -50,7 +52,8 @@ public record PeerLinkContext(
     NanoClock clock,
     ScheduledExecutorService timer,
     Executor callbacks,
-    long silenceNanos) {
+    long silenceNanos,
+    IntSupplier voteMillis) {
 
   /** Returns the address of an endpoint; host names are kept as they are. */
   static PeerAddress address(Endpoint endpoint) {

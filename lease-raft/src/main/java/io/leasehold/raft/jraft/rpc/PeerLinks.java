@@ -92,6 +92,11 @@ final class PeerLinks {
     return urgent.isConnected() ? Replicators.Space.ENOUGH : Replicators.Space.UNKNOWN;
   }
 
+  /** As {@link PeerLink#disk}; updated with each heartbeat. */
+  @Nullable DiskReport disk() {
+    return urgent.disk();
+  }
+
   /** Returns the highest cluster version that the peer understands; 0 while it is not connected. */
   int version() {
     return urgent.isConnected() ? urgent.peerVersion() : ClusterVersion.NONE;

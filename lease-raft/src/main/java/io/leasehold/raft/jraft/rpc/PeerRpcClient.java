@@ -144,6 +144,12 @@ final class PeerRpcClient implements RpcClient {
               }
 
               @Override
+              public @Nullable DiskReport disk(Endpoint peer) {
+                PeerLinks toPeer = links.get(peer);
+                return toPeer == null ? null : toPeer.disk();
+              }
+
+              @Override
               public boolean isSendingSnapshot() {
                 return transfers.isInProgress(requireTransport().clock());
               }
@@ -224,9 +230,7 @@ final class PeerRpcClient implements RpcClient {
         throw new RemotingException("the leader is assumed alive: not requesting votes");
       }
       transfer = ours.stickiness().isSuccessor(vote.getTerm(), vote.getPreVote());
-      // JRaft would wait only for the current election timeout, which is too short for voters that
-      // write to slow disks.
-      waitMillis = Math.max(timeoutMs, ours.silenceNanos() / 1_000_000);
+      waitMillis = Math.max(timeoutMs, ours.voteMillis().getAsInt());
     } else if (request instanceof InstallSnapshotRequest) {
       transfers.send(
           endpoint,

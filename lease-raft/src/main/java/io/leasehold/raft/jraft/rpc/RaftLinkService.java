@@ -9,6 +9,8 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
@@ -125,8 +127,8 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     lacksSpace = isLacking;
   }
 
-  /** Handles no message while the disk hangs: each would block another thread. */
-  public void ignoreWhile(BooleanSupplier isHanging) {
+  /** Drops the messages that need the disk while it hangs: each would hold memory or a thread. */
+  public void spareDiskWhile(BooleanSupplier isHanging) {
     isDiskHanging = isHanging;
   }
 
@@ -211,18 +213,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
         return;
       }
       link.received();
-      if (isDiskHanging.getAsBoolean()) {
-        // The leader repeats all other requests soon, but would wait an hour for this answer.
-        if (frame.getMessageType().equals(InstallSnapshotRequest.getDescriptor().getFullName())) {
-          new Answer(this, frame.getCallId(), lacksSpace.getAsBoolean())
-              .sendResponse(
-                  RaftRpcFactory.DEFAULT.newResponse(
-                      InstallSnapshotResponse.getDefaultInstance(),
-                      RaftError.EBUSY,
-                      "the disk hangs"));
-        }
-        return;
-      }
+
       Message request =
           ProtobufMsgFactory.newMessageByProtoClassName(
               frame.getMessageType(), frame.getBody().toByteArray());
@@ -234,6 +225,15 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       Answer answer =
           new Answer(
               this, frame.getOneWay() ? NO_RESPONSE : frame.getCallId(), lacksSpace.getAsBoolean());
+      if (isDiskHanging.getAsBoolean() && needsDisk(request)) {
+        // The leader repeats all other requests soon, but would wait an hour for this answer.
+        if (request instanceof InstallSnapshotRequest) {
+          answer.sendResponse(
+              RaftRpcFactory.DEFAULT.newResponse(
+                  InstallSnapshotResponse.getDefaultInstance(), RaftError.EBUSY, "the disk hangs"));
+        }
+        return;
+      }
       boolean mayBlock =
           request instanceof AppendEntriesRequest append && !isQuick.test(append.getTerm());
       if (!mayBlock && (frame.getOneWay() || request instanceof AppendEntriesRequest)) {
@@ -349,6 +349,13 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     }
   }
 
+  /** A heartbeat of the current term needs none, so the leader can go on renewing leases. */
+  private boolean needsDisk(Message request) {
+    return request instanceof AppendEntriesRequest append
+        ? append.getEntriesCount() > 0 || !isQuick.test(append.getTerm())
+        : !(request instanceof PingRequest || request instanceof ReadIndexRequest);
+  }
+
   private void handle(RpcProcessor<?> processor, Message request, RaftFrame frame, Answer answer) {
     if (request instanceof AppendEntriesRequest append) {
       if (answer.inbound().isOver()) {
@@ -359,7 +366,12 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       announcedCommitIndex.accumulateAndGet(append.getCommittedIndex(), Math::max);
     } else if (request instanceof TimeoutNowRequest timeoutNow) {
       stickiness.appointedSuccessor(timeoutNow.getTerm());
-    } else if (request instanceof RequestVoteRequest) {
+    } else if (request instanceof RequestVoteRequest vote) {
+      if (vote.getPreVote() && stickiness.mayGrantPreVote()) {
+        // It may wait for the log and promises nothing, so heartbeats must not wait for it.
+        dispatch(processor, request, answer);
+        return;
+      }
       Object considered =
           stickiness.considerVote(
               frame.getTransfer(),

@@ -11,6 +11,8 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.ThreadId;
 import io.leasehold.core.command.ClusterVersion;
+import java.util.List;
+import java.util.stream.Stream;
 import org.apache.commons.lang3.reflect.FieldUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,11 @@ public final class Replicators {
     /** As {@link SnapshotTransfers#isInProgress}. */
     default boolean isSendingSnapshot() {
       return false;
+    }
+
+    /** Returns null while the member is not connected. Takes no lock. */
+    default @Nullable DiskReport disk(Endpoint peer) {
+      return null;
     }
 
     /** Returns the disk space status that the follower last reported. */
@@ -88,6 +95,11 @@ public final class Replicators {
   /** As {@link Links#space}. */
   public Space space(PeerId follower) {
     return links.space(follower.getEndpoint());
+  }
+
+  /** Returns the reports of those members that are connected. Takes no lock. */
+  public Stream<DiskReport> disks(List<PeerId> peers) {
+    return peers.stream().flatMap(peer -> Stream.ofNullable(links.disk(peer.getEndpoint())));
   }
 
   /** As {@link Links#version}. */

@@ -82,7 +82,11 @@ public final class RaftMembership {
             roster, applied, node::get, changes, leadership, log, handOver, workers);
     this.configurationCheck =
         new PeriodicCheck(
-            workers, () -> !node.configuration().getId().equals(configurationId), this::configured);
+            workers,
+            () ->
+                node.configuration().isEmpty()
+                    || !node.configuration().getId().equals(configurationId),
+            this::configured);
     leadership.rounds().votersAre(voters::electorates);
   }
 
@@ -144,6 +148,9 @@ public final class RaftMembership {
 
   /** Updates what depends on the configuration. One worker at a time. */
   private void configured() {
+    if (node.configuration().isEmpty()) {
+      node.refreshConfiguration();
+    }
     configurationId = node.configuration().getId();
     Set<PeerId> followers = new HashSet<>(voters.others());
     followers.addAll(voters.learners());

@@ -16,6 +16,8 @@ class LeaderWatchdogTest implements LeaderWatchdog.Engine {
   private boolean isStalled;
   private boolean isWaiting;
   private long progress;
+  private boolean waitsForDisks;
+  private long durableOfMajority = 5;
   private List<PeerId> silent = List.of();
 
   private void elections(double count) {
@@ -58,12 +60,55 @@ class LeaderWatchdogTest implements LeaderWatchdog.Engine {
   }
 
   @Test
-  void stalledLeaderHandsOverAndFollowerOnlyPings() {
+  void leaderStaysWhileEntriesWaitForDisksOrAllMembersAreStalled() {
+    isWaiting = true;
+    waitsForDisks = true;
+    elections(30);
+    waitsForDisks = false;
     isStalled = true;
+    elections(30);
+    durableOfMajority = lastIndex();
     elections(1);
+    isStalled = false;
+    elections(1);
+    assertThat(done).isEmpty();
+  }
+
+  @Test
+  void stalledLeaderYieldsOnceToAMajorityThatIsAheadAndFollowerOnlyPings() {
+    durableOfMajority = durableIndex() + 1;
+    elections(3);
+    assertThat(done).isEmpty();
+    isStalled = true;
+    elections(30);
     isLeader = false;
     watchdog.check();
-    assertThat(done).containsExactly("transfer to []", "ping");
+    assertThat(done).containsExactly("yield", "ping");
+  }
+
+  @Override
+  public long lastIndex() {
+    return 9;
+  }
+
+  @Override
+  public long durableIndex() {
+    return 5;
+  }
+
+  @Override
+  public long durableIndexOfMajority() {
+    return durableOfMajority;
+  }
+
+  @Override
+  public boolean waitsForDisks() {
+    return waitsForDisks;
+  }
+
+  @Override
+  public void yieldToMajority() {
+    done.add("yield");
   }
 
   @Override

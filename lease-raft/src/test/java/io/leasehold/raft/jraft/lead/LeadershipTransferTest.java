@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.raft.jraft.FakeNode;
 import io.leasehold.raft.jraft.FakeReplicatorGroup;
 import java.util.List;
@@ -16,56 +17,69 @@ import org.junit.jupiter.api.Test;
 
 class LeadershipTransferTest {
   private static final int LONG_MILLIS = 3_600_000;
-  private static final long APPLIED = 100;
+  private static final long LAST = 100;
   private static final PeerId FIRST = new PeerId("127.0.0.1", 1);
   private static final PeerId SECOND = new PeerId("127.0.0.1", 2);
 
   @AutoClose("shutdownNow")
-  private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
+  private final ScheduledThreadPoolExecutor timer =
+      new ScheduledThreadPoolExecutor(0, task -> null);
 
   private final FakeReplicatorGroup group = new FakeReplicatorGroup();
   private final FakeNode fake = new FakeNode();
+  private long lastIndex = LAST;
+  private boolean canAppend = true;
 
   @Test
   void followerThatIsDownIsNotChosen() {
     assertThat(transfer().start(List.of(FIRST, SECOND))).isTrue();
     group.nextAnswer().run(new Status(RaftError.EHOSTDOWN, "a test says so"));
-    assertThat(fake.asked).isEmpty();
-    answer(true, APPLIED - 50);
+    answer(LAST + 1);
     assertThat(fake.asked).containsExactly("transferLeadershipTo " + SECOND);
   }
 
   @Test
-  void followerThatDoesNotAnswerIsNotWaitedForLong() {
+  void firstFollowerWithTheNewEntryIsChosenOnce() {
     transfer().start(List.of(FIRST, SECOND));
-    group.nextAnswer();
-    answer(true, APPLIED - 50);
-    assertThat(fake.asked).isEmpty();
-    timer.getQueue().element().run(); // as if the time were over
-    assertThat(fake.asked).containsExactly("transferLeadershipTo " + SECOND);
-  }
-
-  @Test
-  void longestLogIsChosenEvenIfTheHeartbeatOvertookEntries() {
-    transfer().start(List.of(FIRST, SECOND));
-    answer(false, APPLIED - 1);
-    answer(true, APPLIED - 2);
+    answer(LAST + 1);
+    answer(LAST + 1);
+    runTimers();
     assertThat(fake.asked).containsExactly("transferLeadershipTo " + FIRST);
   }
 
   @Test
-  void firstUpToDateFollowerIsChosenOnce() {
-    transfer().start(List.of(FIRST, SECOND));
-    answer(true, APPLIED);
-    answer(true, APPLIED + 1);
-    assertThat(fake.asked).containsExactly("transferLeadershipTo " + FIRST);
-  }
-
-  @Test
-  void leadershipStaysWhereItIsWhenEveryFollowerIsDown() {
+  void followerThatHasTheNewEntryOnlyInMemoryIsNotChosen() {
     transfer().start(List.of(FIRST));
-    group.nextAnswer().run(new Status(RaftError.EHOSTDOWN, "a test says so"));
+    answer(LAST);
+    runTimers();
     assertThat(fake.asked).isEmpty();
+  }
+
+  @Test
+  void followerOfRelease02IsChosenByItsLastIndex() {
+    group.version = ClusterVersion.EVENTS;
+    transfer().start(List.of(FIRST));
+    answer(0);
+    assertThat(fake.asked).containsExactly("transferLeadershipTo " + FIRST);
+  }
+
+  @Test
+  void oneFollowerIsNotEnoughIfAMajorityIsNeeded() {
+    transfer().start(List.of(FIRST, SECOND), 2);
+    answer(LAST + 1);
+    answer(LAST);
+    runTimers();
+    assertThat(fake.asked).isEmpty();
+  }
+
+  @Test
+  void leaderThatCannotAppendChoosesAFollowerWithItsWholeLog() {
+    canAppend = false;
+    transfer().start(List.of(FIRST, SECOND));
+    answer(LAST - 1);
+    answer(LAST);
+    runTimers();
+    assertThat(fake.asked).containsExactly("transferLeadershipTo " + SECOND);
   }
 
   @Test
@@ -77,18 +91,30 @@ class LeadershipTransferTest {
 
   private LeadershipTransfer transfer() {
     LeadershipTransfer transfer =
-        new LeadershipTransfer(fake::node, Runnable::run, timer, LONG_MILLIS, () -> APPLIED);
+        new LeadershipTransfer(
+            fake::node,
+            Runnable::run,
+            timer,
+            () -> LONG_MILLIS,
+            () -> lastIndex,
+            () -> lastIndex += canAppend ? 1 : 0);
     transfer.setReplicators(group.replicators());
     return transfer;
   }
 
-  private void answer(boolean success, long lastLogIndex) {
+  /** The timer has no thread of its own. */
+  private void runTimers() {
+    List.copyOf(timer.getQueue()).forEach(Runnable::run);
+  }
+
+  private void answer(long durableIndex) {
+    group.durableIndex = durableIndex;
     RpcResponseClosure<AppendEntriesResponse> answer = group.nextAnswer();
     answer.setResponse(
         AppendEntriesResponse.newBuilder()
             .setTerm(1)
-            .setSuccess(success)
-            .setLastLogIndex(lastLogIndex)
+            .setSuccess(true)
+            .setLastLogIndex(lastIndex)
             .build());
     answer.run(Status.OK());
   }

@@ -22,7 +22,7 @@ class TermTrackerTest {
 
   @TempDir Path home;
 
-  private final TermTracker watch = new TermTracker();
+  private final TermTracker watch = new TermTracker(() -> 0);
 
   @Test
   void termIsKnownAsSoonAsItIsWritten() {
@@ -36,7 +36,7 @@ class TermTrackerTest {
   @Test
   void termIsKnownAfterARestart() {
     open().setTermAndVotedFor(4, CANDIDATE);
-    TermTracker afterwards = new TermTracker();
+    TermTracker afterwards = new TermTracker(() -> 0);
     open(afterwards);
     assertThat(afterwards.term()).isEqualTo(4);
   }

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
-import org.junit.jupiter.api.Test;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class VoteRequestProcessorTest {
   /** It may be needed for a majority, if the leader failed just after it had got its vote. */
-  @Test
-  void memberWithoutALogGrantsAPreVote() {
+  @ParameterizedTest
+  @CsvSource({"9, true", "10, false"})
+  void replacementWithoutALogGrantsAPreVoteIfTheCandidateHasItsRecord(
+      long recordIndex, boolean isGranted) {
     RequestVoteRequest preVote =
         RequestVoteRequest.newBuilder()
             .setGroupId(RaftSettings.GROUP)
@@ -23,8 +27,11 @@ class VoteRequestProcessorTest {
             .build();
 
     assertThat(
-            new VoteRequestProcessor(Runnable::run, ConfigurationEntry::new)
+            new VoteRequestProcessor(
+                    Runnable::run,
+                    ConfigurationEntry::new,
+                    last -> !last.isBefore(new LogPosition(4, recordIndex)))
                 .processRequest0(null, preVote, null))
-        .isEqualTo(RequestVoteResponse.newBuilder().setTerm(4).setGranted(true).build());
+        .isEqualTo(RequestVoteResponse.newBuilder().setTerm(4).setGranted(isGranted).build());
   }
 }

@@ -401,7 +401,8 @@ class PeerLinksTest {
         nanos::get,
         timer,
         Runnable::run,
-        SILENCE_NANOS);
+        SILENCE_NANOS,
+        () -> (int) (3 * SILENCE_NANOS / 1_000_000));
   }
 
   private static final class CountingListener<A> extends SimpleForwardingClientCallListener<A> {

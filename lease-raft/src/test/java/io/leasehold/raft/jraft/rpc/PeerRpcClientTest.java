@@ -79,6 +79,7 @@ class PeerRpcClientTest {
         () -> 0,
         timer,
         Runnable::run,
-        LENGTH);
+        LENGTH,
+        () -> 1000);
   }
 }

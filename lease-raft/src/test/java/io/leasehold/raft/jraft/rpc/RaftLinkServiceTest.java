@@ -23,6 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftLinkServiceTest {
   private static final long TERM = 3;
@@ -86,16 +88,25 @@ class RaftLinkServiceTest {
   }
 
   @Test
-  void messagesOfAnotherHistoryAndThoseToAHangingDiskAreNotHandled() throws Exception {
+  void messageOfAnotherHistoryIsNotHandled() throws Exception {
     open("n1").onNext(heartbeat(200_000).toBuilder().setHistory(7).build());
-    service.ignoreWhile(() -> true);
-    open("n2").onNext(heartbeat(200_000));
+    assertThat(stickiness.nanosToVote()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void heartbeatToAHangingDiskIsAPromiseUnlessItsTermMustBeWritten(boolean isOfCurrentTerm)
+      throws Exception {
+    service.start(term -> isOfCurrentTerm);
+    service.spareDiskWhile(() -> true);
+    open("n1").onNext(heartbeat(200_000));
     assertThat(held).isEmpty();
+    assertThat(stickiness.nanosToVote()).isEqualTo(isOfCurrentTerm ? 200 * MILLI : 0);
   }
 
   @Test
   void aSnapshotIsRefusedWhileTheDiskHangs() throws Exception {
-    service.ignoreWhile(() -> true);
+    service.spareDiskWhile(() -> true);
     InstallSnapshotRequest request =
         InstallSnapshotRequest.newBuilder()
             .setGroupId("nobody")

@@ -94,13 +94,34 @@ record ClusterDiagnosis(
     return silent.stream().filter(voters::contains).toList();
   }
 
+  private List<String> abstainers() {
+    return voters.stream()
+        .filter(voter -> facts.containsKey(voter) && !facts.get(voter).getWithheldVote().isEmpty())
+        .toList();
+  }
+
   /** Returns how many more voters may fail; negative if this member does not reach a majority. */
   private int tolerance() {
-    return (voters.size() - 1) / 2 - silentVoters().size();
+    return (voters.size() - 1) / 2 - silentVoters().size() - abstainers().size();
   }
 
   private void availability(Findings found) {
-    if (tolerance() < 0) {
+    List<String> abstainers = abstainers();
+    if (tolerance() < 0 && !abstainers.isEmpty() && !hasLeader) {
+      found.add(
+          Severity.PROBLEM,
+          "",
+          "no quorum: %s %s not vote, and a leader needs %s of %s. Waiting does not change that"
+              .formatted(
+                  Words.list(abstainers),
+                  abstainers.size() == 1 ? "does" : "do",
+                  voters.size() / 2 + 1,
+                  Words.count(voters.size(), "vote")),
+          (silentVoters().isEmpty()
+                  ? ""
+                  : "start or reconnect " + Words.list(silentVoters()) + "; ")
+              + "if a member has a newer data directory, start it on that one. Otherwise keep all directories, stop one member and run leasectl recover --data-dir DIR on its machine; it says which log is the newest");
+    } else if (tolerance() + abstainers.size() < 0) {
       found.add(
           Severity.PROBLEM,
           "",
@@ -115,6 +136,12 @@ record ClusterDiagnosis(
               + Words.list(silentVoters())
               + "; no data is lost if they return with their data. Only if a majority of the members is permanently"
               + " lost: stop a surviving member and run leasectl recover --data-dir DIR on its machine");
+    } else if (!hasLeader && voters.isEmpty()) {
+      found.add(
+          Severity.PROBLEM,
+          "",
+          ownName + " has no leader, and does not know the voters yet",
+          "check its network, and run leasectl doctor on another member");
     } else if (!hasLeader) {
       found.add(
           Severity.PROBLEM,
@@ -217,6 +244,20 @@ record ClusterDiagnosis(
   }
 
   private void ofMember(String member, FactsResponse told, Findings found) {
+    if (!told.getWithheldVote().isEmpty()) {
+      found.add(
+          Severity.PROBLEM,
+          member,
+          "it does not vote: " + told.getWithheldVote(),
+          "keep it running, and keep its data directory; it votes once a leader has sent it the rest of the log");
+    }
+    for (String refusal : told.getRefusalsList()) {
+      found.add(
+          Severity.WARNING,
+          member,
+          refusal,
+          "check which process has that address, and where the members' names resolve to; give clusters that can reach each other different tokens when you create them");
+    }
     if (!told.getStall().isEmpty()) {
       found.add(
           Severity.PROBLEM,

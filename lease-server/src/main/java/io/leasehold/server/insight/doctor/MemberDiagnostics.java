@@ -47,6 +47,8 @@ public record MemberDiagnostics(
         .setElectionTimeoutMillis(config.electionTimeoutMillis())
         .setHeartbeatMillis(config.heartbeatMillis())
         .setStall(Objects.requireNonNullElse(maintenance.stall(), ""))
+        .setWithheldVote(Objects.requireNonNullElse(maintenance.withheldVote(), ""))
+        .addAllRefusals(maintenance.refusals())
         .addAllOpenPorts(openPorts.get())
         .addAllReadablePorts(readablePorts.get())
         .build();

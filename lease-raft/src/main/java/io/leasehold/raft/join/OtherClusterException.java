@@ -1,4 +1,4 @@
-package io.leasehold.raft.member;
+package io.leasehold.raft.join;
 
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.directory.MemberIdentity;

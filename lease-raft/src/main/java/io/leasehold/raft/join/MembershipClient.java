@@ -1,12 +1,18 @@
-package io.leasehold.raft.member;
+package io.leasehold.raft.join;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.member.Peer;
+import io.leasehold.raft.member.PeerChannels;
+import io.leasehold.raft.member.PeerIdentity;
+import io.leasehold.raft.member.Roster;
+import io.leasehold.raft.member.TwinFinder;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
@@ -19,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +40,7 @@ public final class MembershipClient {
   private static final long REPLACE_CALL_MILLIS_MAX = 10_000;
 
   private final Roster roster;
-  private final Function<String, Channel> channels;
+  private final PeerChannels channels;
   private final Function<PeerAddress, ManagedChannel> newChannels;
   private final BiConsumer<String, String> reportedPeerUrls;
   private final RegisterRequest own;
@@ -53,7 +60,7 @@ public final class MembershipClient {
       String identity,
       TwinFinder twins,
       boolean usesTls,
-      Function<String, Channel> channels,
+      PeerChannels channels,
       Function<PeerAddress, ManagedChannel> newChannels,
       BiConsumer<String, String> reportedPeerUrls) {
     this.roster = roster;
@@ -87,13 +94,27 @@ public final class MembershipClient {
     return twins.find(url, own.getName(), own.getIdentity(), twins.process(), CALL_MILLIS_MAX);
   }
 
-  /** Asks a member who it is; returns null if it does not answer. */
-  @Nullable HelloReply hello(String peer) {
+  /** As {@link PeerChannels#refused}. */
+  void reconnect(String peer) {
+    channels.refused(peer);
+  }
+
+  /**
+   * Asks a member who it is; returns null if it does not answer.
+   *
+   * @param otherHistory receives the process that refuses this member's history
+   */
+  @Nullable HelloReply hello(String peer, Consumer<Peer> otherHistory) {
     HelloRequest request =
         HelloRequest.newBuilder().setClusterId(own.getClusterId()).setName(own.getName()).build();
     try {
-      return stub(channels.apply(peer), CALL_MILLIS_MAX).hello(request);
+      return stub(channels.channel(peer), CALL_MILLIS_MAX).hello(request);
     } catch (StatusRuntimeException e) {
+      Metadata trailers = e.getTrailers();
+      Peer refusing = trailers == null ? null : PeerIdentity.peerOf(trailers);
+      if (refusing != null) {
+        otherHistory.accept(refusing);
+      }
       return null;
     }
   }
@@ -118,7 +139,7 @@ public final class MembershipClient {
    */
   @Nullable RegisterReply register(String peer, boolean replace, boolean running) {
     RegisterRequest request = own.toBuilder().setRunning(running).build();
-    RegisterReply reply = register(channels.apply(peer), request, replace);
+    RegisterReply reply = register(channels.channel(peer), request, replace);
     // If it names the member that was called, another one has that member's former address.
     return reply != null
             && (reply.getLeader().equals(peer) || roster.named(reply.getLeader()) == null)

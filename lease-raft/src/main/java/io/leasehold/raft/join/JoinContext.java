@@ -1,0 +1,118 @@
+package io.leasehold.raft.join;
+
+import io.leasehold.core.member.Membership;
+import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.member.Roster;
+import io.leasehold.raft.proto.v1.RegisterReply;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds what the steps of one start share, and paces their retries. One thread at a time. */
+final class JoinContext {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
+  private static final long PAUSE_NANOS = 200_000_000;
+  private static final long REPORT_NANOS = 3_000_000_000L;
+
+  final RaftMemberConfig config;
+  final DataDirectory directory;
+  final Roster roster;
+  final ClusterIdentity cluster;
+  final MembershipClient calls;
+  final ReplicatedLog log;
+
+  /** Once Raft runs, the cluster identity is fixed. */
+  boolean isRaftRunning;
+
+  private final NanoClock clock;
+  private final long begunNanos;
+  private long reportedNanos;
+  private String reportedFinding = "";
+
+  JoinContext(
+      RaftMemberConfig config,
+      DataDirectory directory,
+      Roster roster,
+      MembershipClient calls,
+      ReplicatedLog log,
+      NanoClock clock) {
+    this.config = config;
+    this.directory = directory;
+    this.roster = roster;
+    this.cluster = roster.own().cluster();
+    this.calls = calls;
+    this.log = log;
+    this.clock = clock;
+    this.begunNanos = clock.nanoTime();
+    this.reportedNanos = begunNanos;
+  }
+
+  long elapsedNanos() {
+    return clock.nanoTime() - begunNanos;
+  }
+
+  boolean hasLeader() {
+    return log.leadership().leader() != null;
+  }
+
+  /** Returns the names of the other members that have a name. */
+  List<String> peers() {
+    return named().stream().filter(name -> !name.equals(config.name())).toList();
+  }
+
+  List<String> peersAndSelf() {
+    return Stream.concat(peers().stream(), Stream.of(config.name())).toList();
+  }
+
+  List<String> named() {
+    return roster.present().stream().map(Membership::name).filter(name -> !name.isEmpty()).toList();
+  }
+
+  /** A path that was mistyped looks like a lost disk. */
+  String describeConflict(RegisterReply conflict) {
+    return directory.root()
+        + ": holds no data for this member; if the data is elsewhere, fix --data-dir. The cluster reports: "
+        + conflict.getDetail();
+  }
+
+  /**
+   * Ends a round of calls: fails if it proves this member wrong, and logs a new finding otherwise.
+   */
+  void stopIfOdd(OtherClusters others) throws RaftStartException {
+    String verdict = hasLeader() ? null : others.verdict();
+    if (verdict != null) {
+      throw new RaftStartException(verdict);
+    }
+    String finding = others.finding();
+    if (finding != null && !finding.equals(reportedFinding)) {
+      reportedFinding = finding;
+      LOG.warn("{}", finding);
+    }
+  }
+
+  void report(String format, Object... arguments) {
+    long now = clock.nanoTime();
+    if (now - reportedNanos > REPORT_NANOS) {
+      reportedNanos = now;
+      LOG.info(format, arguments);
+    }
+  }
+
+  void pause() throws RaftStartException {
+    pause(PAUSE_NANOS);
+  }
+
+  void pause(long nanos) throws RaftStartException {
+    LockSupport.parkNanos(nanos);
+    if (Thread.currentThread().isInterrupted()) {
+      throw new RaftStartException("interrupted while waiting for the other members");
+    }
+  }
+}

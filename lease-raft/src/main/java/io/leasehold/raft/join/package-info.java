@@ -1,0 +1,5 @@
+/** Takes a starting member into its cluster: founding, registering, replacing, and removal. */
+@NullMarked
+package io.leasehold.raft.join;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,16 @@
+package io.leasehold.raft.jraft.rpc;
+
+import io.leasehold.raft.proto.v1.RaftFrame;
+
+/**
+ * Holds what another member said about its disk in its latest response.
+ *
+ * @param durableIndex up to which it has both synced and applied the log
+ * @param isWriting whether it was waiting for the disk
+ * @param syncMicros how long its latest sync took
+ */
+public record DiskReport(long durableIndex, boolean isWriting, long syncMicros) {
+  static DiskReport of(RaftFrame frame) {
+    return new DiskReport(frame.getDurableIndex(), frame.getWriting(), frame.getSyncMicros());
+  }
+}
