@@ -9,6 +9,7 @@ import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
+import io.leasehold.raft.start.QuorumLossRecovery;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,13 +55,16 @@ class ReplacedFounderTest {
 
   @ParameterizedTest
   @ValueSource(ints = {350_000, 11_000_000})
-  void replacementThatIsCutOffNeverCampaigns(int bytes) {
+  void replacementThatIsCutOffNeverCampaigns(int bytes) throws RaftStartException {
     cluster.link("n1").refuseAfter(bytes);
     cluster.start("n1", ClusterState.EXISTING, true);
     await("the link is cut").until(cluster.link("n1")::isRefusing);
     assertDoesNotCampaign();
 
     cluster.stop("n1");
+    try (QuorumLossRecovery half = QuorumLossRecovery.open(cluster.dataDirectory("n1"))) {
+      assertThat(half.knowsMembers()).isFalse();
+    }
     cluster.start("n1");
     assertDoesNotCampaign();
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,6 +119,24 @@ final class SlowDisksIT {
         clock.nowNanos() / 1_000_000,
         cluster.status(followers.get(0)).getRaftTerm() - term);
     assertThat(client(followers.get(0)).keys().put(Bytes.of("key"), Bytes.empty())).isPositive();
+  }
+
+  @Test
+  void busyLeaderWhoseDiskHangsGivesWayToSlowFollowers() {
+    LeaseClient writer = client(leader);
+    followers.forEach(member -> cluster.syncs(member).delay(Duration.ofMillis(800)));
+    cluster.syncs(leader).delay(SOON.multipliedBy(3));
+    AtomicInteger writes = new AtomicInteger();
+
+    await("a follower leads")
+        .atMost(SOON)
+        .until(
+            () -> {
+              var unused = writer.tryHoldAsync("load" + writes.incrementAndGet(), SOON, SOON);
+              return followers.stream()
+                  .map(cluster::status)
+                  .anyMatch(status -> status.getLeader() == status.getHeader().getMemberId());
+            });
   }
 
   @Test

@@ -90,7 +90,7 @@ final class JoinContext {
     if (verdict != null) {
       throw new RaftStartException(verdict);
     }
-    String finding = others.finding();
+    String finding = others.warning();
     if (finding != null && !finding.equals(reportedFinding)) {
       reportedFinding = finding;
       LOG.warn("{}", finding);

@@ -30,7 +30,7 @@ final class OtherClusters {
   /** The members that have answered without a refusal. */
   private final Set<String> answering = new HashSet<>();
 
-  /** A finding that counts for nothing. */
+  /** A finding that is logged, but is no evidence. */
   private @Nullable String stranger;
 
   private @Nullable String successor;
@@ -72,11 +72,22 @@ final class OtherClusters {
       return;
     }
     add(peer, finding);
-    // Only a restore or a recovery can have taken the place of a cluster that has run.
-    boolean maySucceed = !join.isRaftRunning || !formed.origin().isEmpty();
-    if (hasToken && maySucceed && reply.getIsMember() && !reply.getLacksLeader()) {
+
+    if (hasToken
+        && mayDescendFromOwn(reply, formed)
+        && reply.getIsMember()
+        && !reply.getLacksLeader()) {
       successor = finding;
     }
+  }
+
+  /** Only a restore or a recovery of its own history takes the place of a cluster that has run. */
+  private boolean mayDescendFromOwn(RegisterReply reply, ClusterIdentity formed) {
+    long history = join.directory.history();
+    return !join.isRaftRunning
+        || (history == 0
+            ? !formed.origin().isEmpty()
+            : reply.getPredecessorsList().contains(history));
   }
 
   /** Records that the address of a member leads to a process with another name. */
@@ -116,9 +127,17 @@ final class OtherClusters {
     return cluster.origin().isEmpty() ? "empty" : "from " + cluster.origin();
   }
 
-  /** Returns one of the findings, for the log; null if there is none. */
-  @Nullable String finding() {
-    return findings.isEmpty() ? stranger : findings.get(findings.firstKey());
+  /** Returns a line for the log, without advice that would need proof; null if nothing is wrong. */
+  @Nullable String warning() {
+    if (findings.isEmpty()) {
+      return stranger;
+    }
+    String peer = findings.firstKey();
+    return join.isRaftRunning
+        ? "another cluster answers at the address of member "
+            + peer
+            + "; if that lasts, check DNS and --initial-cluster"
+        : findings.get(peer);
   }
 
   /**
@@ -137,6 +156,8 @@ final class OtherClusters {
     long foreign = voters.stream().filter(findings::containsKey).count();
     // Of two voters with data, either may be the odd one.
     int witnessesMin = join.isRaftRunning ? 2 : 1;
-    return foreign >= witnessesMin && voters.size() - foreign < majority ? finding() : null;
+    return foreign >= witnessesMin && voters.size() - foreign < majority
+        ? findings.get(findings.firstKey())
+        : null;
   }
 }

@@ -4,7 +4,11 @@ import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.directory.Quarantine;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.RegisterReply;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Asks one member after the other to have the leader record this one. Blocks. */
@@ -22,7 +26,7 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
     List<String> voters = join.log.voters();
     OtherClusters others = new OtherClusters(join, voters.isEmpty() ? join.named() : voters);
     // Once Raft runs, this member may be the leader that has to answer.
-    for (String member : join.isRaftRunning ? join.peersAndSelf() : join.peers()) {
+    for (String member : join.isRaftRunning ? join.peersAndSelf() : peersOfCommonestHistory()) {
       RegisterReply reply = ask(member, replace, others);
       if (isDecision(reply, member, others)) {
         return reply;
@@ -42,6 +46,37 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
     }
     join.stopIfOdd(others);
     return null;
+  }
+
+  /**
+   * Returns the answering peers that a new directory may ask. It has no history to compare, and a
+   * name may lead into a neighbour with the same cluster ID. So it joins the history that most
+   * peers answer for, and waits in a tie.
+   */
+  private List<String> peersOfCommonestHistory() {
+    Map<String, Long> histories = new TreeMap<>();
+    for (String peer : join.peers()) {
+      HelloReply hello = join.calls.hello(peer, refusing -> {});
+      if (hello != null) {
+        boolean isCalled =
+            hello.getName().equals(peer) && hello.getClusterId() == join.cluster.id();
+        histories.put(peer, isCalled ? hello.getHistory() : 0);
+      }
+    }
+    List<Long> known = histories.values().stream().filter(history -> history != 0).toList();
+    List<String> peers = new ArrayList<>();
+    histories.forEach(
+        (peer, history) -> {
+          if (history == 0 || 2 * Collections.frequency(known, history) > known.size()) {
+            peers.add(peer);
+          } else {
+            join.report(
+                "members {} answer for different histories; if that lasts, check DNS",
+                histories.keySet());
+            join.calls.reconnect(peer);
+          }
+        });
+    return peers;
   }
 
   /** Returns a member's reply; null if it gives none, or if another process has its address. */

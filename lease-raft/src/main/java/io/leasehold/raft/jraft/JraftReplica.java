@@ -150,7 +150,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
 
     long electionNanos = config.electionTimeoutMillis() * 1_000_000L;
     TermTracker terms = new TermTracker(clock);
-    this.stickiness = new LeaderStickiness(clock, VoteWindow.longest(electionNanos), electionNanos);
+    this.stickiness = new LeaderStickiness(clock, VoteWindow.longest(electionNanos));
     this.lease =
         new LeaderLease(
             clock, terms::term, config.usesLeaderLease(), new VoteWindow(electionNanos));
@@ -194,7 +194,8 @@ public final class JraftReplica implements Replica, ReplicatedLog {
             timer,
             this::voteMillis,
             () -> node.index(NodeInternals::lastIndex),
-            () -> propose(Command.SetClusterVersion.noOp(), terms.term(), result -> {}));
+            () -> propose(Command.SetClusterVersion.noOp(), terms.term(), result -> {}),
+            proposals::holdUntil);
     this.health =
         new EngineHealth(
             progress(),

@@ -172,6 +172,11 @@ public final class LeaderLease {
     return clock.nanoTime() - sentNanos > window.nanos();
   }
 
+  /** Returns whether this member knows a later term, even if it has not synced that yet. */
+  public boolean isPast(long term) {
+    return term < currentTerm.getAsLong();
+  }
+
   private boolean mayHold(long term) {
     return isUsed && ledTerm == term && givenUpTerm != term;
   }

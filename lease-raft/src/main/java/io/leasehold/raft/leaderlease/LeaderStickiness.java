@@ -15,18 +15,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A promised window is never shortened: a leader that announces a short window may still hold a
  * lease based on a longer one.
  *
- * <p>A leadership transfer is exempt: the old leader releases its lease before asking the successor
- * to campaign.
+ * <p>A leadership transfer is exempt: the old leader releases its lease for the rest of its term
+ * before asking the successor to campaign.
  *
  * <p>Any thread. Recording a leader's message costs two volatile accesses, and blocks only while a
  * vote is being considered.
  */
 public final class LeaderStickiness {
-  /** A leader's request that this member succeed it in the next term. */
-  private record Appointment(long electionTerm, long untilNanos) {}
 
   private final NanoClock clock;
-  private final long transferWindowNanos;
+
   private final AtomicInteger votesInProgress = new AtomicInteger();
   private final Object voting = new Object();
   private final Object hearing = new Object();
@@ -39,16 +37,17 @@ public final class LeaderStickiness {
   /** Until when this member neither grants nor asks for votes. */
   private volatile long refusesUntilNanos;
 
-  private volatile @Nullable Appointment appointment;
+  /** The term for which a leader has asked this member to campaign; 0 for none. */
+  private volatile long appointedTerm;
+
   private volatile BooleanSupplier abstains = () -> false;
 
   /**
    * @param startWindowNanos how long a leader from before startup is assumed to be alive
-   * @param transferWindowNanos how long a member asked to campaign counts as the successor
    */
-  public LeaderStickiness(NanoClock clock, long startWindowNanos, long transferWindowNanos) {
+  public LeaderStickiness(NanoClock clock, long startWindowNanos) {
     this.clock = clock;
-    this.transferWindowNanos = transferWindowNanos;
+
     this.receivedNanos = clock.nanoTime();
     this.windowNanos = startWindowNanos;
     this.refusesUntilNanos = receivedNanos + startWindowNanos;
@@ -139,16 +138,12 @@ public final class LeaderStickiness {
    * after that term has ended cannot start an election for the next term, so it has no effect.
    */
   public void appointedSuccessor(long term) {
-    appointment = new Appointment(term + 1, clock.nanoTime() + transferWindowNanos);
+    appointedTerm = term + 1;
   }
 
   /** Returns whether this member's election of {@code term} follows from a transfer. */
   public boolean isSuccessor(long term, boolean preVote) {
-    Appointment current = appointment;
-    return current != null
-        && !preVote
-        && current.electionTerm() == term
-        && clock.nanoTime() - current.untilNanos() < 0;
+    return !preVote && appointedTerm == term;
   }
 
   /** Returns the time since the last message from a leader, or since startup. */

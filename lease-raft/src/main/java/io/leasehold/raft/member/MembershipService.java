@@ -106,7 +106,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             .setFresh(isFresh)
             .setIdentity(self.identity())
             .setProcess(twins.process())
-            .setConfirmed(self.isConfirmed());
+            .setConfirmed(self.isConfirmed())
+            .setHistory(state.history().id());
     if (!isFresh) {
       reply.setCluster(cluster.toMessage());
     }
@@ -246,6 +247,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     refusal
         .setResult(Result.REFUSED)
         .setCluster(cluster.toMessage())
+        .addAllPredecessors(state.history().predecessors())
         .setLacksLeader(log.leadership().leader() == null);
     Membership caller = memberOf(request);
     if (caller != null) {

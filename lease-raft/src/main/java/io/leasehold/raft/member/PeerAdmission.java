@@ -206,7 +206,7 @@ public final class PeerAdmission implements PeerGuard {
     return frame
         .setHistory(directory.history())
         .setDurableIndex(progress.durableIndex())
-        .setWriting(progress.isWriting())
+        .setDiskIdle(!progress.isWriting())
         .setSyncMicros(progress.syncMicros());
   }
 

@@ -9,6 +9,7 @@ import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.codec.EntryCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -83,6 +84,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicLong inFlightBytes = new AtomicLong();
   private final AtomicLong appended = new AtomicLong();
+  private final AtomicInteger holds = new AtomicInteger();
   private volatile boolean closed;
 
   /** Creates a batcher whose entries have no timestamp. */
@@ -118,6 +120,17 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     }
     queue.add(new Proposal(command, size, term, callback));
     drain();
+  }
+
+  /** Appends nothing until a stage completes, so that a successor can catch up. Proposals queue. */
+  public void holdUntil(CompletionStage<?> end) {
+    holds.incrementAndGet();
+    var unused =
+        end.whenComplete(
+            (result, failure) -> {
+              holds.decrementAndGet();
+              drain();
+            });
   }
 
   /** Rejects queued proposals and all later ones. */
@@ -187,7 +200,9 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
 
   private boolean mayAppend() {
     int inProgress = inFlight.get();
-    if (inProgress >= IN_FLIGHT_MAX || inFlightBytes.get() >= IN_FLIGHT_BYTES_MAX) {
+    if (holds.get() > 0
+        || inProgress >= IN_FLIGHT_MAX
+        || inFlightBytes.get() >= IN_FLIGHT_BYTES_MAX) {
       return false;
     }
     return inProgress < GATHER_FROM

@@ -146,11 +146,19 @@ public final class QuorumLossRecovery implements AutoCloseable {
 
   /** Returns why this member would withhold its vote if it were started; null if it would not. */
   public @Nullable String withheldVote() throws RaftStartException {
+    boolean hasJoined = !directory.isJoining() && knowsMembers();
+    return votingRight()
+        .reasonWithheld(Math.max(lastIndex(), appliedIndex), hasJoined ? names() : Set.of());
+  }
+
+  /** Returns false for a replacement whose copy of the log ends before its own record. */
+  public boolean knowsMembers() throws RaftStartException {
+    return votingRight().acceptsConfiguration(0, members());
+  }
+
+  private VotingRight votingRight() throws RaftStartException {
     try {
-      VotingRight right = new VotingRight(directory);
-      boolean hasJoined = !directory.isJoining() && right.acceptsConfiguration(0, members());
-      return right.reasonWithheld(
-          Math.max(lastIndex(), appliedIndex), hasJoined ? names() : Set.of());
+      return new VotingRight(directory);
     } catch (DataDirectoryException e) {
       throw new RaftStartException(String.valueOf(e.getMessage()), e);
     }

@@ -16,11 +16,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class LeaderStickinessTest {
   private static final long WINDOW = 800;
-  private static final long TRANSFER_WINDOW = 1000;
 
   private final AtomicLong now = new AtomicLong(5_000);
-  private final LeaderStickiness stickiness =
-      new LeaderStickiness(now::get, WINDOW, TRANSFER_WINDOW);
+  private final LeaderStickiness stickiness = new LeaderStickiness(now::get, WINDOW);
 
   @Test
   void justStartedMemberNeitherGrantsNorRequestsVotes() {
@@ -96,7 +94,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void anAppointedSuccessorMayAskForOneWindowOnly() {
+  void appointmentOutlastsASlowWriteOfTheVote() {
     stickiness.leaderContacted(3, WINDOW);
     assertThat(stickiness.isSuccessor(8, false)).isFalse();
     stickiness.appointedSuccessor(7);
@@ -104,10 +102,10 @@ class LeaderStickinessTest {
     assertThat(stickiness.isSuccessor(9, false)).isFalse();
     assertThat(stickiness.isSuccessor(8, false)).isTrue();
     assertThat(stickiness.mayAskForVotes(8, false)).isTrue();
-    now.addAndGet(TRANSFER_WINDOW);
+    now.addAndGet(100 * WINDOW);
     stickiness.leaderContacted(3, WINDOW);
-    assertThat(stickiness.isSuccessor(8, false)).isFalse();
-    assertThat(stickiness.mayAskForVotes(8, false)).isFalse();
+    assertThat(stickiness.isSuccessor(8, false)).isTrue();
+    assertThat(stickiness.mayAskForVotes(9, false)).isFalse();
   }
 
   @Test
@@ -155,7 +153,7 @@ class LeaderStickinessTest {
     try {
       for (int round = 0; round < 3_000; round++) {
         AtomicLong time = new AtomicLong();
-        LeaderStickiness raced = new LeaderStickiness(time::get, WINDOW, TRANSFER_WINDOW);
+        LeaderStickiness raced = new LeaderStickiness(time::get, WINDOW);
         time.set(WINDOW); // votes are allowed until a leader's message arrives
         AtomicBoolean acknowledged = new AtomicBoolean();
         CountDownLatch start = new CountDownLatch(1);

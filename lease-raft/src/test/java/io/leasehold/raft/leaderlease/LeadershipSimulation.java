@@ -194,7 +194,7 @@ final class LeadershipSimulation {
     }
 
     private LeaderStickiness newGate(long startWindow) {
-      return new LeaderStickiness(this::clock, startWindow, ELECTION);
+      return new LeaderStickiness(this::clock, startWindow);
     }
 
     private LeaderLease newLease() {

@@ -6,10 +6,13 @@ import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.MemberAddRequest;
 import io.leasehold.api.v1.ExamineRequest;
 import io.leasehold.api.v1.InsightGrpc;
+import io.leasehold.backup.Restore;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.FreePorts;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.Server;
+import io.leasehold.raft.start.QuorumLossRecovery;
+import io.leasehold.raft.time.SecureRandomSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +91,42 @@ final class NeighboursIT {
     startAt(theirs.get(2), 13);
 
     assertNobodyStops(ours, theirs, "different histories");
+  }
+
+  @Test
+  void namesakeInARecoveredClusterDoesNotStopAMemberWithoutItsMajority() throws Exception {
+    List<MemberProcess> theirs = found("theirs", 20);
+    theirs.forEach(MemberProcess::kill);
+    try (QuorumLossRecovery survivor = QuorumLossRecovery.open(theirs.get(2).dataDirectory())) {
+      Restore.survivor(survivor, 0, new SecureRandomSource());
+    }
+    List<MemberProcess> ours = found("ours", 10);
+    ours.remove(2).kill();
+    resolve("theirs", 21, 22, 13);
+    startAt(theirs.get(2), 13);
+    assertServe(theirs.subList(2, 3));
+
+    ours.get(1).kill();
+    awaitLog(ours.get(0), "another cluster answers at the address of member n3");
+    ours.get(1).start();
+
+    assertServe(ours);
+  }
+
+  @Test
+  void replacementWaitsWhileItsPeersAnswerForDifferentHistories() throws IOException {
+    List<MemberProcess> ours = found("ours", 10);
+    found("theirs", 20);
+    ours.get(2).kill();
+    resolve("replacement", 21, 12, 13);
+    MemberProcess replacement = member("replacement", 3);
+    replacement.add("--replace-member", "true");
+    startAt(replacement, 13);
+    awaitLog(replacement, "answer for different histories");
+
+    resolve("replacement", 11, 12, 13);
+
+    assertServe(List.of(replacement));
   }
 
   private static void assertNobodyStops(

@@ -122,6 +122,11 @@ final class RecoverCommand {
     askOthers();
     requireNoMajority();
     requireMostKnown();
+    if (!survivor.knowsMembers() && call.flags().text("lost").isBlank()) {
+      throw failed(
+          survivor.name()
+              + " has copied only the start of the log, and may not know the current members. Start it to let it catch up, or use another member or a backup; if all others are permanently lost, name them with --lost");
+    }
     String name = survivor.name();
     call.print(outlook());
     if (isDryRun) {
@@ -142,7 +147,7 @@ final class RecoverCommand {
   }
 
   /** Returns what would be kept, and what lost. */
-  private String outlook() {
+  private String outlook() throws RaftStartException {
     long uncertain = survivor.lastIndex() - survivor.appliedIndex();
     return "\n%1$s can start a new cluster from its log, up to index %2$d.\n"
             .formatted(survivor.name(), survivor.lastIndex())
@@ -153,7 +158,7 @@ final class RecoverCommand {
                     uncertain == 1
                         ? "The last entry"
                         : "The last " + Words.count(uncertain, "entry", "entries")))
-        + (survivor.names().size() == 1
+        + (survivor.names().size() == 1 && survivor.knowsMembers()
             ? ""
             : "Writes that the other members committed without %s will be lost.\n"
                 .formatted(survivor.name()));

@@ -172,7 +172,7 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
   @Override
   public boolean waitsForDisks() {
     Replicators by = replicators;
-    long idle = otherDisks().filter(disk -> !disk.isWriting()).count() + (own.isWriting() ? 0 : 1);
+    long idle = otherDisks().filter(DiskReport::isIdle).count() + (own.isWriting() ? 0 : 1);
     return idle < majority() || (by != null && by.isSendingSnapshot());
   }
 

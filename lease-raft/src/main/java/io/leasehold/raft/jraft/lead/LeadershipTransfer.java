@@ -11,6 +11,8 @@ import io.leasehold.raft.jraft.rpc.Replicators;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -18,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -44,6 +47,7 @@ public final class LeadershipTransfer {
   private final IntSupplier answerMillis;
   private final LongSupplier lastIndex;
   private final Runnable proposeNoOp;
+  private final Consumer<CompletionStage<?>> holdProposalsUntil;
   private volatile @Nullable Replicators replicators;
 
   /**
@@ -58,13 +62,15 @@ public final class LeadershipTransfer {
       ScheduledExecutorService timer,
       IntSupplier answerMillis,
       LongSupplier lastIndex,
-      Runnable proposeNoOp) {
+      Runnable proposeNoOp,
+      Consumer<CompletionStage<?>> holdProposalsUntil) {
     this.node = node;
     this.workers = workers;
     this.timer = timer;
     this.answerMillis = answerMillis;
     this.lastIndex = lastIndex;
     this.proposeNoOp = proposeNoOp;
+    this.holdProposalsUntil = holdProposalsUntil;
   }
 
   /** Sets the replicators that send heartbeats to followers. */
@@ -143,6 +149,8 @@ public final class LeadershipTransfer {
     private final long newIndex = lastIndex.getAsLong() + 1;
     private final Map<PeerId, Long> durableIndexes = new ConcurrentHashMap<>();
     private final AtomicBoolean isOver = new AtomicBoolean();
+    private final AtomicBoolean isHolding = new AtomicBoolean();
+    private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
     Search(Node leader, Replicators by, int needed) {
       this.leader = leader;
@@ -153,6 +161,7 @@ public final class LeadershipTransfer {
     void ask(PeerId candidate) {
       if (!leader.isLeader(false)) {
         isOver.set(true);
+        ended.complete(null);
       }
       if (isOver.get()) {
         return;
@@ -183,27 +192,39 @@ public final class LeadershipTransfer {
           by.version(candidate) < ClusterVersion.HISTORIES
               ? response.getLastLogIndex()
               : by.disks(List.of(candidate)).mapToLong(DiskReport::durableIndex).sum());
-      transferIfReached(newIndex);
+      if (reached(newIndex).size() >= needed) {
+        // JRaft stops renewals while the successor catches up, and gives it only an election
+        // timeout.
+        if (isHolding.compareAndSet(false, true)) {
+          holdProposalsUntil.accept(ended);
+        }
+        transferIfReached(lastIndex.getAsLong());
+      }
       later(() -> ask(candidate), POLL_MILLIS);
     }
 
     /** A leader that cannot append the new entry accepts candidates that have its whole log. */
     void end() {
-      transferIfReached(lastIndex.getAsLong());
+      transferIfReached(Math.min(newIndex, lastIndex.getAsLong()));
+      ended.complete(null);
       if (isOver.compareAndSet(false, true)) {
         LOG.warn(
             "cannot transfer leadership: too few other voters are responding and making progress");
       }
     }
 
+    private List<PeerId> reached(long index) {
+      return durableIndexes.entrySet().stream()
+          .filter(durable -> durable.getValue() >= index)
+          .map(Map.Entry::getKey)
+          .toList();
+    }
+
     private void transferIfReached(long index) {
-      List<PeerId> ready =
-          durableIndexes.entrySet().stream()
-              .filter(durable -> durable.getValue() >= index)
-              .map(Map.Entry::getKey)
-              .toList();
+      List<PeerId> ready = reached(index);
       if (ready.size() >= needed && isOver.compareAndSet(false, true)) {
         Status status = leader.transferLeadershipTo(ready.get(0));
+        ended.complete(null);
         LOG.info(
             "transferring leadership to {}: {}",
             ready.get(0),

@@ -6,11 +6,11 @@ import io.leasehold.raft.proto.v1.RaftFrame;
  * Holds what another member said about its disk in its latest response.
  *
  * @param durableIndex up to which it has both synced and applied the log
- * @param isWriting whether it was waiting for the disk
+ * @param isIdle whether it is known to have had no write in progress
  * @param syncMicros how long its latest sync took
  */
-public record DiskReport(long durableIndex, boolean isWriting, long syncMicros) {
+public record DiskReport(long durableIndex, boolean isIdle, long syncMicros) {
   static DiskReport of(RaftFrame frame) {
-    return new DiskReport(frame.getDurableIndex(), frame.getWriting(), frame.getSyncMicros());
+    return new DiskReport(frame.getDurableIndex(), frame.getDiskIdle(), frame.getSyncMicros());
   }
 }

@@ -212,6 +212,11 @@ final class PeerRpcClient implements RpcClient {
     long waitMillis = timeoutMs;
     InvokeCallback answered = callback;
     if (request instanceof AppendEntriesRequest append) {
+      if (ours.lease().isPast(append.getTerm())) {
+        // JRaft stops its heartbeats only after it has synced the new term. They would keep
+        // followers from voting.
+        throw new RemotingException("this member no longer leads");
+      }
       Replicators byJraft = replicators;
       long sentNanos = ours.clock().nanoTime();
       answered =

@@ -23,7 +23,7 @@ class ElectionTimeoutTunerTest {
 
   private final AtomicLong now = new AtomicLong(7_000_000_000L);
   private final LeaderStickiness stickiness =
-      new LeaderStickiness(now::get, LONG_MILLIS * 1_000_000L, ELECTION_MILLIS * 1_000_000L);
+      new LeaderStickiness(now::get, LONG_MILLIS * 1_000_000L);
   private final AtomicLong currentTerm = new AtomicLong(3);
   private final AtomicReference<Leadership> leadership =
       new AtomicReference<>(new Leadership(3, "n1", false));

@@ -11,6 +11,7 @@ import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.raft.jraft.FakeNode;
 import io.leasehold.raft.jraft.FakeReplicatorGroup;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,7 @@ class LeadershipTransferTest {
   private final FakeNode fake = new FakeNode();
   private long lastIndex = LAST;
   private boolean canAppend = true;
+  private CompletableFuture<?> hold;
 
   @Test
   void followerThatIsDownIsNotChosen() {
@@ -45,6 +47,20 @@ class LeadershipTransferTest {
     answer(LAST + 1);
     runTimers();
     assertThat(fake.asked).containsExactly("transferLeadershipTo " + FIRST);
+  }
+
+  @Test
+  void proposalsWaitWhileTheSuccessorCatchesUp() {
+    transfer().start(List.of(FIRST, SECOND));
+    lastIndex += 5;
+
+    answer(LAST + 1);
+    assertThat(hold).isNotDone();
+    assertThat(fake.asked).isEmpty();
+    answer(lastIndex);
+
+    assertThat(hold).isDone();
+    assertThat(fake.asked).containsExactly("transferLeadershipTo " + SECOND);
   }
 
   @Test
@@ -97,7 +113,8 @@ class LeadershipTransferTest {
             timer,
             () -> LONG_MILLIS,
             () -> lastIndex,
-            () -> lastIndex += canAppend ? 1 : 0);
+            () -> lastIndex += canAppend ? 1 : 0,
+            end -> hold = end.toCompletableFuture());
     transfer.setReplicators(group.replicators());
     return transfer;
   }

@@ -39,7 +39,7 @@ class LessorLifecycleTest {
       new LeadershipTracker(
           "own",
           new LeaderLease(() -> 0, () -> 0, true, new VoteWindow(1000)),
-          new LeaderStickiness(() -> 0, 0, 0),
+          new LeaderStickiness(() -> 0, 0),
           () -> 0,
           () -> true,
           Runnable::run,

@@ -47,7 +47,7 @@ class ReadBarrierTest {
       new LeadershipTracker(
           "own",
           new LeaderLease(() -> 0, () -> TERM, true, new VoteWindow(1000)),
-          new LeaderStickiness(() -> 0, 0, 0),
+          new LeaderStickiness(() -> 0, 0),
           () -> TERM,
           () -> true,
           Runnable::run,

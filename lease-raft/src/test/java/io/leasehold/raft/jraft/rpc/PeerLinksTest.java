@@ -393,7 +393,7 @@ class PeerLinksTest {
         List.of(),
         loops,
         routes,
-        new LeaderStickiness(nanos::get, SILENCE_NANOS, SILENCE_NANOS),
+        new LeaderStickiness(nanos::get, SILENCE_NANOS),
         new LeaderLease(nanos::get, () -> 1, true, new VoteWindow(1000)),
         replicators -> {},
         new IgnoredAppends(),

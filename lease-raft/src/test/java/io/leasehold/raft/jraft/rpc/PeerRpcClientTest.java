@@ -71,7 +71,7 @@ class PeerRpcClientTest {
         List.of(),
         loops,
         PeerRoutes.DIRECT,
-        new LeaderStickiness(() -> 0, LENGTH, LENGTH),
+        new LeaderStickiness(() -> 0, LENGTH),
         lease,
         replicators -> {},
         new PeerLinksTest.IgnoredAppends(),

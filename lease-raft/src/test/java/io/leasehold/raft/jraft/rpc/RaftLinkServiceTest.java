@@ -32,7 +32,7 @@ class RaftLinkServiceTest {
   private static final long MILLI = 1_000_000;
 
   private final AtomicLong now = new AtomicLong();
-  private final LeaderStickiness stickiness = new LeaderStickiness(now::get, 0, 0);
+  private final LeaderStickiness stickiness = new LeaderStickiness(now::get, 0);
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
   private final RaftLinkService service =
       new RaftLinkService(

@@ -249,7 +249,7 @@ record ClusterDiagnosis(
           Severity.PROBLEM,
           member,
           "it does not vote: " + told.getWithheldVote(),
-          "keep it running, and keep its data directory; it votes once a leader has sent it the rest of the log");
+          "keep its data directory; it votes once a leader has sent it the rest of the log");
     }
     for (String refusal : told.getRefusalsList()) {
       found.add(
