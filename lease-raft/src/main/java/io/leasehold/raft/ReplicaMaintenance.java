@@ -44,6 +44,13 @@ public interface ReplicaMaintenance {
     return 0;
   }
 
+  /**
+   * Returns whether the state still lacks entries that the log had at the start, as after a crash.
+   */
+  default boolean isReplaying() {
+    return false;
+  }
+
   /** Returns a point-in-time status, for status calls, metrics and tests. */
   Status status();
 

@@ -76,9 +76,14 @@ public sealed interface Outcome {
    * @param isTold whether the holder's client can be told
    * @param steppedBack the number of waiters that have a new revision
    * @param request the one that is in force now
+   * @param revision revision of the key space after the command
    */
   record HandOverDecided(
-      HandOverResult result, boolean isTold, int steppedBack, @Nullable HandOverRecord request)
+      HandOverResult result,
+      boolean isTold,
+      int steppedBack,
+      @Nullable HandOverRecord request,
+      long revision)
       implements Outcome {}
 
   /** Lists the results of a request to hand over. Only the first has changed anything. */

@@ -183,10 +183,14 @@ final class HandOvers {
 
   private Outcome done(VersionedKeyValue holder, int steppedBack) {
     return new Outcome.HandOverDecided(
-        HandOverResult.DONE, isTold(holder), steppedBack, notes.of(holder).request());
+        HandOverResult.DONE,
+        isTold(holder),
+        steppedBack,
+        notes.of(holder).request(),
+        keys.revision());
   }
 
-  private static Outcome refused(HandOverResult why) {
-    return new Outcome.HandOverDecided(why, false, 0, null);
+  private Outcome refused(HandOverResult why) {
+    return new Outcome.HandOverDecided(why, false, 0, null, keys.revision());
   }
 }

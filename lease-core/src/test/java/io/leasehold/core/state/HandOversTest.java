@@ -224,7 +224,8 @@ class HandOversTest {
     acquire(2, 0, false, 0);
     assertThat(ask(2, 0, 100)).isEqualTo(HandOverResult.NOT_TOLD);
     assertThat(apply(new Command.HandOver(NAME, 2, tokenOf(2), 0, "", 0)))
-        .isEqualTo(new Outcome.HandOverDecided(HandOverResult.DONE, false, 0, requestOf(2)));
+        .isEqualTo(
+            new Outcome.HandOverDecided(HandOverResult.DONE, false, 0, requestOf(2), tokenOf(2)));
   }
 
   @Test

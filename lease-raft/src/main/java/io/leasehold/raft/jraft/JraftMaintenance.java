@@ -64,6 +64,11 @@ record JraftMaintenance(
   }
 
   @Override
+  public boolean isReplaying() {
+    return health.isReplaying();
+  }
+
+  @Override
   public boolean leadsInRaft() {
     return node.isLeader();
   }

@@ -41,7 +41,9 @@ import io.leasehold.server.config.Version;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.RequestRouter;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
@@ -57,6 +59,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+)?");
 
   private static final Logger LOG = LoggerFactory.getLogger(MaintenanceService.class);
+
+  /** Shorter than the deadlines of clients that probe members. */
+  private static final long REPLAY_MILLIS_MAX = 750;
 
   private final Replica replica;
   private final RequestRouter router;
@@ -100,6 +105,22 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
+    UnaryAnswer<StatusResponse> answer = new UnaryAnswer<>(observer);
+    if (!replica.maintenance().isReplaying()) {
+      answer.send(currentStatus());
+      return;
+    }
+    // After a crash, the revision may be below one that this member has reported, or compacted.
+    CompletableFuture<Boolean> waited = new CompletableFuture<>();
+    var unused =
+        waited
+            .completeOnTimeout(false, REPLAY_MILLIS_MAX, TimeUnit.MILLISECONDS)
+            .thenRun(() -> answer.send(currentStatus()));
+    router.readBarrier(() -> waited.complete(true), why -> {});
+  }
+
+  private StatusResponse currentStatus() {
+    boolean isReplaying = replica.maintenance().isReplaying();
     ReplicaMaintenance.Status status = replica.maintenance().status();
     Leadership leadership = replica.log().leadership();
     StatusResponse.Builder response =
@@ -119,6 +140,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       response.addErrors(EtcdError.NO_LEADER.text());
     } else {
       response.setLeader(memberIds.applyAsLong(leader));
+      if (isReplaying) {
+        response.addErrors(
+            "leasehold: the member is replaying its log, so its revision is out of date");
+      }
     }
     for (AlarmRecord alarm : replica.state().alarms()) {
       response.addErrors(
@@ -128,7 +153,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
               + type(alarm.alarm()).name()
               + " ");
     }
-    new UnaryAnswer<>(observer).send(response.build());
+    return response.build();
   }
 
   @Override

@@ -183,7 +183,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         answer.whenApplied(
             outcome -> {
               metrics.revokeAnswered();
-              answer.send(LeaseRevokeResponse.newBuilder().setHeader(headers.current()).build());
+              long revision = ((Outcome.Revoked) outcome).revision();
+              answer.send(LeaseRevokeResponse.newBuilder().setHeader(headers.at(revision)).build());
             }));
   }
 

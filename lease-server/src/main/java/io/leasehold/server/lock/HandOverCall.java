@@ -194,7 +194,7 @@ final class HandOverCall {
     } else {
       call.send(
           response
-              .setHeader(context.headers().current())
+              .setHeader(context.headers().at(decided.revision()))
               .setIsTold(decided.isTold())
               .setSteppedBack(decided.steppedBack())
               .build(),

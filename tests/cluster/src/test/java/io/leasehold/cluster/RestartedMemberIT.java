@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.api.etcdserverpb.Compare;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
+import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.v1.ExamineRequest;
 import io.leasehold.api.v1.ExpiryLoadRequest;
@@ -23,6 +24,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +59,25 @@ final class RestartedMemberIT {
         "the member is ready", START_MAX, () -> member.logText().indexOf(" ready ", logged) > 0);
 
     assertThat(member.status().getRaftAppliedIndex()).isGreaterThanOrEqualTo(committed);
+  }
+
+  @Test
+  void statusWithoutAnErrorIsNeverBelowTheRevisionBeforeACrash() {
+    writeEntriesThatAreSlowToApply(member);
+    long revision = member.status().getHeader().getRevision();
+    member.kill();
+    member.start();
+
+    StatusResponse first =
+        Conditions.awaitValue(
+            "a status without errors",
+            START_MAX,
+            () ->
+                Optional.of(member.status())
+                    .filter(status -> status.getErrorsCount() == 0)
+                    .orElseThrow());
+
+    assertThat(first.getHeader().getRevision()).isEqualTo(revision);
   }
 
   /** Each entry compares all keys many times, so applying them takes far longer than a start. */

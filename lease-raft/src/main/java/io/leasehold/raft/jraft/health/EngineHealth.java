@@ -100,6 +100,11 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
     return Math.max(0, committedIndex() - appliedIndex());
   }
 
+  /** As {@link io.leasehold.raft.ReplicaMaintenance#isReplaying}. */
+  public boolean isReplaying() {
+    return !own.isReplayed();
+  }
+
   /** JRaft's index moves only after a whole replay; the state's omits changes of configuration. */
   private long appliedIndex() {
     return Math.max(own.appliedIndex(), node.index(NodeInternals::appliedIndex));
