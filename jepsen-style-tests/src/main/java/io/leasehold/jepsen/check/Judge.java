@@ -16,6 +16,7 @@ public final class Judge {
           new Fencing(),
           new LockBelief(),
           new AtomicEnds(),
+          new RevokeRevisions(),
           new Durability(),
           new TtlReports(),
           new Watches(),

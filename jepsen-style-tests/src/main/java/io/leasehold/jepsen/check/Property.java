@@ -18,6 +18,7 @@ public enum Property {
   COMPLETE_WATCHES("complete watches", "watches report all events, in order, once"),
   SERIALIZABLE("strict serializability", "transactions take effect in revision order"),
   LINEARIZABLE("linearizability", "single keys are linearizable, whatever the revisions"),
+  REVOKE_REVISIONS("revoke revisions", "a revoke answers with the revision of its deletes"),
   RENEWALS_SUCCEED("renewals succeed", "a client that renews in time keeps its lease"),
   RECOVERY("recovery", "all members serve again after the last fault"),
   NO_HANGS("no hangs", "no member stays alive without progress"),
@@ -27,6 +28,7 @@ public enum Property {
   GROWING_TOKENS("growing tokens", "each holder's token is larger than all before it"),
   // Only life-cycle runs check the rest.
   AVAILABILITY("availability", "a majority serves whenever it can talk"),
+  STABLE_LEADER("stable leader", "a leader gives way only if another can serve better"),
   CHANGES_COMPLETE("changes complete", "a change of members ends in time"),
   AGREED_VOTERS("agreed voters", "all members agree with the operator on who votes"),
   CLIENTS_RECOVER("clients recover", "sessions get locks, and caches follow"),

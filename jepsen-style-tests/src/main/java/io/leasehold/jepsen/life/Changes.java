@@ -60,9 +60,7 @@ final class Changes {
         joiner,
         isLearner ? before : with(before, joiner),
         () -> isLearner ? hasJoined(joiner) : votes(joiner));
-    if (fleet.isUpgraded()) {
-      returnLate(joiner);
-    }
+    returnLate(joiner);
   }
 
   void promote() {
@@ -120,7 +118,7 @@ final class Changes {
    * Replaces a voter whose disk is lost; of five that replace themselves, by chance two at once.
    */
   void loseDisks() {
-    Member first = fleet.victim(fleet.voters());
+    Member first = journal.chance(0.5) ? fleet.voters().get(0) : fleet.victim(fleet.voters());
     if (fleet.autoReplaces && fleet.voters().size() == MEMBERS_MAX && journal.chance(0.6)) {
       replaceInPlace(first, journal.any(without(fleet.voters(), first)));
     } else {
@@ -136,6 +134,9 @@ final class Changes {
     }
     restoreMajorities(fleet.voters());
     Stream.of(lost).forEach(this::startReplacement);
+    if (journal.chance(0.5)) {
+      interruptCopy(lost[0]);
+    }
     for (Member member : lost) {
       restoreMajorities(fleet.voters());
       ensureRunning(List.of(member), 1);
@@ -144,7 +145,24 @@ final class Changes {
     }
   }
 
+  /** Cuts a replacement off while it copies the log. Alone, it must not take a write. */
+  private void interruptCopy(Member member) {
+    int bytes = 1 << (14 + journal.below(8));
+    journal.note("  the link of %s is cut after %d bytes".formatted(member, bytes));
+    fleet.network.cutAfter(member.machine, bytes);
+    Conditions.until(
+        fleet.settings.elections(8), () -> !fleet.network.isHealed() || hasJoined(member));
+    if (!fleet.network.isHealed()
+        && Conditions.until(
+            fleet.settings.elections(4),
+            () -> Probe.succeeds(fleet.probe.write(member, "alone")))) {
+      throw new BrokenPromise(Property.DURABLE, member + " takes a write while it is cut off");
+    }
+  }
+
   void startReplacement(Member member) {
+    // Release 0.3 cannot replace a member that once was the only voter.
+    member.isFormerRelease &= !member.wasOnlyVoter;
     member.data = fleet.newPath(member.name);
     member.initialCluster = Member.list(fleet.members);
     member.replaces = true;
@@ -201,6 +219,9 @@ final class Changes {
   }
 
   private void join(Member joiner) {
+    if (fleet.voters().size() == 1) {
+      fleet.voters().get(0).wasOnlyVoter = true;
+    }
     joiner.isFormerRelease = !fleet.isUpgraded();
     fleet.members.add(joiner);
     fleet.start(joiner);
@@ -209,8 +230,7 @@ final class Changes {
   /** Waits until a change is done, with faults at random moments and just when it is. */
   private void complete(Member subject, List<Member> votersAfter, Callable<Boolean> isDone) {
 
-    boolean mayDisturb = fleet.isUpgraded();
-    while (journal.chance(0.35) && mayDisturb) {
+    while (journal.chance(0.35)) {
       Conditions.until(Duration.ofMillis(journal.below(1200)), isDone);
       faults.disturb();
       journal.linger(500);
@@ -220,7 +240,7 @@ final class Changes {
     expect.await(
         Property.CHANGES_COMPLETE, () -> "the voters are not " + votersAfter + " yet", isDone);
     fleet.members.forEach(member -> member.votes = votersAfter.contains(member));
-    if (journal.chance(0.5) && mayDisturb) {
+    if (journal.chance(0.5)) {
       faults.disturb();
     }
   }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Injects the faults of a life-cycle run. A fault lasts until a later step ends it. */
 final class Faults {
@@ -101,6 +102,16 @@ final class Faults {
   void isolate(Member member) {
     List<String> all = fleet.machines.stream().map(Machine::name).toList();
     cut("isolate " + member, DirectedPair.around(member.machine.name(), all));
+  }
+
+  /** Refuses the calls that a member makes. */
+  void mute(Member member) {
+    List<String> order =
+        Stream.concat(Stream.of(member.machine), fleet.machines.stream())
+            .map(Machine::name)
+            .distinct()
+            .toList();
+    fleet.network.cut(CutShape.MUTE.cuts(order), true);
   }
 
   void partition(List<CutShape> shapes) {

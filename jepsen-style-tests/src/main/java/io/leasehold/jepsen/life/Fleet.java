@@ -31,11 +31,16 @@ final class Fleet implements AutoCloseable {
   final RelayNetwork network = new RelayNetwork();
   final Probe probe = new Probe(machines);
 
+  final Settings settings;
+
   /** The members of the cluster. */
   final List<Member> members = new ArrayList<>();
 
   /** Former members, with their data. One that was removed may still run. */
   final List<Member> retired = new ArrayList<>();
+
+  /** The members of a cluster that was founded earlier with the same settings. */
+  final List<Member> neighbours = new ArrayList<>();
 
   /** Whether all members but strays run with auto-replace-member, and none with replace-member. */
   boolean autoReplaces;
@@ -46,7 +51,7 @@ final class Fleet implements AutoCloseable {
   private final Launcher launcher;
   private final Journal journal;
   private final Path directory;
-  private final List<String> commonFlags;
+
   private final Set<Member> started = new HashSet<>();
 
   /** Names the data of the member on each machine that the recorded clients can reach. */
@@ -55,12 +60,11 @@ final class Fleet implements AutoCloseable {
   private int paths;
   private @Nullable Member lastStarted;
 
-  Fleet(Launcher launcher, Journal journal, Path directory, List<String> commonFlags)
-      throws IOException {
+  Fleet(Launcher launcher, Journal journal, Path directory, Settings settings) throws IOException {
     this.launcher = launcher;
     this.journal = journal;
     this.directory = directory;
-    this.commonFlags = commonFlags;
+    this.settings = settings;
     Files.createDirectories(directory.resolve("data"));
   }
 
@@ -91,7 +95,7 @@ final class Fleet implements AutoCloseable {
                 member.data.getFileName(),
                 member.replaces ? ", as its replacement" : "",
                 member.isFormerRelease ? ", former release" : ""));
-    List<String> flags = new ArrayList<>(commonFlags);
+    List<String> flags = new ArrayList<>(settings.flags());
 
     flags.addAll(member.flags());
     flags.add(
@@ -182,6 +186,15 @@ final class Fleet implements AutoCloseable {
 
   void hang(Member member, boolean hangs) {
     mark(member.hangMarker(), hangs);
+  }
+
+  /** Makes each sync of a member take so long. */
+  void slowDown(Member member, int millis) {
+    try {
+      Files.write(Path.of(member.data + ".slow"), new byte[millis]);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   static void mark(Path marker, boolean exists) {

@@ -65,6 +65,28 @@ final class Foundings {
     expect.service();
   }
 
+  /**
+   * Founds a cluster with the settings of the one that follows, adds a member, and keeps them as
+   * neighbours.
+   */
+  void foundNeighbour(int size) {
+    found(size, false);
+    changes.add(false);
+    expect.wholeCluster();
+    fleet.neighbours.add(fleet.members.get(0));
+    fleet.neighbours.add(fleet.members.get(size));
+  }
+
+  /** Fills the log with megabytes, so that a new member needs many messages to copy it. */
+  void fillLog() {
+    journal.note("  the log gets 3 MB");
+    String value = "v".repeat(200_000);
+    for (int i = 0; i < 15; i++) {
+      expect.answer("a large write", () -> fleet.probe.write(fleet.members.get(0), value).get());
+    }
+    expect.service();
+  }
+
   boolean hasBackup() {
     return !backups.isEmpty();
   }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Draws the steps of one life-cycle run from its seed, takes them, and collects the verdicts. */
 final class LifeCycleRun {
-  private static final List<Integer> SNAPSHOT_COUNTS = List.of(10, 10, 10, 15, 50);
+
   private static final List<CutShape> TWO_WAY = List.of(CutShape.HALF, CutShape.BRIDGE);
   private static final List<CutShape> ONE_WAY =
       List.of(CutShape.DEAF, CutShape.MUTE, CutShape.RING);
@@ -38,6 +38,7 @@ final class LifeCycleRun {
   private final Faults faults;
   private final Changes changes;
   private final Mistakes mistakes;
+  private final BadDays badDays;
   private final SessionClients sessions;
   private final Foundings foundings;
   private final int size;
@@ -60,18 +61,14 @@ final class LifeCycleRun {
     this.launcher = launcher;
     journal = new Journal(seed, directory.resolve("steps.txt"));
     size = journal.any(Foundings.SIZES);
-    List<String> flags =
-        List.of(
-            "--heartbeat-interval=50",
-            "--election-timeout=500",
-            "--snapshot-count=" + journal.any(SNAPSHOT_COUNTS),
-            "--lease-checkpoint-interval=" + journal.any(List.of("1s", "60s")));
-    journal.note("seed %d: %d members, %s".formatted(seed, size, String.join(" ", flags)));
-    fleet = new Fleet(launcher, journal, directory, flags);
+    Settings settings = Settings.draw(journal);
+    journal.note("seed %d: %d members, %s".formatted(seed, size, settings));
+    fleet = new Fleet(launcher, journal, directory, settings);
     expect = new Expectations(fleet, journal, plan.bound());
     faults = new Faults(fleet, journal);
     changes = new Changes(fleet, journal, expect, faults);
     mistakes = new Mistakes(fleet, journal, expect, faults, changes);
+    badDays = new BadDays(fleet, journal, expect, faults);
     sessions = new SessionClients(fleet, expect, journal.clock());
     foundings = new Foundings(fleet, journal, expect, changes, sessions);
     Set<String> unknown = new TreeSet<>(plan.only());
@@ -98,10 +95,22 @@ final class LifeCycleRun {
         new Step("pause", 3, always, faults::pause),
         new Step("isolate", 6, several, faults::isolate),
         new Step("partition", 3, several, () -> faults.partition(TWO_WAY)),
-        upgraded("one-way-partition", 5, several, () -> faults.partition(ONE_WAY)),
-        upgraded("hanging-disk", 4, launcher::hasShim, faults::hangDisk),
-        upgraded("failing-disk", 2, launcher::canCutPower, faults::failDisk),
-        upgraded("power-cut", 4, launcher::canCutPower, faults::cutPower),
+        new Step("one-way-partition", 5, several, () -> faults.partition(ONE_WAY)),
+        new Step("hanging-disk", 4, launcher::hasShim, faults::hangDisk),
+        new Step("failing-disk", 2, launcher::canCutPower, faults::failDisk),
+        new Step("power-cut", 4, launcher::canCutPower, faults::cutPower),
+        upgraded(
+            "pausing-disks",
+            5,
+            () -> launcher.hasShim() && !fleet.settings.checkpointsSoon(),
+            badDays::pauseDisks),
+        upgraded("slow-disks", 5, launcher::hasShim, badDays::slowDisks),
+        upgraded("stale-names", 3, voters(3), badDays::swapNames),
+        upgraded(
+            "neighbour",
+            20,
+            () -> !fleet.neighbours.isEmpty() && fleet.voters().size() >= 3,
+            badDays::meetNeighbour),
         new Step("clock-jump", 2, launcher::hasShim, faults::jumpClocks),
         new Step("delay", 2, always, faults::delay),
         new Step("transfer-leadership", 3, voters(2), faults::transferLeadership),
@@ -114,12 +123,12 @@ final class LifeCycleRun {
             () -> fleet.voters().size() < 3 && hasRoom.getAsBoolean(),
             () -> changes.add(false)),
         new Step("add-learner", 4, hasRoom, this::addLearner),
-        upgraded("promote", 10, () -> !fleet.voters().equals(fleet.members), changes::promote),
-        upgraded("remove", 4, several, changes::remove),
-        upgraded("replace", 9, always, changes::replace),
-        upgraded("lost-disk", 3, voters(3), changes::loseDisks),
-        upgraded("move", 4, always, changes::move),
-        new Step("upgrade", 50, () -> !fleet.isUpgraded(), changes::upgrade),
+        new Step("promote", 10, () -> !fleet.voters().equals(fleet.members), changes::promote),
+        new Step("remove", 4, several, changes::remove),
+        new Step("replace", 9, always, changes::replace),
+        new Step("lost-disk", 6, voters(3), changes::loseDisks),
+        new Step("move", 4, always, changes::move),
+        new Step("upgrade", 15, () -> !fleet.isUpgraded(), changes::upgrade),
         new Step("backup", 5, always, foundings::backUp),
         new Step("restore", 9, foundings::hasBackup, this::restore),
         new Step("recover", 2, voters(2), () -> nextHistory = foundings::recover),
@@ -143,7 +152,7 @@ final class LifeCycleRun {
   }
 
   private Step mistake(String name, int weight, BooleanSupplier isPossible, Consumer<Mistakes> it) {
-    return upgraded(name, weight, isPossible, () -> mistakes.make(it));
+    return new Step(name, weight, isPossible, () -> mistakes.make(it));
   }
 
   /** Adds a learner. A cluster seldom keeps one for long, so by chance it goes idle at once. */
@@ -157,7 +166,7 @@ final class LifeCycleRun {
   /** Stops all writes. By chance each member then restarts in turn, while the log stands still. */
   private void idle() {
     expect.isIdle = true;
-    if (journal.chance(0.7) && fleet.isUpgraded()) {
+    if (journal.chance(0.7)) {
       journal.note("  the last leases and holds end");
       expect.wholeCluster();
       sessions.requireLocksFree();
@@ -188,9 +197,15 @@ final class LifeCycleRun {
         sessions) {
       faults.delay();
       boolean isFormerRelease = journal.chance(0.15) && plan.hasFormerRelease();
-      fleet.autoReplaces = seed % 2 == 0 && !isFormerRelease;
+      fleet.autoReplaces = seed % 2 == 0;
       journal.note("auto-replace-member: " + fleet.autoReplaces);
+      if (journal.chance(0.3) && size == 3) {
+        foundings.foundNeighbour(size);
+      }
       foundings.found(size, isFormerRelease);
+      if (journal.chance(size == 1 ? 0.7 : 0.2)) {
+        foundings.fillLog();
+      }
       sessions.start(journal);
       for (record(); nextHistory != null && isClean(); record()) {
         nextHistory.run();
@@ -214,6 +229,7 @@ final class LifeCycleRun {
     String name = "history-" + ++histories;
     Recording recording = new Recording(fleet, expect, directory.resolve(name + ".jsonl"), seed);
     boolean isFinished = false;
+    Set<Property> excused = fleet.isUpgraded() ? Set.of() : Set.of(Property.REVOKE_REVISIONS);
     try (recording) {
       recording.begin(name);
       sessions.rest(false);
@@ -232,7 +248,7 @@ final class LifeCycleRun {
       recording.finish();
       isFinished = true;
     } finally {
-      for (Verdict verdict : recording.judge(plan.bound().dividedBy(4))) {
+      for (Verdict verdict : recording.judge(plan.bound().dividedBy(4), excused)) {
         if (isFinished || verdict.ruling() == Ruling.VIOLATED) {
           verdicts.add(verdict);
         }

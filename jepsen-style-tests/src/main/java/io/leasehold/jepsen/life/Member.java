@@ -16,6 +16,7 @@ final class Member {
   boolean replaces;
   boolean isFormerRelease;
   boolean votes;
+  boolean wasOnlyVoter;
 
   /** Whether its data are from a mistake, so that the recorded clients must not reach it. */
   boolean isStray;

@@ -97,7 +97,7 @@ final class Mistakes {
     if (behind > 0) {
       // A leader would send the missing entries at once, and one may just have been elected.
       // No status shows an election in progress, so four election timeouts pass first.
-      Conditions.letPass(Duration.ofSeconds(2));
+      Conditions.letPass(fleet.settings.elections(4));
       expect.await(
           Property.MISTAKES_CONTAINED,
           () -> "a minority keeps its leader",
@@ -116,7 +116,7 @@ final class Mistakes {
       others.subList(behind, others.size()).forEach(fleet::kill);
       others.subList(0, behind).forEach(fleet::start);
       // Long enough for an election, which would lose acknowledged entries.
-      Conditions.letPass(Duration.ofSeconds(3));
+      Conditions.letPass(fleet.settings.elections(6));
     }
     expect.wholeCluster();
   }

@@ -9,6 +9,9 @@ import io.grpc.stub.ClientCalls;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.HashRequest;
 import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.PutRequest;
@@ -47,6 +50,7 @@ final class Probe implements AutoCloseable {
   static final String KEY = RecordedKeyRange.UNRECORDED.key() + "probe";
 
   private static final long CALL_MILLIS_MAX = 2000;
+  private static final long TTL_SECONDS = 20;
 
   private final Connections connections;
 
@@ -77,6 +81,24 @@ final class Probe implements AutoCloseable {
   Future<?> write(Member to, String value) {
     PutRequest put = PutRequest.newBuilder().setKey(bytes(KEY)).setValue(bytes(value)).build();
     return send(to.machine, KVGrpc.getPutMethod(), put);
+  }
+
+  /** Grants a lease that outlasts a step, and returns its ID. */
+  long grant(Member to) {
+    return ask(
+            to.machine,
+            LeaseGrpc.getLeaseGrantMethod(),
+            LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build())
+        .getID();
+  }
+
+  boolean renews(Member to, long leaseId) {
+    return ask(
+                to.machine,
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                LeaseKeepAliveRequest.newBuilder().setID(leaseId).build())
+            .getTTL()
+        > 0;
   }
 
   /** Sends a linearizable read. */

@@ -154,8 +154,9 @@ final class Recording implements AutoCloseable {
    * Checks the history, once this is closed.
    *
    * @param lateness how late a lease may end
+   * @param excused what the members' release is known to violate
    */
-  List<Verdict> judge(Duration lateness) throws IOException {
+  List<Verdict> judge(Duration lateness, Set<Property> excused) throws IOException {
     recorder.verify();
     RunParameters parameters =
         RunParameters.defaults()
@@ -166,6 +167,7 @@ final class Recording implements AutoCloseable {
     // Availability is checked instead of recovery, which expects a member at every address.
     return Judge.judge(HistoryReader.read(file), parameters).each().stream()
         .filter(verdict -> verdict.property() != Property.RECOVERY)
+        .filter(verdict -> !excused.contains(verdict.property()))
         .toList();
   }
 

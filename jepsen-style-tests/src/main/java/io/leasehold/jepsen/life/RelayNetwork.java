@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; each connection has two threads.
  */
 final class RelayNetwork implements AutoCloseable {
-  private static final int BUFFER_BYTES = 16 << 10;
+  private static final int BUFFER_BYTES = 128 << 10;
   private static final Pattern URL = Pattern.compile("http://[0-9.]+:[0-9]{5}");
   private static final Duration BIND_MAX = Duration.ofSeconds(10);
   private static final String CLIENT = "client";
@@ -40,6 +40,13 @@ final class RelayNetwork implements AutoCloseable {
   private final Set<DirectedPair> refused = new HashSet<>();
   private final Set<String> paused = new HashSet<>();
   private final Set<String> plugged = new HashSet<>();
+
+  /** The machine that is reached instead, by the name of the one that is called. */
+  private final Map<String, Machine> misdirected = new HashMap<>();
+
+  /** How many more bytes the peers of a machine can exchange with it. */
+  private final Map<String, Long> budgets = new HashMap<>();
+
   private volatile long delayMillis;
 
   private static final class Connection {
@@ -70,16 +77,16 @@ final class RelayNetwork implements AutoCloseable {
   synchronized void plug(Machine machine, boolean isRecorded) {
     machinesByPeerUrl.put(machine.peer().url(), machine.name());
     plugged.add(machine.name());
-    listen(null, machine, machine.peer(), machine.peerListener());
-    listen(CLIENT, machine, machine.client(), machine.clientListener());
+    listen(null, machine, machine.peer());
+    listen(CLIENT, machine, machine.client());
     if (isRecorded) {
-      listen(CLIENT, machine, machine.recordedClient(), machine.clientListener());
+      listen(CLIENT, machine, machine.recordedClient());
     }
   }
 
   /** Leads the clients of an unused machine to another, until the former is unplugged. */
   synchronized void redirect(Machine unused, Machine to) {
-    listen(CLIENT, to, unused.client(), to.clientListener());
+    listen(CLIENT, to, unused.client());
   }
 
   /** Closes the ports and all connections of a machine, as the end of its process does. */
@@ -98,6 +105,32 @@ final class RelayNetwork implements AutoCloseable {
     changed();
   }
 
+  /**
+   * Breaks the peers' connections to a machine, and leads new ones to another. As with DNS, those
+   * outlast {@link #heal}.
+   */
+  synchronized void misdirect(Machine called, Machine reached) {
+    misdirected.put(called.name(), reached);
+    for (Connection connection : List.copyOf(connections)) {
+      if (connection.to.equals(called.name()) && !CLIENT.equals(connection.from)) {
+        end(connection);
+      }
+    }
+  }
+
+  /** Cuts a machine off from its peers once their connections to it have carried so many bytes. */
+  synchronized void cutAfter(Machine machine, long bytes) {
+    budgets.put(machine.name(), bytes);
+  }
+
+  private synchronized void count(Connection connection, int bytes) {
+    Long left = budgets.computeIfPresent(connection.to, (machine, budget) -> budget - bytes);
+    if (left != null && left < 0) {
+      budgets.remove(connection.to);
+      cut(DirectedPair.around(connection.to, List.copyOf(machinesByPeerUrl.values())), true);
+    }
+  }
+
   /** Holds all traffic of a machine, that of clients too. */
   synchronized void pause(Machine machine) {
     paused.add(machine.name());
@@ -108,11 +141,13 @@ final class RelayNetwork implements AutoCloseable {
     delayMillis = millis;
   }
 
-  /** Ends all cuts and pauses. What was held arrives late. */
+  /** Ends all cuts and pauses, and corrects all names. What was held arrives late. */
   synchronized void heal() {
     silent.clear();
     refused.clear();
     paused.clear();
+    misdirected.clear();
+    budgets.clear();
     changed();
   }
 
@@ -146,7 +181,7 @@ final class RelayNetwork implements AutoCloseable {
         || connection.isAmong(refused);
   }
 
-  private void listen(@Nullable String from, Machine machine, HostPort port, HostPort target) {
+  private void listen(@Nullable String from, Machine machine, HostPort port) {
     // A closed port is free only once its thread has left accept.
     ServerSocket listener = Conditions.awaitValue(port + " is free", BIND_MAX, () -> bind(port));
     listeners.put(port, listener);
@@ -154,8 +189,8 @@ final class RelayNetwork implements AutoCloseable {
         () -> {
           try {
             while (true) {
-              Connection connection = new Connection(from, machine.name(), listener.accept());
-              spawn(() -> serve(connection, target));
+              Socket caller = listener.accept();
+              spawn(() -> serve(from, machine, caller));
             }
           } catch (IOException e) {
             // The machine was unplugged.
@@ -167,8 +202,13 @@ final class RelayNetwork implements AutoCloseable {
     return new ServerSocket(port.port(), 0, address(port).getAddress());
   }
 
-  private void serve(Connection connection, HostPort target) {
+  private void serve(@Nullable String from, Machine called, Socket caller) {
+    Connection connection;
+    HostPort target;
     synchronized (this) {
+      Machine reached = from == null ? misdirected.getOrDefault(called.name(), called) : called;
+      target = from == null ? reached.peerListener() : reached.clientListener();
+      connection = new Connection(from, reached.name(), caller);
       connections.add(connection);
     }
     try {
@@ -191,7 +231,8 @@ final class RelayNetwork implements AutoCloseable {
         if (connection.from == null && length > 0 && from.equals(connection.caller)) {
           identify(connection, new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
         }
-        if (delayMillis > 0 && !CLIENT.equals(connection.from)) {
+        if (!CLIENT.equals(connection.from)) {
+          count(connection, length);
           Thread.sleep(delayMillis);
         }
         if (!awaitPassage(connection) || length < 0) {

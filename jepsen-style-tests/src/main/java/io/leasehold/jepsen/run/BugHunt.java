@@ -67,11 +67,19 @@ final class BugHunt {
     }
   }
 
-  /** Runs life-cycle runs with the bug, until one catches it or the time is over. */
-  void huntInLifeCycles(Bug bug, long seed, int seconds, Path directory) throws IOException {
+  /**
+   * Runs life-cycle runs with the bug, until one catches it or the time is over.
+   *
+   * @param takesAllSteps whether to ignore the kinds of steps that the bug names
+   */
+  void huntInLifeCycles(Bug bug, long seed, int seconds, boolean takesAllSteps, Path directory)
+      throws IOException {
     out.println(bug.name() + ": " + bug.what());
     List<Path> classes = List.of(BuggyClasses.compile(bug, directory.resolve("bug")));
-    Set<String> only = bug.faults().equals("all") ? Set.of() : Set.of(bug.faults().split(", ", -1));
+    Set<String> only =
+        takesAllSteps || bug.faults().equals("all")
+            ? Set.of()
+            : Set.of(bug.faults().split(", ", -1));
     Duration bound = Duration.ofSeconds(LifeCyclePlan.BOUND_SECONDS);
     LifeCycleSeries series =
         new LifeCycleSeries(

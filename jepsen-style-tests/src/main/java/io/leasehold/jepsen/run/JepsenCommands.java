@@ -277,7 +277,9 @@ public final class JepsenCommands {
               paramLabel = "NAME|none",
               defaultValue = "",
               description = "one of the bank, or the product itself")
-          String name)
+          String name,
+      @Option(names = "--all-steps", description = "life-cycle hunts take all kinds of steps")
+          boolean takesAllSteps)
       throws IOException {
     if (name.equals(NO_BUG)) {
       return withoutBugs(arguments);
@@ -289,6 +291,7 @@ public final class JepsenCommands {
             bug,
             Objects.requireNonNullElse(arguments.seed, bug.seed()),
             Objects.requireNonNullElse(arguments.seconds, bug.seconds()),
+            takesAllSteps,
             SeriesRunner.directory(arguments.runs(), bug.name()));
       } else {
         RunSpec spec = changed(BugHunt.spec(bug), arguments);

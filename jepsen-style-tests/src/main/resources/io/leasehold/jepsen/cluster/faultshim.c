@@ -5,7 +5,8 @@
  *
  * JEPSEN_PAGE  file of the page
  * JEPSEN_DATA  directory below which syncs are delayed or refused, without links in it
-  * JEPSEN_HANG  if set, syncs below any directory D wait while the file D.hang exists, and fail while D.fail exists.
+ * JEPSEN_HANG  if set, syncs below any directory D wait while the file D.hang exists, and fail while D.fail exists.
+ *              They take a millisecond for each byte of D.slow.
  *              Otherwise they only record the file's length in its attribute user.synced, without waiting for a disk
  */
 #define _GNU_SOURCE
@@ -190,24 +191,32 @@ static size_t path_of(int descriptor, char target[PATH_MAX]) {
   return strlen(target);
 }
 
-static int has_marker(int descriptor, const char *suffix) {
+/* Returns the length of the marker of a directory above an open file; -1 if there is none. */
+static off_t marker_length(int descriptor, const char *suffix) {
+  struct stat marker;
   char target[PATH_MAX + sizeof ".hang"];
   size_t length = path_of(descriptor, target);
   for (size_t end = length; end > 0; end--) {
     if (end == length || target[end] == '/') {
       strcpy(target + end, suffix);
-      if (access(target, F_OK) == 0) {
-        return 1;
+      if (stat(target, &marker) == 0) {
+        return marker.st_size;
       }
     }
   }
-  return 0;
+  return -1;
 }
+
+static int has_marker(int descriptor, const char *suffix) { return marker_length(descriptor, suffix) >= 0; }
 
 static int simulate_sync(int descriptor) {
   /* RocksDB's background threads work for all members of a JVM, so one disk must not block them. */
   char thread[16];
   int is_shared = pthread_getname_np(pthread_self(), thread, sizeof thread) == 0 && strncmp(thread, "rocksdb:", 8) == 0;
+  off_t slow_millis = is_shared ? 0 : marker_length(descriptor, ".slow");
+  if (slow_millis > 0) {
+    usleep(slow_millis * 1000);
+  }
   while (!is_shared && has_marker(descriptor, ".hang") && !has_marker(descriptor, ".fail")) {
     usleep(10000);
   }

@@ -132,6 +132,20 @@ class AtomicEndsTest {
   }
 
   @Test
+  void revokeMustAnswerWithTheRevisionOfItsDeletes() {
+    assertThat(revokeAnswering(4).judgedBy(new RevokeRevisions()).ruling()).isEqualTo(Ruling.OK);
+    revokeAnswering(5).isRefused(new RevokeRevisions(), "revision 5, but deletes its keys at 4");
+  }
+
+  private static HistoryBuilder revokeAnswering(long revision) {
+    return twoKeysOfOne()
+        .ok(new Request.Revoke(1), new Answer.Revoked(), revision, 60, 70)
+        .put("c", "vc", 0, 5, 60, 70)
+        .watched(1, 70, deletes("a", 4), deletes("b", 4))
+        .watched(1, 71, puts("c", "vc", 5, 5, 1));
+  }
+
+  @Test
   void revokeMustDeleteKeysBeforeItIsAcknowledged() {
     twoKeysOfOne()
         .ok(new Request.Revoke(1), new Answer.Revoked(), 4, 60, 70)

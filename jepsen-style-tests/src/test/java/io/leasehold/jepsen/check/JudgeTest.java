@@ -28,6 +28,7 @@ class JudgeTest {
             Property.FENCING,
             Property.MUTUAL_EXCLUSION,
             Property.ATOMIC_ENDS,
+            Property.REVOKE_REVISIONS,
             Property.DURABLE,
             Property.REPORTED_TTLS,
             Property.COMPLETE_WATCHES,
