@@ -34,6 +34,7 @@ verify: ## Run the static checks, unit tests and cluster tests, except those of 
 
 .PHONY: verify-tools
 verify-tools: ## Test clients, scripts, the console, the integrations and the tools against real members.
+	./tools/former-release
 	$(MVN) -P tools,client-tests,services -pl '!clients/integrations/tests/boot-3' verify
 
 .PHONY: verify-long
@@ -59,6 +60,11 @@ conformance: ## Test the clients for Java, Python and Node against the same rule
 lint-clients: ## Check the format, style and types of the Python and Node clients; needs ruff, mypy and npm.
 	cd clients/python && ruff format --check . && ruff check . && mypy
 	cd clients/node && npm install --no-audit --no-fund && npm run check
+
+.PHONY: lint-scripts
+lint-scripts: ## Check the shell scripts and the workflow; needs shellcheck and actionlint.
+	git grep -lE '^#!.*(ba|/)sh$$' | xargs shellcheck --external-sources --source-path=deploy/scripts:deploy
+	actionlint
 
 .PHONY: it-services
 it-services: ## Test the integrations on Spring Boot 3 and 4, and the examples; TEST=Name runs one.

@@ -722,6 +722,53 @@
 
   <profiles>
     <profile>
+      <!-- Programs that were compiled against the last release must run with this one. -->
+      <id>published-api</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/test/resources/api/last-release.jar</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>last-release</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <!-- Made by tools/api-baseline. -->
+                      <path>${project.basedir}/src/test/resources/api/last-release.jar</path>
+                    </file>
+                  </oldVersion>
+                  <newVersion>
+                    <file>
+                      <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                    </file>
+                  </newVersion>
+                  <parameter>
+                    <accessModifier>protected</accessModifier>
+                    <onlyModified>true</onlyModified>
+                    <!-- What signatures name is in neither jar under one name: gRPC is shaded. -->
+                    <ignoreMissingClasses>true</ignoreMissingClasses>
+                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                  </parameter>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- A module with src/main/dist is a program: the scripts run its jars in target/dist/lib. -->
       <id>program</id>
       <activation>

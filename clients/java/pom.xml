@@ -64,52 +64,25 @@
         <groupId>de.thetaphi</groupId>
         <artifactId>forbiddenapis</artifactId>
       </plugin>
-      <!-- Programs that were compiled against the last release must run with this one. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>last-release</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <!-- Made by tools/api-baseline. -->
-                  <path>${project.basedir}/src/test/resources/api/last-release.jar</path>
-                </file>
-              </oldVersion>
-              <newVersion>
-                <file>
-                  <path>${project.build.directory}/${project.build.finalName}.jar</path>
-                </file>
-              </newVersion>
-              <parameter>
-                <includes>
-                  <include>io.leasehold.client</include>
-                </includes>
-                <includeExclusively>true</includeExclusively>
-                <accessModifier>protected</accessModifier>
-                <onlyModified>true</onlyModified>
-                <!-- What signatures name is in neither jar under one name: gRPC is shaded. -->
-                <ignoreMissingClasses>true</ignoreMissingClasses>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <overrideCompatibilityChangeParameters>
-                  <!-- Only the client implements its interfaces. -->
-                  <overrideCompatibilityChangeParameter>
-                    <compatibilityChange>METHOD_ADDED_TO_INTERFACE</compatibilityChange>
-                    <binaryCompatible>true</binaryCompatible>
-                    <sourceCompatible>true</sourceCompatible>
-                  </overrideCompatibilityChangeParameter>
-                </overrideCompatibilityChangeParameters>
-              </parameter>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <parameter>
+            <includes>
+              <include>io.leasehold.client</include>
+            </includes>
+            <includeExclusively>true</includeExclusively>
+            <overrideCompatibilityChangeParameters>
+              <!-- Only the client implements its interfaces. -->
+              <overrideCompatibilityChangeParameter>
+                <compatibilityChange>METHOD_ADDED_TO_INTERFACE</compatibilityChange>
+                <binaryCompatible>true</binaryCompatible>
+                <sourceCompatible>true</sourceCompatible>
+              </overrideCompatibilityChangeParameter>
+            </overrideCompatibilityChangeParameters>
+          </parameter>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

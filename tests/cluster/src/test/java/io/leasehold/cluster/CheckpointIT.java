@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that leases which are not renewed expire on time despite leader changes. */
-@Tag("long")
+@Tag("tools")
 @Timeout(240)
 final class CheckpointIT {
   private static final int LEASES = 20;

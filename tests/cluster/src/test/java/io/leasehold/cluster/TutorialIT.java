@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Types the tutorial's commands into a shell, with other ports and another directory. */
-@Tag("long")
+@Tag("tools")
 final class TutorialIT {
   private static final String END = "end of output";
 

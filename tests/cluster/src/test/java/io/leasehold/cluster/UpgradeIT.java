@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a rolling upgrade from releases 0.2 and 0.3, and a rollback, under load. */
-@Tag("long")
+@Tag("tools")
 @Timeout(600)
 final class UpgradeIT {
   private static final Duration TTL = Duration.ofSeconds(10);

@@ -1,9 +1,17 @@
 package io.leasehold.harness;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -15,13 +23,33 @@ public final class FreePorts {
   private static final int HIGHEST = 32_000;
   private static final int TRIES_MAX = 500;
 
+  /** More than one JVM uses at a time; older reservations are released. */
+  private static final int RESERVATIONS_MAX = 64;
+
+  private static final Deque<FileLock> RESERVATIONS = new ArrayDeque<>();
+
+  /** A lock on byte N reserves port N against other test JVMs, also while its member is down. */
+  private static final FileChannel PORTS = openPorts();
+
   private FreePorts() {}
+
+  private static FileChannel openPorts() {
+    Path file =
+        Path.of(
+            System.getProperty("java.io.tmpdir"),
+            "leasehold-ports-" + System.getProperty("user.name"));
+    try {
+      return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   /** Returns the first of {@code count} free ports in a row. */
   public static int run(int count) {
     for (int tries = 0; tries < TRIES_MAX; tries++) {
       int first = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST - count);
-      boolean areFree = true;
+      boolean areFree = reserve(first, count);
       for (int port = first; port < first + count && areFree; port++) {
         areFree = isFree(port);
       }
@@ -30,6 +58,20 @@ public final class FreePorts {
       }
     }
     throw new HarnessException("no " + count + " free ports in a row");
+  }
+
+  private static synchronized boolean reserve(int first, int count) {
+    try {
+      if (RESERVATIONS.size() == RESERVATIONS_MAX) {
+        RESERVATIONS.remove().release();
+      }
+      FileLock lock = PORTS.tryLock(first, count, false);
+      return lock != null && RESERVATIONS.add(lock);
+    } catch (OverlappingFileLockException e) {
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static boolean isFree(int port) {

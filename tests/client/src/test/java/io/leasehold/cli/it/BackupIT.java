@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +42,6 @@ final class BackupIT {
   }
 
   @Test
-  @Tag("long")
   void holderThatLivesThroughARestoreKeepsItsLock() throws Exception {
     Path file = home.resolve("backup.db");
     try (LoopbackCluster cluster =
@@ -115,7 +113,6 @@ final class BackupIT {
   }
 
   @Test
-  @Tag("long")
   void survivorOfALostMajorityStartsANewClusterAndTheOthersJoinIt() {
     try (LoopbackCluster cluster =
             LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"));
@@ -172,7 +169,6 @@ final class BackupIT {
   }
 
   @Test
-  @Tag("long")
   void aKilledEtcdClusterMigratesInPlaceWithTheCommandsThatItsMembersPrint() {
     assumeEtcd();
     // So rarely that the databases lack the last changes.
@@ -211,7 +207,6 @@ final class BackupIT {
   }
 
   @Test
-  @Tag("long")
   void etcdStateIsImportedAndExported() {
     assumeEtcd();
     Path fromEtcd = home.resolve("etcd.db");
@@ -252,7 +247,6 @@ final class BackupIT {
   }
 
   @Test
-  @Tag("long")
   void tokensGrowInAnEtcdThatStartsFromABackupWithoutAWriteSinceItsRestore() {
     assumeEtcd();
     Path file = home.resolve("backup.db");
@@ -286,7 +280,6 @@ final class BackupIT {
   }
 
   @Test
-  @Tag("long")
   void recoverDetectsQuorumDespiteAuthAndLostMembersCanBeRemoved() {
     try (LoopbackCluster cluster =
         LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"))) {

@@ -57,10 +57,21 @@ final class SameOutputIT extends OnEachServer {
       }
       String error =
           result.err().lines().filter(one -> one.startsWith("Error: ")).findFirst().orElse("");
-      transcript.add(
-          line + "\n" + normal(result.out()) + normal(error) + "[" + result.code() + "]");
+      String out = tool == Tool.ETCDCTL ? asOfRelease34(result.out()) : result.out();
+      transcript.add(line + "\n" + normal(out) + normal(error) + "[" + result.code() + "]");
     }
     return transcript;
+  }
+
+  /** Undoes the changes of etcdctl 3.5 that leasectl does not follow; its reference lists them. */
+  private static String asOfRelease34(String out) {
+    return out.replace('─', '-')
+        .replace('│', '|')
+        .replaceAll("[┌┬┐├┼┤└┴┘]", "+")
+        .replace("response_put", "ResponsePut")
+        .replace("response_range", "ResponseRange")
+        .replace("response_delete_range", "ResponseDeleteRange")
+        .replaceAll(".* is healthy: .*\n", "");
   }
 
   private static String normal(String text) {
