@@ -7,8 +7,8 @@ import io.leasehold.raft.proto.v1.RegisterReply;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ final class OtherClusters {
   private final Collection<String> voters;
 
   /** What is wrong, by the name under which the member was called. */
-  private final SortedMap<String, String> findings = new TreeMap<>();
+  private final NavigableMap<String, String> findings = new TreeMap<>();
 
   /** The members that have answered without a refusal. */
   private final Set<String> answering = new HashSet<>();
