@@ -147,7 +147,7 @@ final class Changes {
 
   /** Cuts a replacement off while it copies the log. Alone, it must not take a write. */
   private void interruptCopy(Member member) {
-    int bytes = 1 << (14 + journal.below(8));
+    int bytes = journal.below(journal.chance(0.3) ? 50_000 : 3_000_000);
     journal.note("  the link of %s is cut after %d bytes".formatted(member, bytes));
     fleet.network.cutAfter(member.machine, bytes);
     Conditions.until(

@@ -203,7 +203,7 @@ final class LifeCycleRun {
         foundings.foundNeighbour(size);
       }
       foundings.found(size, isFormerRelease);
-      if (journal.chance(size == 1 ? 0.7 : 0.2)) {
+      if (journal.chance(0.2) || size == 1) {
         foundings.fillLog();
       }
       sessions.start(journal);
