@@ -195,7 +195,8 @@ final class ChartTest {
   void thePageInstallsTheImageThatItPushes() {
     List<String> commands = Packages.code("helm install");
     String install = commands.stream().filter(line -> line.contains("--set ")).findFirst().get();
-    String value = install.substring(install.indexOf("--set ") + "--set ".length()).split(" ", 2)[0];
+    String value =
+        install.substring(install.indexOf("--set ") + "--set ".length()).split(" ", 2)[0];
     Manifests manifests = Chart.rendered(value.split("=", 2)[0], value.split("=", 2)[1]);
     assertThat(commands).contains("docker push " + manifests.member().getImage());
     assertThat(commands)
