@@ -246,7 +246,8 @@ final class ConformanceIT {
           try (Network balancer = new Network(List.of(cluster.members()));
               Adapter killed =
                   new Adapter(pair.language, "killed", balancer.endpoints(), Map.of())) {
-            long first = killed.hold("campaign", election, Duration.ofSeconds(3));
+            // A JVM that has just started loads classes for seconds before its first renewal.
+            long first = killed.hold("campaign", election, SAFE_TTL);
             pair.client.await("leader " + election, killed.name);
             pair.rival.acquire("campaign", election, SAFE_TTL);
             killed.close();

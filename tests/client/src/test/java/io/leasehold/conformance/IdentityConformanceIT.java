@@ -70,8 +70,7 @@ final class IdentityConformanceIT {
       List<Adapter> clients = start("client", both, Map.of());
       Parallel.each(clients, client -> client.hold("lock", client.name + "-kept", LONG_TTL));
       Path backup = home.resolve("backup.db");
-      Operator.output(
-          own.endpoints(), "--command-timeout=20s", "snapshot", "save", backup.toString());
+      Operator.output(own.endpoints(), "snapshot", "save", backup.toString());
       Parallel.each(
           clients,
           client -> {
@@ -111,8 +110,7 @@ final class IdentityConformanceIT {
         Conditions.await("it waits", Adapter.SOON, () -> tokens(rival, client.name).size() == 2);
       }
       Path backup = home.resolve("backup.db");
-      Operator.output(
-          cluster.endpoints(), "--command-timeout=20s", "snapshot", "save", backup.toString());
+      Operator.output(cluster.endpoints(), "snapshot", "save", backup.toString());
       for (Adapter client : clients) {
         client.run("release " + client.name + "-released");
         client.await("holder " + client.name + "-released", "");

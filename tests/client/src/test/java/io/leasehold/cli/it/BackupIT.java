@@ -101,13 +101,7 @@ final class BackupIT {
       assertThat(root.leases().list()).hasSize(leases).contains(1L, 2L, 3L, -5L);
       assertThat(root.cluster().members()).hasSize(1);
       assertThat(root.keys().put(Bytes.of("next"), Bytes.empty())).isGreaterThan(BUMP_MIN);
-      assertThat(
-              output(
-                  member.endpoint(),
-                  "--user=root:secret",
-                  "--command-timeout=20s",
-                  "why",
-                  "nightly"))
+      assertThat(output(member.endpoint(), "--user=root:secret", "why", "nightly"))
           .contains("holder-2", "holder-4");
     }
   }
@@ -297,8 +291,7 @@ final class BackupIT {
       cluster.member(2).kill();
       output("", "recover", data, "--dry-run=false");
       survivor.start();
-      assertThat(output(endpoint, user, "--command-timeout=50s", "member", "remove", "n2"))
-          .contains("removed from cluster");
+      assertThat(output(endpoint, user, "member", "remove", "n2")).contains("removed from cluster");
     }
   }
 }

@@ -59,7 +59,7 @@ final class HistoriesIT {
 
   private Path save(LoopbackCluster cluster) {
     Path file = home.resolve("backup.db");
-    output(cluster.endpoints(), PATIENT, "snapshot", "save", file.toString());
+    output(cluster.endpoints(), "snapshot", "save", file.toString());
     return file;
   }
 

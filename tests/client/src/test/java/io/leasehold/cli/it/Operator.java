@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Runs leasectl to its end, as an operator does to save and restore a cluster. */
 public final class Operator {
@@ -17,7 +18,8 @@ public final class Operator {
   private Operator() {}
 
   public static String output(String endpoints, String... words) {
-    try (ChildProcess program = LeasectlProcess.start(endpoints, words)) {
+
+    try (ChildProcess program = LeasectlProcess.start(endpoints, patient(words))) {
       int code = program.awaitExit(SOON);
       assertThat(code).as(program.output()).isZero();
       return program.output();
@@ -25,7 +27,13 @@ public final class Operator {
   }
 
   static String refusal(String... words) {
-    return failure("127.0.0.1:1", words);
+    return failure("127.0.0.1:1", patient(words));
+  }
+
+  /** On a busy machine, a new JVM can spend the default 5 s on loading gRPC's classes. */
+  static String[] patient(String... words) {
+    return Stream.concat(Stream.of("--command-timeout=50s"), Stream.of(words))
+        .toArray(String[]::new);
   }
 
   static String failure(String endpoints, String... words) {
