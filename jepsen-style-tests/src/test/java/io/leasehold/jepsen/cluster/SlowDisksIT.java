@@ -58,17 +58,17 @@ final class SlowDisksIT {
 
   @Test
   void locksOutlastAPauseOfAllDisks() {
-    assertLocksOutlast(Duration.ofSeconds(30), cluster.members());
+    assertPauseKeepsLocks(cluster.members());
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void locksOutlastAPauseOfOneDiskWhileAMemberIsDown(boolean isOfLeader) {
     cluster.kill(followers.get(0));
-    assertLocksOutlast(Duration.ofSeconds(15), List.of(isOfLeader ? leader : followers.get(1)));
+    assertPauseKeepsLocks(List.of(isOfLeader ? leader : followers.get(1)));
   }
 
-  private void assertLocksOutlast(Duration pause, List<String> paused) {
+  private void assertPauseKeepsLocks(List<String> paused) {
     List<Hold> holds = new ArrayList<>();
     for (String member : cluster.members()) {
       if (cluster.isRunning(member)) {
@@ -86,7 +86,7 @@ final class SlowDisksIT {
     var pending = writer.tryHoldAsync("pending", SOON, SOON);
 
     await("all locks stay held")
-        .during(pause)
+        .during(Duration.ofSeconds(30))
         .atMost(SOON)
         .failFast(() -> assertThat(holds).allMatch(Hold::isHeld))
         .until(() -> !pending.isDone() || pending.isCompletedExceptionally());

@@ -72,7 +72,7 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
           } else {
             join.report(
                 "members {} answer for different histories; if that lasts, check DNS",
-                histories.keySet());
+                String.join(", ", histories.keySet()));
             join.calls.reconnect(peer);
           }
         });

@@ -142,7 +142,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       response.setLeader(memberIds.applyAsLong(leader));
       if (isReplaying) {
         response.addErrors(
-            "leasehold: the member is replaying its log, so its revision is out of date");
+            "leasehold: the member is replaying its log, so its revision may be out of date");
       }
     }
     for (AlarmRecord alarm : replica.state().alarms()) {

@@ -246,8 +246,9 @@ final class ConformanceIT {
           try (Network balancer = new Network(List.of(cluster.members()));
               Adapter killed =
                   new Adapter(pair.language, "killed", balancer.endpoints(), Map.of())) {
-            // A JVM that has just started loads classes for seconds before its first renewal.
-            long first = killed.hold("campaign", election, SAFE_TTL);
+            // A new JVM loads classes for seconds, which must not count against the short TTL.
+            long unused = killed.hold("campaign", pair + "-warm-up", SAFE_TTL);
+            long first = killed.hold("campaign", election, Duration.ofSeconds(3));
             pair.client.await("leader " + election, killed.name);
             pair.rival.acquire("campaign", election, SAFE_TTL);
             killed.close();

@@ -111,7 +111,7 @@ record ClusterDiagnosis(
       found.add(
           Severity.PROBLEM,
           "",
-          "no quorum: %s %s not vote, and a leader needs %s of %s. Waiting does not change that"
+          "no quorum: %s %s not vote, and a leader needs %s of %s. Only a leader can give a member its vote back"
               .formatted(
                   Words.list(abstainers),
                   abstainers.size() == 1 ? "does" : "do",

@@ -291,7 +291,8 @@ final class BackupIT {
       cluster.member(2).kill();
       output("", "recover", data, "--dry-run=false");
       survivor.start();
-      assertThat(output(endpoint, user, "member", "remove", "n2")).contains("removed from cluster");
+      assertThat(output(endpoint, user, "--command-timeout=50s", "member", "remove", "n2"))
+          .contains("removed from cluster");
     }
   }
 }

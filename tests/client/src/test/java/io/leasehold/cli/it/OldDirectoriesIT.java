@@ -74,7 +74,8 @@ final class OldDirectoriesIT {
       assertThat(output("", "recover", "--data-dir=" + newest.dataDirectory(), "--dry-run=false"))
           .contains("n2 does not vote", "n3 does not vote");
       newest.start();
-      assertThat(output(newest.endpoint(), "get", "copied")).contains("n3");
+      assertThat(output(newest.endpoint(), "--command-timeout=50s", "get", "copied"))
+          .contains("n3");
     }
   }
 

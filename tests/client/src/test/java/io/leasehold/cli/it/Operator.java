@@ -32,7 +32,7 @@ public final class Operator {
 
   /** On a busy machine, a new JVM can spend the default 5 s on loading gRPC's classes. */
   static String[] patient(String... words) {
-    return Stream.concat(Stream.of("--command-timeout=50s"), Stream.of(words))
+    return Stream.concat(Stream.of("--command-timeout=20s"), Stream.of(words))
         .toArray(String[]::new);
   }
 
