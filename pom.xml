@@ -49,6 +49,7 @@
     <module>clients/testkit</module>
     <module>clients/examples/java</module>
 
+    <module>tests/sockets</module>
     <module>tests/harness</module>
     <!-- Maven starts modules in this order, and the tests of this one take longest. -->
     <module>tests/client</module>

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lease-harness</artifactId>
-  <description>Starts members as processes for cluster tests, benchmarks and fault runs</description>
+  <description>Starts members as processes or containers for cluster tests, benchmarks and fault runs</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -37,6 +37,18 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <!-- For OnEachServer and OptionalPrograms, which only tests load. -->
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-test-sockets</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <version>${testcontainers.version}</version>
+      <!-- For Compose. -->
       <scope>provided</scope>
     </dependency>
   </dependencies>

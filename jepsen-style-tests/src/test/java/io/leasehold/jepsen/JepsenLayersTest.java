@@ -61,6 +61,7 @@ final class JepsenLayersTest {
             "workload",
             "report",
             "bugs",
+            "series",
             "life",
             "run")) {
       layers = layers.layer(name).definedBy("..jepsen." + name + "..");
@@ -72,6 +73,8 @@ final class JepsenLayersTest {
         .mayOnlyBeAccessedByLayers("run")
         .whereLayer("life")
         .mayOnlyBeAccessedByLayers("run")
+        .whereLayer("series")
+        .mayOnlyBeAccessedByLayers("life", "run")
         .whereLayer("report")
         .mayOnlyBeAccessedByLayers("run")
         .whereLayer("workload")
@@ -79,11 +82,11 @@ final class JepsenLayersTest {
         .whereLayer("nemesis")
         .mayOnlyBeAccessedByLayers("life", "run")
         .whereLayer("client")
-        .mayOnlyBeAccessedByLayers("nemesis", "workload", "life", "run")
+        .mayOnlyBeAccessedByLayers("nemesis", "workload", "series", "life", "run")
         .whereLayer("cluster")
         .mayOnlyBeAccessedByLayers("bugs", "client", "nemesis", "workload", "life", "run")
         .whereLayer("check")
-        .mayOnlyBeAccessedByLayers("bugs", "workload", "report", "life", "run")
+        .mayOnlyBeAccessedByLayers("bugs", "workload", "report", "series", "life", "run")
         .check(HARNESS);
   }
 }

@@ -25,6 +25,7 @@ public final class Judge {
           new Lateness(),
           new LeaderChangeLateness(),
           new RenewalAvailability(),
+          new StableLeader(),
           new Recovery(),
           new Registers());
 

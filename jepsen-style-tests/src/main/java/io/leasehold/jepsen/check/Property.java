@@ -20,6 +20,7 @@ public enum Property {
   LINEARIZABLE("linearizability", "single keys are linearizable, whatever the revisions"),
   REVOKE_REVISIONS("revoke revisions", "a revoke answers with the revision of its deletes"),
   RENEWALS_SUCCEED("renewals succeed", "a client that renews in time keeps its lease"),
+  STABLE_LEADER("stable leader", "a leader gives way only if another can serve better"),
   RECOVERY("recovery", "all members serve again after the last fault"),
   NO_HANGS("no hangs", "no member stays alive without progress"),
   CLEAN_LOGS("clean logs", "no member logs a malfunction"),
@@ -28,7 +29,6 @@ public enum Property {
   GROWING_TOKENS("growing tokens", "each holder's token is larger than all before it"),
   // Only life-cycle runs check the rest.
   AVAILABILITY("availability", "a majority serves whenever it can talk"),
-  STABLE_LEADER("stable leader", "a leader gives way only if another can serve better"),
   CHANGES_COMPLETE("changes complete", "a change of members ends in time"),
   AGREED_VOTERS("agreed voters", "all members agree with the operator on who votes"),
   CLIENTS_RECOVER("clients recover", "sessions get locks, and caches follow"),
@@ -56,7 +56,8 @@ public enum Property {
 
   /** Whether it has a time limit, which an overloaded machine can exceed. */
   public boolean isLiveness() {
-    return Set.of(BOUNDED_LATE, BOUNDED_EXTENSION, RENEWALS_SUCCEED, RECOVERY, NO_HANGS)
+    return Set.of(
+            BOUNDED_LATE, BOUNDED_EXTENSION, RENEWALS_SUCCEED, STABLE_LEADER, RECOVERY, NO_HANGS)
         .contains(this);
   }
 

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Checks that a client that renews every third of the TTL, through any responding member, keeps its
- * lease while one member is faulty. Skips leases that were renewed less often or may have been
- * revoked.
+ * lease unless a fault took the leader its majority. Skips leases that were renewed less often or
+ * may have been revoked.
  */
 final class RenewalAvailability implements Checker {
 
@@ -18,9 +18,7 @@ final class RenewalAvailability implements Checker {
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
-    if (!parameters.minorityFaultsOnly()) {
-      return Verdict.notApplicable(Property.RENEWALS_SUCCEED, "more than one member was broken");
-    }
+
     Findings findings = new Findings(Property.RENEWALS_SUCCEED);
     long kept = 0;
     long lost = 0;
@@ -37,6 +35,8 @@ final class RenewalAvailability implements Checker {
         findings.count("left out: not renewed in time");
       } else if (dead == null || endedUnrenewed(life, dead)) {
         kept++;
+      } else if (isExcused(life, dead, evidence.history(), parameters)) {
+        findings.count("left out: lost in an outage");
       } else {
         lost++;
         findings.violated(
@@ -54,6 +54,20 @@ final class RenewalAvailability implements Checker {
     findings.figure("leases renewed in time", kept + lost);
     findings.figure("leases lost", lost);
     return findings.verdict();
+  }
+
+  /**
+   * Whether the last renewals fell into a fault that promises none, or into the recovery from it.
+   */
+  private static boolean isExcused(
+      LeaseLife life, Sighting dead, History history, RunParameters parameters) {
+    long sinceNanos =
+        dead.toNanos() - parameters.longestNanos(life.ttlSeconds()) - parameters.recoveryNanosMax();
+    return history.faults().stream()
+        .anyMatch(
+            fault ->
+                !parameters.reachOf(fault).keepsLeases()
+                    && fault.overlaps(sinceNanos, dead.toNanos()));
   }
 
   /** Whether attempts followed each other closely for as long as the lease was seen. */

@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.check;
 
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Reach;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,7 +24,8 @@ import java.util.concurrent.TimeUnit;
  *     itself: checkpoint interval and election timeout
  * @param outageNanosMin shortest time without an acknowledged operation that counts as an outage
  * @param renewableTtlSecondsMin the smallest TTL for which no renewing client may lose its lease
- * @param minorityFaultsOnly whether at most one member was broken at any time
+ * @param reachByFault what must still hold during each kind of fault; only safety for kinds that
+ *     are missing
  * @param watchLagNanosMax after which a watch on a healthy cluster must have delivered an event
  * @param recoveryNanosMax after the last fault was healed, until the cluster serves again
  * @param belief how long clients believe that they hold a lock
@@ -39,7 +42,7 @@ public record RunParameters(
     long leaderChangeNanosMax,
     long outageNanosMin,
     long renewableTtlSecondsMin,
-    boolean minorityFaultsOnly,
+    Map<String, Reach> reachByFault,
     long watchLagNanosMax,
     long recoveryNanosMax,
     Belief belief,
@@ -52,7 +55,12 @@ public record RunParameters(
     }
     latenessNanosMaxByFault = Map.copyOf(latenessNanosMaxByFault);
     quorumLossFaults = Set.copyOf(quorumLossFaults);
+    reachByFault = Map.copyOf(reachByFault);
     minimums = Map.copyOf(minimums);
+  }
+
+  Reach reachOf(FaultWindow fault) {
+    return reachByFault.getOrDefault(fault.kind(), Reach.UNBOUNDED);
   }
 
   /**
@@ -69,7 +77,7 @@ public record RunParameters(
         TimeUnit.SECONDS.toNanos(11),
         TimeUnit.MILLISECONDS.toNanos(250),
         5,
-        true,
+        Map.of(),
         TimeUnit.SECONDS.toNanos(5),
         TimeUnit.SECONDS.toNanos(10),
         Belief.UNTIL_DEADLINE,

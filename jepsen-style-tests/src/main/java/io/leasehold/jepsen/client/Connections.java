@@ -7,7 +7,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.HostPort;
+import io.leasehold.sockets.HostPort;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ public final class Connections implements AutoCloseable {
   public Connections(FaultCluster cluster) {
     security = cluster::secure;
     SslContext tls = cluster.tlsOfClients();
-    cluster.members().forEach(member -> add(member, cluster.clientEndpoint(member), tls));
+    cluster.regulars().forEach(member -> add(member.name(), member.machine().client(), tls));
   }
 
   public Connections(Map<String, HostPort> endpoints) {

@@ -1,12 +1,12 @@
 package io.leasehold.jepsen.client;
 
-import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.history.Entry.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Polls each member's status on its own thread, so an unresponsive member delays no other. Counts
@@ -16,10 +16,12 @@ import java.util.function.Consumer;
  */
 public final class MemberPoll implements AutoCloseable {
 
-  /** Every Nth round also makes the more expensive requests. */
-  private static final int ROUNDS_PER_LEASE_COUNT = 8;
+  /** Reads the state of the member at an address; null if there is none. */
+  public interface Source {
+    @Nullable MemberState read(String address, long round);
+  }
 
-  private final MemberReading reading;
+  private final Source source;
   private final Duration interval;
   private final Consumer<? super MemberState> sink;
   private final List<RepeatingTask> tasks = new ArrayList<>();
@@ -28,27 +30,21 @@ public final class MemberPoll implements AutoCloseable {
   private long lastLedTerm;
   private String lastLeader = "";
 
-  /** Requests only what every etcd-compatible server reports in the same way. */
   public MemberPoll(
-      FaultCluster cluster, Duration interval, RunClock clock, Consumer<? super MemberState> sink) {
-    this(cluster, MemberReading.plain(cluster, clock), interval, sink);
-  }
-
-  public MemberPoll(
-      FaultCluster cluster,
-      MemberReading reading,
+      List<String> addresses,
+      Source source,
       Duration interval,
       Consumer<? super MemberState> sink) {
-    this.reading = reading;
+    this.source = source;
     this.interval = interval;
     this.sink = sink;
-    for (String member : cluster.members()) {
+    for (String member : addresses) {
       tasks.add(new RepeatingTask("poll-" + member, round -> poll(member, round)));
     }
   }
 
   private void poll(String member, long round) throws InterruptedException {
-    MemberState state = reading.of(member, round % ROUNDS_PER_LEASE_COUNT == 0);
+    MemberState state = source.read(member, round);
     if (state != null) {
       if (state.leader()) {
         noteLeader(member, state.term());

@@ -23,8 +23,20 @@ public enum Capability {
   /** Log and snapshots lie where Leasehold keeps them. */
   LEASEHOLD_FILES,
 
-  /** Each member has a disk of its own that can be filled or shut down. */
+  /** Each member has a disk of its own that can be filled. */
   DISKS,
+
+  /** A member's disk can lose what was not synced. */
+  POWER,
+
+  /** The processes of members can be denied the CPU. */
+  CPU,
+
+  /** A member's monotonic clock can stand still. */
+  MONOTONIC_CLOCKS,
+
+  /** Connections between members can be led elsewhere, or cut after some bytes. */
+  RELAYS,
 
   /** Wall clocks of single members can be moved while they run. */
   WALL_CLOCKS,

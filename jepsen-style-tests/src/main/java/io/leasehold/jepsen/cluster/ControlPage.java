@@ -19,13 +19,10 @@ final class ControlPage implements AutoCloseable {
   enum Field {
     // Fields of the preloaded library, in the order of its source.
     WALL_OFFSET_SECONDS(0),
-    SYNC_DELAY_MICROS(1),
-    SYNC_ERROR(2),
-    WALL_READS_MOVED(3),
-    SYNCS_DELAYED(4),
-    SYNCS_REFUSED(5),
-    SUSPENDED_NANOS(6),
-    READS_HELD_BACK(7),
+    WALL_READS_MOVED(1),
+    SYNCS_HINDERED(2),
+    SUSPENDED_NANOS(3),
+    READS_HELD_BACK(4),
 
     // The wire, in the order of its source.
     FRAME_DELAY_MICROS(0),

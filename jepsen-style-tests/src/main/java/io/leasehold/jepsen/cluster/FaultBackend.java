@@ -1,106 +1,90 @@
 package io.leasehold.jepsen.cluster;
 
+import static io.leasehold.jepsen.cluster.Capability.CUTS;
+import static io.leasehold.jepsen.cluster.Capability.DELAYS;
+import static io.leasehold.jepsen.cluster.Capability.ISOLATION;
+import static io.leasehold.jepsen.cluster.Capability.LINKS;
+import static io.leasehold.jepsen.cluster.Capability.PROCESSES;
+import static io.leasehold.jepsen.cluster.Capability.RELAYS;
+import static io.leasehold.jepsen.cluster.Capability.REPLACEMENT;
+
+import io.leasehold.harness.Compose;
 import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.Machine;
+import java.io.IOException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the ways in which a fault run can host its members, and the faults that each rules out. */
 public enum FaultBackend {
   /** Separate processes on loopback: every machine, no root. */
-  PROCESS {
-    @Override
-    public Set<Capability> ruledOut() {
-      return EnumSet.of(Capability.CUTS, Capability.ISOLATION);
-    }
+  PROCESS,
 
-    @Override
-    @Nullable String reasonMissing() {
-      return null;
-    }
+  /** Processes behind TCP relays, which can misdirect connections. No root. */
+  RELAY,
 
-    @Override
-    FaultCluster make(ClusterPlan plan) {
-      return ProcessCluster.open(plan, () -> new LoopbackNetwork(plan.size() + plan.spares()));
-    }
-  },
-
-  /**
-   * One network namespace per member on a bridge. Needs Linux and root; supports every partition.
-   */
-  NETNS {
-    @Override
-    public Set<Capability> ruledOut() {
-      return Set.of();
-    }
-
-    @Override
-    @Nullable String reasonMissing() {
-      return NetnsNetwork.reasonMissing();
-    }
-
-    @Override
-    FaultCluster make(ClusterPlan plan) {
-      return ProcessCluster.open(plan, () -> NetnsNetwork.create(plan));
-    }
-  },
+  /** One network namespace per member on a bridge. Needs Linux and root. */
+  NETNS,
 
   /** The compose file's containers, on whatever engine is available. */
-  CONTAINERS {
-    @Override
-    public Set<Capability> ruledOut() {
-      return EnumSet.complementOf(
-          EnumSet.of(Capability.PROCESSES, Capability.ISOLATION, Capability.REPLACEMENT));
-    }
-
-    @Override
-    @Nullable String reasonMissing() {
-      return ComposeEngine.reasonMissing();
-    }
-
-    @Override
-    @Nullable String reasonUnlike(ClusterPlan plan) {
-      if (plan.target() != ServerProgram.LEASEHOLD) {
-        return "there is no image of " + plan.target();
-      } else if (plan.hasTls()) {
-        return "the members of the compose file speak plain text; leave --tls out";
-      } else if (!plan.classesFirst().isEmpty()) {
-        return "members in containers run as their image has them";
-      } else if (plan.diskMebibytes() > 0 || !plan.hooks().equals(FaultHooks.NONE)) {
-        return "nothing is put between members in containers and their clocks, disks and links";
-      }
-      return ComposeFiles.reasonMissing(plan);
-    }
-
-    @Override
-    FaultCluster make(ClusterPlan plan) {
-      return ComposeEngine.open(plan);
-    }
-  };
-
-  abstract @Nullable String reasonMissing();
-
-  abstract FaultCluster make(ClusterPlan plan);
+  CONTAINERS;
 
   /** Returns the capabilities that this backend lacks on every machine. */
-  public abstract Set<Capability> ruledOut();
+  public Set<Capability> ruledOut() {
+    return switch (this) {
+      case PROCESS -> Set.of(CUTS, ISOLATION, LINKS, DELAYS, RELAYS);
+      case RELAY -> Set.of(LINKS);
+      case NETNS -> Set.of(RELAYS);
+      case CONTAINERS -> EnumSet.complementOf(EnumSet.of(PROCESSES, ISOLATION, REPLACEMENT));
+    };
+  }
+
+  /** Creates the network of members that are processes. */
+  Network network(ClusterPlan plan) {
+    if (this == NETNS) {
+      return NetnsNetwork.create(plan);
+    } else if (this == RELAY) {
+      RelayNetwork relays = new RelayNetwork("n", plan.size() + plan.spares());
+      relays.machines().forEach(machine -> relays.plug(machine, false));
+      return relays;
+    }
+    List<Machine> machines = Machine.onFreePorts("127.0.0.1", plan.size() + plan.spares());
+    return () -> machines;
+  }
 
   /**
    * Returns a one-line reason why this backend cannot run the plan on any machine; null if it can.
    */
   @Nullable String reasonUnlike(ClusterPlan plan) {
-    return null;
+    if (this != CONTAINERS) {
+      return this == RELAY && (plan.hasTls() || plan.target() != ServerProgram.LEASEHOLD)
+          ? "relays know a caller only by Leasehold's headers in plain text"
+          : null;
+    } else if (plan.target() != ServerProgram.LEASEHOLD) {
+      return "there is no image of " + plan.target();
+    } else if (plan.hasTls()) {
+      return "the members of the compose file speak plain text; leave --tls out";
+    } else if (!plan.classesFirst().isEmpty()) {
+      return "members in containers run as their image has them";
+    } else if (plan.diskMebibytes() > 0 || !plan.hooks().equals(FaultHooks.NONE)) {
+      return "nothing is put between members in containers and their clocks, disks and links";
+    }
+    return plan.size() == 3 || plan.size() == 5
+        ? null
+        : "there are compose files for 3 and for 5 members, and none for " + plan.size();
   }
 
   /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   public @Nullable String reasonMissing(ClusterPlan plan) {
     String reason = reasonUnlike(plan);
-    if (reason == null) {
-      reason = reasonMissing();
+    if (reason == null && this == NETNS) {
+      reason = NetnsNetwork.reasonMissing();
     }
     if (this == CONTAINERS) {
       // The image contains neither local builds nor locally installed programs.
-      return reason;
+      return reason == null ? Compose.reasonMissing() : reason;
     }
     if (reason == null) {
       reason = plan.target().reasonMissing();
@@ -127,6 +111,10 @@ public enum FaultBackend {
     if (reason != null) {
       throw new HarnessException(reason);
     }
-    return make(plan);
+    try {
+      return new FaultCluster(this, plan);
+    } catch (IOException e) {
+      throw new HarnessException("cannot make " + plan.home() + ": " + e.getMessage(), e);
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.jepsen.cluster;
 
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.RunTag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.cluster;
 
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.jepsen.cluster.FaultCluster.Disk;
+import io.leasehold.harness.RunTag;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Provides a file system on a loop device. The mount source's name contains the run's PID, so
  * mounts left by finished runs can be found. Thread-safe.
  */
-final class LoopDisk implements Disk, AutoCloseable {
+public final class LoopDisk implements Disk, AutoCloseable {
   private static final String BALLAST = "ballast";
   private static final int CHUNK = 1 << 20;
   private static final Path MOUNTS = Path.of("/proc/mounts");
@@ -21,7 +21,6 @@ final class LoopDisk implements Disk, AutoCloseable {
   private final Path image;
   private final Path directory;
   private boolean isMounted;
-  private boolean isOff;
 
   private LoopDisk(Path image, Path directory) {
     this.image = image;
@@ -66,10 +65,9 @@ final class LoopDisk implements Disk, AutoCloseable {
     isMounted = true;
   }
 
-  @Override
-  public synchronized void fill(long bytesLeft) {
+  public synchronized void fill() {
     Path ballast = directory.resolve(BALLAST);
-    long toTake = bytesFree() - bytesLeft;
+    long toTake = bytesFree();
     byte[] chunk = new byte[CHUNK];
     try (var out = Files.newOutputStream(ballast)) {
       for (long taken = 0; taken < toTake; taken += chunk.length) {
@@ -80,12 +78,10 @@ final class LoopDisk implements Disk, AutoCloseable {
     }
   }
 
-  @Override
   public long bytesFree() {
     return directory.toFile().getUsableSpace();
   }
 
-  @Override
   public synchronized void release() {
     try {
       Files.deleteIfExists(directory.resolve(BALLAST));
@@ -96,7 +92,6 @@ final class LoopDisk implements Disk, AutoCloseable {
 
   @Override
   public synchronized void powerCut() {
-    isOff = true;
     HostPrograms.run("xfs_io", "-x", "-c", "shutdown", directory.toString());
   }
 
@@ -105,12 +100,6 @@ final class LoopDisk implements Disk, AutoCloseable {
     HostPrograms.run("umount", directory.toString());
     isMounted = false;
     mount();
-    isOff = false;
-  }
-
-  @Override
-  public synchronized boolean isOff() {
-    return isOff;
   }
 
   @Override

@@ -1,12 +1,14 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.Cleanup;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.Machine;
+import io.leasehold.harness.RunTag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -16,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NetnsNetwork implements Network {
   private static final int CLIENT_PORT = 2379;
-  private static final int PEER_PORT = 2380;
-  private static final int METRICS_PORT = 2381;
+
   private static final int FIRST_HOST = 10;
   private static final int NETWORKS = 512;
   private static final int TRIES_MAX = 50;
@@ -179,12 +181,10 @@ final class NetnsNetwork implements Network {
   }
 
   @Override
-  public Places places(int member) {
-    String host = address(member);
-    return new Places(
-        new HostPort(host, CLIENT_PORT),
-        new HostPort(host, PEER_PORT),
-        new HostPort(host, METRICS_PORT));
+  public List<Machine> machines() {
+    return IntStream.range(0, places)
+        .mapToObj(i -> Machine.at("n" + (i + 1), address(i), CLIENT_PORT))
+        .toList();
   }
 
   @Override
@@ -194,16 +194,13 @@ final class NetnsNetwork implements Network {
   }
 
   @Override
-  public Set<Capability> capabilities() {
-    Set<Capability> all = EnumSet.of(Capability.CUTS, Capability.ISOLATION, Capability.LINKS);
-    if (!wires.isEmpty()) {
-      all.add(Capability.DELAYS);
-    }
-    return all;
+  public void heal() {
+    cut(Set.of(), false);
+    degrade(Set.of(), LinkQuality.WHOLE);
   }
 
   @Override
-  public void cut(Set<DirectedPair> pairs) {
+  public void cut(Set<DirectedPair> pairs, boolean refuses) {
     String script = "flush set bridge " + tag + " cut\n";
     if (!pairs.isEmpty()) {
       String elements =
@@ -302,13 +299,9 @@ final class NetnsNetwork implements Network {
   }
 
   @Override
-  public long packetsCut() {
-    return counted("held");
-  }
-
-  @Override
-  public long packetsDegraded() {
-    return counted("lost")
+  public long hindered() {
+    return counted("held")
+        + counted("lost")
         + counted("slowed")
         + wires.stream().mapToLong(PacketRelay::framesDelayed).sum();
   }

@@ -1,36 +1,39 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.Machine;
 import java.util.List;
 import java.util.Set;
 
-/** Assigns addresses to the members of a fault run, and cuts or degrades the links between them. */
-interface Network extends AutoCloseable {
-  /** Returns the addresses of a member, counted from 0. */
-  Places places(int member);
+/**
+ * Connects the machines of a cluster, and cuts or degrades the links between them. It refuses the
+ * faults that are not among the cluster's capabilities.
+ */
+public interface Network extends AutoCloseable {
+  List<Machine> machines();
 
-  /** Returns the command prefix that runs a member in its network. */
-  List<String> commandPrefix(int member);
+  /** Returns the command prefix that runs a member on a machine, counted from 0. */
+  default List<String> commandPrefix(int machine) {
+    return List.of();
+  }
 
-  /** Returns the network faults that it can inject. */
-  Set<Capability> capabilities();
+  /** Cuts directions between machines, silently or, if the network can, by refusing connections. */
+  default void cut(Set<DirectedPair> pairs, boolean refuses) {
+    throw new UnsupportedOperationException("cut");
+  }
 
-  /** Cuts exactly these directions in one step. */
-  void cut(Set<DirectedPair> pairs);
+  /** Applies a link quality to the traffic of some machines with their peers. */
+  default void degrade(Set<String> machines, LinkQuality link) {
+    throw new UnsupportedOperationException("degrade");
+  }
 
-  long packetsCut();
+  /** Returns how many packets or connections all faults have affected so far. */
+  default long hindered() {
+    return 0;
+  }
 
-  /**
-   * Applies the link quality to traffic between these members and the rest; other traffic flows
-   * normally.
-   */
-  void degrade(Set<String> members, LinkQuality link);
-
-  /** Returns how many packets were lost, slowed down or delayed by links so far. */
-  long packetsDegraded();
+  /** Ends all faults. */
+  default void heal() {}
 
   @Override
-  void close();
-
-  /** Where one member listens. */
-  record Places(HostPort client, HostPort peer, HostPort metrics) {}
+  default void close() {}
 }

@@ -1,14 +1,14 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.RunTag;
 import io.leasehold.jepsen.cluster.ControlPage.Field;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Relays packets between one member and the bridge in a process that can delay them. Both ends of
@@ -16,12 +16,11 @@ import java.util.concurrent.TimeUnit;
  */
 final class PacketRelay implements AutoCloseable {
   private static final Duration START_MAX = Duration.ofSeconds(10);
-  private static final long EXIT_SECONDS_MAX = 10;
 
-  private final Process process;
+  private final ChildProcess process;
   private final ControlPage page;
 
-  private PacketRelay(Process process, ControlPage page) {
+  private PacketRelay(ChildProcess process, ControlPage page) {
     this.process = process;
     this.page = page;
   }
@@ -38,34 +37,27 @@ final class PacketRelay implements AutoCloseable {
     Path log = home.resolve(outer + ".wire");
     ProcessBuilder builder =
         new ProcessBuilder(
-                List.of(
-                    program.toString(),
-                    "/run/netns/" + namespace,
-                    inner,
-                    outer,
-                    page.file().toString(),
-                    harness))
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
+            List.of(
+                program.toString(),
+                "/run/netns/" + namespace,
+                inner,
+                outer,
+                page.file().toString(),
+                harness));
     builder.environment().put(RunTag.VARIABLE, RunTag.current());
-    try {
-      PacketRelay wire = new PacketRelay(builder.start(), page);
-      boolean isThere =
-          Conditions.until(
-              START_MAX,
-              () ->
-                  !wire.process.isAlive()
-                      || (HostPrograms.works("ip", "link", "show", outer)
-                          && HostPrograms.works("ip", "-n", namespace, "link", "show", inner)));
-      if (!isThere || !wire.process.isAlive()) {
-        wire.close();
-        throw new HarnessException("no wire to " + namespace + "; see " + log);
-      }
-      return wire;
-    } catch (IOException e) {
-      page.close();
-      throw new HarnessException("cannot start " + program + ": " + e.getMessage(), e);
+    PacketRelay wire = new PacketRelay(ChildProcess.start(builder, log), page);
+    boolean isThere =
+        Conditions.until(
+            START_MAX,
+            () ->
+                !wire.process.isRunning()
+                    || (HostPrograms.works("ip", "link", "show", outer)
+                        && HostPrograms.works("ip", "-n", namespace, "link", "show", inner)));
+    if (!isThere || !wire.process.isRunning()) {
+      wire.close();
+      throw new HarnessException("no wire to " + namespace + "; see " + log);
     }
+    return wire;
   }
 
   void delay(long micros, long jitterMicros) {
@@ -79,12 +71,7 @@ final class PacketRelay implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly();
-    try {
-      process.waitFor(EXIT_SECONDS_MAX, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    process.kill();
     page.close();
   }
 }

@@ -1,7 +1,10 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.harness.Cluster;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.Machine;
+import io.leasehold.harness.Program;
 import io.leasehold.jepsen.check.Property;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -37,9 +40,10 @@ final class Changes {
   Member newcomer() {
     String name = "n" + ++names;
     Member member =
-        new Member(name, fleet.freeMachine(), fleet.newPath(name), fleet.members.get(0).token);
-    member.isExisting = true;
-    member.initialCluster = Member.list(with(fleet.members, member));
+        fleet.newMember(
+            name, fleet.freeMachine(), fleet.newPath(name), fleet.members().get(0).token());
+    member.set("--initial-cluster-state", "existing");
+    member.set("--initial-cluster", Cluster.list(with(fleet.members(), member)));
     return member;
   }
 
@@ -51,7 +55,7 @@ final class Changes {
     order(
         list -> list.containsKey(url(joiner)),
         "add",
-        joiner.name,
+        joiner.name(),
         "--peer-urls=" + url(joiner),
         "--learner=" + isLearner);
     join(joiner);
@@ -68,7 +72,7 @@ final class Changes {
     List<Member> before = fleet.voters();
     prepare(before, Fleet.majority(before.size()));
     ensureRunning(List.of(learner), 1);
-    order(list -> list.getOrDefault(url(learner), false), "promote", learner.name);
+    order(list -> list.getOrDefault(url(learner), false), "promote", learner.name());
     complete(learner, with(before, learner), () -> true);
   }
 
@@ -78,13 +82,13 @@ final class Changes {
     prepare(after, Fleet.majority(after.size()));
     leaver.mayExit = true;
     if (journal.chance(0.5)) {
-      Program interrupted = fleet.leasectl(List.of(memberCommand("remove", leaver.name)));
+      Program interrupted = fleet.leasectl(List.of(memberCommand("remove", leaver.name())));
       journal.linger(300);
       faults.disturb();
-      interrupted.end(false);
+      Launcher.kill(interrupted);
       restoreMajorities(after);
     }
-    order(list -> !list.containsKey(url(leaver)), "remove", leaver.name);
+    order(list -> !list.containsKey(url(leaver)), "remove", leaver.name());
     retire(leaver);
   }
 
@@ -95,7 +99,7 @@ final class Changes {
     List<Member> staying = without(fleet.voters(), leaver);
     prepare(staying, Fleet.majority(staying.size() + 1) - 1);
     leaver.mayExit = true;
-    order(list -> list.containsKey(url(joiner)), "replace", leaver.name, url(joiner));
+    order(list -> list.containsKey(url(joiner)), "replace", leaver.name(), url(joiner));
     join(joiner);
     complete(
         joiner, with(staying, joiner), () -> votes(joiner) && !list().containsKey(url(leaver)));
@@ -105,12 +109,12 @@ final class Changes {
 
   /** By chance a voter that has missed a change returns just when one that knows it fails. */
   private void returnLate(Member joiner) {
-    List<Member> late = fleet.those(member -> member.votes && member.program == null);
+    List<Member> late = fleet.those(member -> member.votes && member.isDown());
     List<Member> informed =
         without(fleet.those(member -> member.votes && member.isRunning()), joiner);
     if (!late.isEmpty() && !informed.isEmpty() && journal.chance(0.7)) {
-      fleet.kill(fleet.victim(informed));
-      fleet.start(journal.any(late));
+      fleet.victim(informed).kill();
+      journal.any(late).start();
     }
   }
 
@@ -118,7 +122,7 @@ final class Changes {
    * Replaces a voter whose disk is lost; of five that replace themselves, by chance two at once.
    */
   void loseDisks() {
-    Member first = journal.chance(0.5) ? fleet.voters().get(0) : fleet.victim(fleet.voters());
+    Member first = journal.chance(0.7) ? fleet.voters().get(0) : fleet.victim(fleet.voters());
     if (fleet.autoReplaces && fleet.voters().size() == MEMBERS_MAX && journal.chance(0.6)) {
       replaceInPlace(first, journal.any(without(fleet.voters(), first)));
     } else {
@@ -129,7 +133,7 @@ final class Changes {
   /** Replaces voters whose disks are lost, on the same machines. */
   void replaceInPlace(Member... lost) {
     for (Member member : lost) {
-      fleet.kill(member);
+      member.kill();
       member.replaces = true;
     }
     restoreMajorities(fleet.voters());
@@ -149,13 +153,13 @@ final class Changes {
   private void interruptCopy(Member member) {
     int bytes = journal.below(journal.chance(0.3) ? 50_000 : 3_000_000);
     journal.note("  the link of %s is cut after %d bytes".formatted(member, bytes));
-    fleet.network.cutAfter(member.machine, bytes);
+    fleet.network.cutAfter(member.machine(), bytes);
     Conditions.until(
-        fleet.settings.elections(8), () -> !fleet.network.isHealed() || hasJoined(member));
-    if (!fleet.network.isHealed()
+        fleet.settings.elections(8),
+        () -> fleet.network.isSpent(member.machine()) || hasJoined(member));
+    if (fleet.network.isSpent(member.machine())
         && Conditions.until(
-            fleet.settings.elections(4),
-            () -> Probe.succeeds(fleet.probe.write(member, "alone")))) {
+            fleet.settings.elections(4), () -> Probe.succeeds(Probe.write(member, "alone")))) {
       throw new BrokenPromise(Property.DURABLE, member + " takes a write while it is cut off");
     }
   }
@@ -163,29 +167,29 @@ final class Changes {
   void startReplacement(Member member) {
     // Release 0.3 cannot replace a member that once was the only voter.
     member.isFormerRelease &= !member.wasOnlyVoter;
-    member.data = fleet.newPath(member.name);
-    member.initialCluster = Member.list(fleet.members);
+    member.useData(fleet.newPath(member.name()));
+    member.set("--initial-cluster", Cluster.list(fleet.members()));
     member.replaces = true;
-    fleet.start(member);
+    member.start();
   }
 
   boolean hasJoined(Member member) {
-    return Files.exists(member.data.resolve("started"))
-        && !Files.exists(member.data.resolve("joining"));
+    return Files.exists(member.dataDirectory().resolve("started"))
+        && !Files.exists(member.dataDirectory().resolve("joining"));
   }
 
   void move() {
-    Member member = fleet.victim(fleet.members);
+    Member member = fleet.victim(fleet.members());
     Machine target = fleet.freeMachine();
     prepare(List.of(), 0);
     if (journal.chance(0.3)) {
       String url = target.peer().url();
-      order(list -> list.containsKey(url), "update", member.name, "--peer-urls=" + url);
+      order(list -> list.containsKey(url), "update", member.name(), "--peer-urls=" + url);
     }
     fleet.end(member);
-    member.machine = target;
-    member.initialCluster = Member.list(fleet.members);
-    fleet.start(member);
+    member.listenOn(target);
+    member.set("--initial-cluster", Cluster.list(fleet.members()));
+    member.start();
     complete(member, fleet.voters(), () -> list().containsKey(url(member)));
   }
 
@@ -204,14 +208,14 @@ final class Changes {
     Member member = journal.any(goesBack ? upgraded : former);
     fleet.end(member);
     member.isFormerRelease = goesBack;
-    fleet.start(member);
+    member.start();
   }
 
   /** Lets a majority serve, with so many of these among it. Often a member stays down. */
   private void prepare(List<Member> among, int needed) {
     fleet.heal();
     if (journal.chance(0.4) && fleet.down().isEmpty()) {
-      fleet.end(journal.any(fleet.members));
+      fleet.end(journal.any(fleet.members()));
     }
     ensureRunning(among, needed);
     ensureRunning(fleet.voters(), Fleet.majority(fleet.voters().size()));
@@ -223,8 +227,8 @@ final class Changes {
       fleet.voters().get(0).wasOnlyVoter = true;
     }
     joiner.isFormerRelease = !fleet.isUpgraded();
-    fleet.members.add(joiner);
-    fleet.start(joiner);
+    fleet.members().add(joiner);
+    joiner.start();
   }
 
   /** Waits until a change is done, with faults at random moments and just when it is. */
@@ -239,7 +243,7 @@ final class Changes {
     }
     expect.await(
         Property.CHANGES_COMPLETE, () -> "the voters are not " + votersAfter + " yet", isDone);
-    fleet.members.forEach(member -> member.votes = votersAfter.contains(member));
+    fleet.members().forEach(member -> member.votes = votersAfter.contains(member));
     if (journal.chance(0.5)) {
       faults.disturb();
     }
@@ -257,14 +261,14 @@ final class Changes {
 
   private void ensureRunning(List<Member> among, int needed) {
     for (Member member : journal.shuffled(among)) {
-      if (member.program == null && among.stream().filter(Member::isRunning).count() < needed) {
-        fleet.start(member);
+      if (member.isDown() && among.stream().filter(Member::isRunning).count() < needed) {
+        member.start();
       }
     }
   }
 
   private void retire(Member member) {
-    fleet.members.remove(member);
+    fleet.members().remove(member);
     fleet.retired.add(member);
   }
 
@@ -275,7 +279,7 @@ final class Changes {
   private String[] memberCommand(String... words) {
     String endpoints =
         journal.shuffled(fleet.running()).stream()
-            .map(member -> member.machine.client().toString())
+            .map(member -> member.machine().client().toString())
             .collect(Collectors.joining(","));
     return Stream.of(List.of("member"), List.of(words), List.of("--endpoints=" + endpoints))
         .flatMap(List::stream)
@@ -283,11 +287,8 @@ final class Changes {
   }
 
   private Map<String, Boolean> list() {
-    Member leader = fleet.leader();
-    if (leader == null) {
-      throw new HarnessException("no member leads");
-    }
-    return fleet.probe.memberList(leader);
+    return Probe.memberList(
+        fleet.leaderNow().orElseThrow(() -> new HarnessException("no member leads")));
   }
 
   private boolean votes(Member member) {
@@ -295,7 +296,7 @@ final class Changes {
   }
 
   private static String url(Member member) {
-    return member.machine.peer().url();
+    return member.machine().peer().url();
   }
 
   static List<Member> with(List<Member> members, Member more) {

@@ -1,7 +1,10 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LogEnd;
+import io.leasehold.harness.Program;
 import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.client.RunClock;
 import java.lang.management.ManagementFactory;
@@ -18,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Waits for what the cluster must do within a bound, and ends the run if it does not. */
@@ -26,6 +30,7 @@ final class Expectations {
   private static final Duration STRAY_WATCH = Duration.ofSeconds(2);
 
   private static final int FURTHER_BOUNDS_MAX = 3;
+  private static final int STEP_SECONDS_MAX = 300;
 
   private final Fleet fleet;
   private final Journal journal;
@@ -46,11 +51,12 @@ final class Expectations {
   /** Waits for a condition, which is false while it throws. No member may stop meanwhile. */
   void await(Property property, Supplier<String> complaint, Callable<Boolean> condition) {
     RunClock clock = new RunClock();
-    Callable<Boolean> isOver =
-        () -> fleet.members.stream().anyMatch(Member::hasFailed) || condition.call();
+    Callable<Boolean> isOver = () -> fleet.crash().isPresent() || condition.call();
     boolean holds = Conditions.until(bound, isOver) || Conditions.until(overtime(), isOver);
 
-    fleet.members.forEach(fleet::requireNoExit);
+    if (fleet.crash().isPresent()) {
+      throw new BrokenPromise(Property.NO_CRASHES, fleet.crash().orElseThrow());
+    }
     if (!holds) {
       throw new BrokenPromise(
           property,
@@ -79,7 +85,7 @@ final class Expectations {
   /** Checks that all members serve without faults, and a majority whenever one can talk. */
   void service() {
     if (fleet.isWhole()) {
-      serving(fleet.members, fleet.members.size());
+      serving(fleet.members(), fleet.members().size());
     } else if (fleet.majorityCanTalk()) {
       serving(fleet.voters(), Fleet.majority(fleet.voters().size()));
     }
@@ -87,10 +93,19 @@ final class Expectations {
 
   /** Waits until so many of these members have answered a write; while idle, a read. */
   void serving(List<Member> asked, int needed) {
+    answering(
+        Property.AVAILABILITY,
+        asked,
+        needed,
+        member -> isIdle ? Probe.read(member) : Probe.write(member, ""));
+  }
+
+  private void answering(
+      Property property, List<Member> asked, int needed, Function<Member, Future<?>> request) {
     Map<Member, Future<?>> calls = new HashMap<>();
     List<Member> served = new ArrayList<>();
     await(
-        Property.AVAILABILITY,
+        property,
         () -> "only %s of %s serve, and %d must".formatted(served, asked, needed),
         () -> {
           for (Member member : asked) {
@@ -101,26 +116,54 @@ final class Expectations {
             if (call != null && Probe.succeeds(call)) {
               served.add(member);
             } else {
-              calls.put(member, isIdle ? fleet.probe.read(member) : fleet.probe.write(member, ""));
+              calls.put(member, request.apply(member));
             }
           }
           return served.size() >= needed;
         });
   }
 
+  /** Grants a lease that outlasts a step. */
+  long grant() {
+    var request = LeaseGrantRequest.newBuilder().setTTL(STEP_SECONDS_MAX).build();
+    return answer(
+        "a grant",
+        () ->
+            fleet.leaderNow().orElseThrow().ask(LeaseGrpc.getLeaseGrantMethod(), request).getID());
+  }
+
+  /** Tries to revoke such a lease. */
+  void revoke(long lease) {
+    Conditions.until(Duration.ZERO, () -> fleet.leaderNow().orElseThrow().revoke(lease) > 0);
+  }
+
+  /** Checks that so many voters renew a lease. */
+  void renewals(long lease, int needed) {
+    answering(
+        Property.RENEWALS_SUCCEED, fleet.voters(), needed, member -> Probe.renew(member, lease));
+  }
+
+  /** Checks that a majority that can talk renews a new lease, whatever faults are active. */
+  void renewals() {
+    int majority = Fleet.majority(fleet.voters().size());
+    long lease = grant();
+    renewals(lease, majority);
+    revoke(lease);
+  }
+
   /** Ends all faults and starts all members. They must serve, and agree on who votes. */
   void wholeCluster() {
     fleet.heal();
-    fleet.down().forEach(fleet::start);
+    fleet.down().forEach(Member::start);
     service();
-    Set<String> voters = new TreeSet<>(fleet.voters().stream().map(one -> one.name).toList());
-    for (Member member : fleet.members) {
+    Set<String> voters = new TreeSet<>(fleet.voters().stream().map(one -> one.name()).toList());
+    for (Member member : fleet.members()) {
       AtomicReference<Set<String>> seen = new AtomicReference<>(Set.of());
       await(
           Property.AGREED_VOTERS,
           () -> "%s takes %s for the voters, not %s".formatted(member, seen, voters),
           () -> {
-            seen.set(fleet.probe.voters(member));
+            seen.set(Probe.voters(member));
             return voters.equals(seen.get());
           });
     }
@@ -130,29 +173,26 @@ final class Expectations {
   void leasesEnd() {
     // A turn may rightly outlast the bound: it waits for a lock, and then pauses.
     Conditions.until(bound, () -> writingTurns.get() == 0);
-    Member first = fleet.members.get(0);
+    Member first = fleet.members().get(0);
     await(
         Property.BOUNDED_LATE,
         () -> "leases that are not renewed still have their keys",
-        () ->
-            fleet.probe.keys(first, "leased/").isEmpty()
-                && fleet.probe.keys(first, "lock/").isEmpty());
+        () -> Probe.keys(first, "leased/").isEmpty() && Probe.keys(first, "lock/").isEmpty());
   }
 
   /** Checks that a stray stops by itself. */
   void stops(Member stray, String what) {
     await(Property.MISTAKES_CONTAINED, () -> what + " still runs", () -> !stray.isRunning());
-    fleet.kill(stray);
+    stray.kill();
   }
 
   /** Checks that a stray stops by itself, or waits without serving. It is then killed. */
   void servesNoClient(Member stray, String what) {
-    Conditions.until(
-        STRAY_WATCH, () -> !stray.isRunning() || Probe.succeeds(fleet.probe.read(stray)));
-    if (Probe.succeeds(fleet.probe.read(stray))) {
+    Conditions.until(STRAY_WATCH, () -> !stray.isRunning() || Probe.succeeds(Probe.read(stray)));
+    if (Probe.succeeds(Probe.read(stray))) {
       stops(stray, what + " serves, and");
     }
-    fleet.kill(stray);
+    stray.kill();
   }
 
   /**
@@ -165,13 +205,13 @@ final class Expectations {
       Program interrupted = fleet.leasectl(line);
       journal.linger(200);
       journal.note("  interrupt it");
-      interrupted.end(false);
+      Launcher.kill(interrupted);
     }
     run(line, hasTakenEffect);
     if (journal.chance(0.2)) {
       Program repeated = fleet.leasectl(line);
       Conditions.until(STRAY_WATCH, repeated.exit()::isDone);
-      repeated.end(false);
+      Launcher.kill(repeated);
     }
   }
 
@@ -195,7 +235,7 @@ final class Expectations {
             return false;
           });
     } finally {
-      attempts.forEach(attempt -> attempt.end(false));
+      attempts.forEach(attempt -> Launcher.kill(attempt));
     }
   }
 }

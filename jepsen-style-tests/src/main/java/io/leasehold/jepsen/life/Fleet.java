@@ -1,64 +1,59 @@
 package io.leasehold.jepsen.life;
 
-import io.grpc.StatusRuntimeException;
-import io.leasehold.api.etcdserverpb.StatusResponse;
-import io.leasehold.harness.LogEnd;
-import io.leasehold.jepsen.check.Property;
-import io.leasehold.jepsen.cluster.Cleanup;
+import io.leasehold.harness.Machine;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Program;
+import io.leasehold.jepsen.cluster.Disk;
+import io.leasehold.jepsen.cluster.Network;
+import io.leasehold.jepsen.cluster.RelayNetwork;
+import io.leasehold.jepsen.cluster.Shim;
+import io.leasehold.jepsen.cluster.Syncs;
+import io.leasehold.jepsen.cluster.Testbed;
+import io.leasehold.jepsen.nemesis.Effect;
+import io.leasehold.jepsen.nemesis.Fault;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.Set;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Starts and ends the members of a run on its machines, and knows which of them can talk. */
-final class Fleet implements AutoCloseable {
-
+/** Runs the members of a life-cycle run behind relays, and knows which of them can talk. */
+final class Fleet extends Testbed<Member> {
   /** Five members, one that joins, and a stray. */
-  private static final int MACHINES = 7;
+  final RelayNetwork network = own(new RelayNetwork("m", 7));
 
-  final List<Machine> machines = Machine.several(MACHINES);
-  final RelayNetwork network = new RelayNetwork();
-  final Probe probe = new Probe(machines);
-
+  final List<Machine> machines = network.machines();
   final Settings settings;
-
-  /** The members of the cluster. */
-  final List<Member> members = new ArrayList<>();
 
   /** Former members, with their data. One that was removed may still run. */
   final List<Member> retired = new ArrayList<>();
 
-  /** The members of a cluster that was founded earlier with the same settings. */
-  final List<Member> neighbours = new ArrayList<>();
+  /** The faults that {@link #heal} ends. */
+  final List<Fault> activeFaults = new ArrayList<>();
+
+  /**
+   * The members that the recorded clients can reach, by the names of their machines. Any thread.
+   */
+  final Map<String, Member> recorded = new ConcurrentHashMap<>();
 
   /** Whether all members but strays run with auto-replace-member, and none with replace-member. */
   boolean autoReplaces;
 
-  /** Whether syncs were made to fail, which members may log as errors. */
-  boolean hasFailedSyncs;
-
   private final Launcher launcher;
   private final Journal journal;
   private final Path directory;
-
-  private final Set<Member> started = new HashSet<>();
-
-  /** Names the data of the member on each machine that the recorded clients can reach. */
-  private final Map<Machine, String> recordedData = new ConcurrentHashMap<>();
-
+  private final Map<String, Machine> founders = new TreeMap<>();
   private int paths;
   private @Nullable Member lastStarted;
+  private volatile @Nullable String crash;
 
   Fleet(Launcher launcher, Journal journal, Path directory, Settings settings) throws IOException {
     this.launcher = launcher;
@@ -68,167 +63,177 @@ final class Fleet implements AutoCloseable {
     Files.createDirectories(directory.resolve("data"));
   }
 
-  /** Returns an unused path for a data directory or a backup. */
-  Path newPath(String name) {
-    return directory.resolve("data").resolve(name + "-" + ++paths);
+  Member newMember(String name, Machine machine, Path data, String token) {
+    return describe(name, machine, data, token, false);
   }
 
-  Path log(Member member) {
-    return directory.resolve(member.name + (member.isStray ? "-stray" : "") + ".log");
+  /** Returns a stray with a member's name and settings. */
+  Member twin(Member of, Machine machine, Path data) {
+    Member twin = describe(of.name(), machine, data, of.token(), true);
+    List.of("--initial-cluster", "--initial-cluster-state")
+        .forEach(flag -> twin.set(flag, of.setting(flag)));
+    return twin;
   }
 
-  /** Returns a machine without a member, and ends a former member that still runs there. */
-  Machine freeMachine() {
-    List<Machine> free = new ArrayList<>(machines);
-    members.forEach(member -> free.remove(member.machine));
-    Machine machine = journal.any(free);
-    retired.stream().filter(former -> former.machine.equals(machine)).forEach(this::kill);
-    return machine;
+  private Member describe(String name, Machine machine, Path data, String token, boolean isStray) {
+    Path log = directory.resolve(name + (isStray ? "-stray" : "") + ".log");
+    Member member =
+        own(
+            new Member(
+                (it, flags) -> launch((Member) it, flags), name, machine, data, log, isStray));
+    member.add(settings.flags());
+    member.listenOn(machine);
+    member.set("--initial-cluster-token", token);
+    member.set("--initial-cluster-state", "new");
+    member.onUnexpectedExit(
+        code -> {
+          if (!member.mayExit && !Syncs.of(member).refuses()) {
+            crash = member + " stopped by itself:\n" + member.lastLines();
+          }
+        });
+    return member;
   }
 
-  void start(Member member) {
+  private Program launch(Member member, List<String> settings) {
+    Machine machine = member.machine();
     journal.note(
         "  start %s on %s with %s%s%s"
             .formatted(
                 member,
-                member.machine.name(),
-                member.data.getFileName(),
+                machine.name(),
+                member.dataDirectory().getFileName(),
                 member.replaces ? ", as its replacement" : "",
                 member.isFormerRelease ? ", former release" : ""));
-    List<String> flags = new ArrayList<>(settings.flags());
-
-    flags.addAll(member.flags());
+    List<String> flags = new ArrayList<>(settings);
     flags.add(
         autoReplaces && !member.isStray
             ? "--auto-replace-member=true"
             : "--replace-member=" + member.replaces);
-    if (launcher.canCutPower()) {
-      UnsyncedData.flush(member.data);
+    if (offers(Effect.POWER_CUT)) {
+      UnsyncedData.flush(member.dataDirectory());
     }
-    network.plug(member.machine, !member.isStray);
-    Program program = launcher.member(member, log(member), flags);
-    member.program = program;
-    started.add(member);
+    network.plug(machine, !member.isStray);
     if (!member.isStray) {
-      recordedData.put(member.machine, member.data.getFileName().toString());
+      recorded.put(machine.name(), member);
       lastStarted = member;
     }
-    var unused =
-        program
-            .exit()
-            .thenRun(
-                () -> {
-                  synchronized (this) {
-                    if (program.equals(member.program)) {
-                      unplug(member);
-                    }
-                  }
-                });
+    return behindRelays(member, launcher.member(member, flags));
   }
 
-  private void unplug(Member member) {
-    recordedData.remove(member.machine);
-    network.unplug(member.machine);
-  }
+  /** Lets the relays do what the system would for a process, since a member may only be threads. */
+  private Program behindRelays(Member member, Program program) {
+    Machine machine = member.machine();
+    Runnable unplug =
+        () -> {
+          recorded.remove(machine.name());
+          network.unplug(machine);
+        };
+    CompletableFuture<Integer> exit = program.exit().whenComplete((code, failure) -> unplug.run());
+    return new Program() {
+      @Override
+      public CompletableFuture<Integer> exit() {
+        return exit;
+      }
 
-  /** Returns the name of the data that a machine serves to recorded clients, if any. Any thread. */
-  @Nullable String recordedData(Machine machine) {
-    return recordedData.get(machine);
-  }
+      @Override
+      public void end(boolean isGraceful) {
+        journal.note((isGraceful ? "  stop " : "  kill ") + member);
+        if (!isGraceful) {
+          unplug.run();
+        }
+        Syncs.of(member).delay(Duration.ZERO);
+        program.end(isGraceful);
+      }
 
-  void kill(Member member) {
-    end(member, false);
-  }
+      @Override
+      public void pause(boolean isPaused) {
+        network.pause(machine, isPaused);
+        program.pause(isPaused);
+      }
 
-  /** Kills a member so that no sync succeeds from now on, and drops what it has not synced. */
-  void cutPower(Member member) {
-    requireNoExit(member);
-    boolean mayExit = member.mayExit;
-    member.mayExit = true;
-    hasFailedSyncs = true;
-    mark(member.failMarker(), true);
-    kill(member);
-    mark(member.failMarker(), false);
-    member.mayExit = mayExit;
-    UnsyncedData.drop(member.data, new Random(journal.below(Integer.MAX_VALUE)));
+      @Override
+      public long pid() {
+        return program.pid();
+      }
+    };
   }
 
   /** Ends a member with SIGTERM or SIGKILL, as chance decides. */
   void end(Member member) {
-    end(member, journal.chance(0.3) && isResponsive(member));
-  }
-
-  private void end(Member member, boolean isGraceful) {
-    Program program = member.program;
-    if (program == null) {
-      return;
-    }
-    requireNoExit(member);
-    journal.note((isGraceful ? "  stop " : "  kill ") + member);
-    synchronized (this) {
-      member.program = null;
-    }
-    if (!isGraceful) {
-      unplug(member);
-    }
-    hang(member, false);
-    program.end(isGraceful);
-    unplug(member);
-  }
-
-  /** Checks that a member stops only for a mistake that concerns it, or when it was removed. */
-  void requireNoExit(Member member) {
-    if (member.hasFailed()) {
-      throw new BrokenPromise(
-          Property.NO_CRASHES, member + " stopped by itself:\n" + LogEnd.of(log(member)));
+    if (journal.chance(0.3) && member.isResponsive()) {
+      member.stop();
+    } else {
+      member.kill();
     }
   }
 
-  void hang(Member member, boolean hangs) {
-    mark(member.hangMarker(), hangs);
+  /** Says which member has stopped although it was not removed, and no mistake concerns it. */
+  Optional<String> crash() {
+    return Optional.ofNullable(crash);
   }
 
-  /** Makes each sync of a member take so long. */
-  void slowDown(Member member, int millis) {
-    try {
-      Files.write(Path.of(member.data + ".slow"), new byte[millis]);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  boolean offers(Effect effect) {
+    return launcher.capabilities().containsAll(effect.requires());
   }
 
-  static void mark(Path marker, boolean exists) {
-    try {
-      if (exists) {
-        Files.writeString(marker, "");
-      } else {
-        Files.deleteIfExists(marker);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  @Override
+  public Network network() {
+    return network;
   }
 
-  void moveClocks(Duration offset) {
-    launcher.moveClocks(offset);
+  @Override
+  public Shim shim(MemberProcess member) {
+    return launcher.shim();
+  }
+
+  @Override
+  public Disk disk(MemberProcess member) {
+    return new UnsyncedData(member.dataDirectory(), journal.newRandom());
+  }
+
+  /** The map can be changed. */
+  @Override
+  public Map<String, Machine> founders() {
+    return founders;
+  }
+
+  @Override
+  public Duration electionTimeout() {
+    return settings.electionTimeout();
+  }
+
+  @Override
+  public Optional<Member> leaderNow() {
+    return leaderAmong(those(Member::isResponsive));
   }
 
   /** Ends all faults of the network and of running members. */
   void heal() {
-    if (!isHealed()) {
+    if (!activeFaults.isEmpty() || !isHealed()) {
       journal.note("  heal");
     }
-    for (Member member : members) {
-      hang(member, false);
-      if (member.program != null) {
-        member.program.pause(false);
-      }
+    while (!activeFaults.isEmpty()) {
+      activeFaults.remove(0).heal();
     }
     network.heal();
   }
 
   private boolean isHealed() {
-    return network.isHealed() && running().stream().allMatch(this::isResponsive);
+    return network.isHealed() && running().stream().allMatch(Member::isResponsive);
+  }
+
+  /** Returns an unused path for a data directory or a backup. */
+  Path newPath(String name) {
+    return directory.resolve("data").resolve(name + "-" + ++paths);
+  }
+
+  /** Returns a machine without a member, and ends a former member that still runs there. */
+  Machine freeMachine() {
+    List<Machine> free = new ArrayList<>(machines);
+    members().forEach(member -> free.remove(member.machine()));
+    Machine machine = journal.any(free);
+    retired.stream().filter(former -> former.machine().equals(machine)).forEach(Member::kill);
+    return machine;
   }
 
   /** Returns whether all members run, and no fault is active. */
@@ -236,23 +241,17 @@ final class Fleet implements AutoCloseable {
     return isHealed() && down().isEmpty();
   }
 
-  boolean isResponsive(Member member) {
-    return member.isRunning()
-        && network.carries(member.machine, member.machine)
-        && !Files.exists(member.hangMarker());
-  }
-
   /**
    * Returns whether a majority of the voters run with working disks and can all call each other.
    */
   boolean majorityCanTalk() {
-    List<Member> able = voters().stream().filter(this::isResponsive).toList();
+    List<Member> able = voters().stream().filter(Member::isResponsive).toList();
     for (int subset = 1; subset < 1 << able.size(); subset++) {
       int bits = subset;
       List<Machine> group =
           IntStream.range(0, able.size())
               .filter(i -> (bits >> i & 1) != 0)
-              .mapToObj(i -> able.get(i).machine)
+              .mapToObj(i -> able.get(i).machine())
               .toList();
       if (group.size() >= majority(voters().size())
           && group.stream()
@@ -271,45 +270,20 @@ final class Fleet implements AutoCloseable {
     return those(member -> member.votes);
   }
 
-  List<Member> running() {
-    return those(Member::isRunning);
-  }
-
   List<Member> down() {
-    return those(member -> member.program == null);
-  }
-
-  List<Member> those(Predicate<Member> test) {
-    return members.stream().filter(test).toList();
+    return those(member -> member.isDown());
   }
 
   boolean isUpgraded() {
     return those(member -> member.isFormerRelease).isEmpty();
   }
 
-  /** Returns the responsive member that leads the highest term; null if there is none. */
-  @Nullable Member leader() {
-    Member leader = null;
-    long term = 0;
-    for (Member member : those(this::isResponsive)) {
-      try {
-        StatusResponse status = probe.status(member.machine);
-        if (Probe.leads(status) && status.getRaftTerm() > term) {
-          leader = member;
-          term = status.getRaftTerm();
-        }
-      } catch (StatusRuntimeException e) {
-        // It is still starting.
-      }
-    }
-    return leader;
-  }
-
   /** Chooses one of some members; more often the leader, or the one that started last. */
   Member victim(List<Member> among) {
     Member any = journal.any(among);
     int preference = journal.below(10);
-    Member preferred = preference < 5 ? leader() : preference < 7 ? lastStarted : any;
+    Member preferred =
+        preference < 5 ? leaderNow().orElse(any) : preference < 7 ? lastStarted : any;
     return preferred != null && among.contains(preferred) ? preferred : any;
   }
 
@@ -325,17 +299,13 @@ final class Fleet implements AutoCloseable {
 
   @Override
   public void close() {
-    moveClocks(Duration.ZERO);
-    network.close();
-    probe.close();
-    Cleanup all = new Cleanup();
-    for (Member member : started) {
-      Program program = member.program;
-      hang(member, false);
-      if (program != null) {
-        all.attempt(() -> program.end(false));
+    try {
+      heal();
+    } finally {
+      super.close();
+      if (offers(Effect.CLOCK_JUMP)) {
+        launcher.shim().move(0);
       }
     }
-    all.finish("the members did not end");
   }
 }

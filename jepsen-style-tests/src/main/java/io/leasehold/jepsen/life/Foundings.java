@@ -1,7 +1,9 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.harness.Cluster;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Directories;
+import io.leasehold.harness.Machine;
 import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.workload.LifeCycleLoad;
 import java.io.IOException;
@@ -59,22 +61,10 @@ final class Foundings {
     endHistory();
     fleet.retired.clear();
     create(fleet.machines.subList(0, size), "first");
-    fleet.members.forEach(member -> member.isFormerRelease = isFormerRelease);
+    fleet.members().forEach(member -> member.isFormerRelease = isFormerRelease);
     sessions.historyBegins(false);
-    journal.shuffled(fleet.members).forEach(fleet::start);
+    journal.shuffled(fleet.members()).forEach(Member::start);
     expect.service();
-  }
-
-  /**
-   * Founds a cluster with the settings of the one that follows, adds a member, and keeps them as
-   * neighbours.
-   */
-  void foundNeighbour(int size) {
-    found(size, false);
-    changes.add(false);
-    expect.wholeCluster();
-    fleet.neighbours.add(fleet.members.get(0));
-    fleet.neighbours.add(fleet.members.get(size));
   }
 
   /** Fills the log with megabytes, so that a new member needs many messages to copy it. */
@@ -82,7 +72,7 @@ final class Foundings {
     journal.note("  the log gets 3 MB");
     String value = "v".repeat(200_000);
     for (int i = 0; i < 15; i++) {
-      expect.answer("a large write", () -> fleet.probe.write(fleet.members.get(0), value).get());
+      expect.answer("a large write", () -> Probe.write(fleet.members().get(0), value).get());
     }
     expect.service();
   }
@@ -93,14 +83,14 @@ final class Foundings {
 
   void backUp() {
     expect.wholeCluster();
-    Member member = journal.any(fleet.members);
+    Member member = journal.any(fleet.members());
     Backup backup = new Backup(fleet.newPath("backup"), keptKeys(member));
     expect.command(
         () -> Files.exists(backup.file()),
         "snapshot",
         "save",
         backup.file().toString(),
-        "--endpoints=" + member.machine.client());
+        "--endpoints=" + member.machine().client());
     backups.add(backup);
   }
 
@@ -113,18 +103,18 @@ final class Foundings {
     int size = journal.any(isMixedUp ? List.of(3, 3, 5) : SIZES);
     endHistory();
     create(journal.shuffled(fleet.machines).subList(0, size), "restored-" + ++restores);
-    Member last = fleet.members.get(size - 1);
-    for (Member member : fleet.members) {
+    Member last = fleet.members().get(size - 1);
+    for (Member member : fleet.members()) {
       restore(member, isMixedUp && member.equals(last) ? other : backup);
     }
     sessions.historyBegins(true);
-    Member odd = last.twin(last.machine, last.data);
-    List<Member> order = journal.shuffled(fleet.members);
+    Member odd = fleet.twin(last, last.machine(), last.dataDirectory());
+    List<Member> order = journal.shuffled(fleet.members());
     if (journal.chance(0.7)) {
       Collections.swap(order, 0, order.indexOf(last));
     }
     for (Member member : order) {
-      fleet.start(isMixedUp && member.equals(last) ? odd : member);
+      (isMixedUp && member.equals(last) ? odd : member).start();
       // A member may then meet the one from the other backup before any from the same backup.
       Conditions.letPass(Duration.ofSeconds(isMixedUp ? 1 : 0));
     }
@@ -139,14 +129,14 @@ final class Foundings {
 
   private void restore(Member member, Backup backup) {
     expect.command(
-        () -> Files.exists(member.data.resolve("cluster.properties")),
+        () -> Files.exists(member.dataDirectory().resolve("cluster.properties")),
         "snapshot",
         "restore",
         backup.file().toString(),
-        "--name=" + member.name,
-        "--data-dir=" + member.data,
-        "--initial-cluster=" + member.initialCluster,
-        "--initial-cluster-token=" + member.token);
+        "--name=" + member.name(),
+        "--data-dir=" + member.dataDirectory(),
+        "--initial-cluster=" + member.initialCluster(),
+        "--initial-cluster-token=" + member.token());
   }
 
   /** Loses all members but one, recovers from it, and lets the other voters join it. */
@@ -156,25 +146,27 @@ final class Foundings {
     List<String> keys = keptKeys(survivor);
     endHistory();
     fleet.retired.remove(survivor);
-    Path former = survivor.data.resolve("former");
-    String identity = read(survivor.data.resolve("cluster.properties"));
+    Path former = survivor.dataDirectory().resolve("former");
+    String identity = read(survivor.dataDirectory().resolve("cluster.properties"));
     expect.command(
-        () -> !read(survivor.data.resolve("cluster.properties")).equals(identity),
+        () -> !read(survivor.dataDirectory().resolve("cluster.properties")).equals(identity),
         "recover",
-        "--data-dir=" + survivor.data,
+        "--data-dir=" + survivor.dataDirectory(),
         "--dry-run=false");
     Directories.delete(former);
     survivor.isFormerRelease = false;
-    fleet.members.add(survivor);
+    fleet.members().add(survivor);
     sessions.historyBegins(true);
-    fleet.start(survivor);
+    survivor.start();
     expect.service();
     requireKeys(keys);
     for (Member lost : Changes.without(voters, survivor)) {
-      fleet.members.add(new Member(lost.name, lost.machine, lost.data, lost.token));
+      fleet
+          .members()
+          .add(fleet.newMember(lost.name(), lost.machine(), lost.dataDirectory(), lost.token()));
     }
     boolean joinTogether = journal.chance(0.4);
-    List<Member> joiners = Changes.without(fleet.members, survivor);
+    List<Member> joiners = Changes.without(fleet.members(), survivor);
     for (List<Member> group :
         joinTogether ? List.of(joiners) : joiners.stream().map(List::of).toList()) {
       group.forEach(changes::startReplacement);
@@ -191,35 +183,37 @@ final class Foundings {
   }
 
   private void endHistory() {
-    fleet.retired.forEach(fleet::kill);
-    fleet.members.forEach(fleet::kill);
+    fleet.retired.forEach(Member::kill);
+    fleet.members().forEach(Member::kill);
     // The only voter of a cluster would go on serving it.
     if (fleet.voters().size() > 1) {
-      fleet.retired.addAll(fleet.members);
+      fleet.retired.addAll(fleet.members());
     }
-    fleet.members.clear();
+    fleet.members().clear();
     backups.clear();
   }
 
   private void create(List<Machine> machines, String token) {
+    fleet.founders().clear();
     for (Machine machine : machines) {
-      String name = "n" + (fleet.members.size() + 1);
-      fleet.members.add(new Member(name, machine, fleet.newPath(name), token));
+      String name = "n" + (fleet.members().size() + 1);
+      fleet.members().add(fleet.newMember(name, machine, fleet.newPath(name), token));
     }
-    for (Member member : fleet.members) {
+    for (Member member : fleet.members()) {
       member.votes = true;
-      member.initialCluster = Member.list(fleet.members);
+      fleet.founders().put(member.name(), member.machine());
+      member.set("--initial-cluster", Cluster.list(fleet.members()));
     }
   }
 
   private List<String> keptKeys(Member member) {
-    return expect.answer("a read at " + member, () -> fleet.probe.keys(member, LifeCycleLoad.KEPT));
+    return expect.answer("a read at " + member, () -> Probe.keys(member, LifeCycleLoad.KEPT));
   }
 
   /** Checks durability across histories. */
   private void requireKeys(List<String> acknowledged) {
     Set<String> lost = new TreeSet<>(acknowledged);
-    keptKeys(fleet.members.get(0)).forEach(lost::remove);
+    keptKeys(fleet.members().get(0)).forEach(lost::remove);
     if (!lost.isEmpty()) {
       throw new BrokenPromise(Property.DURABLE, "the new history lacks " + lost);
     }

@@ -67,8 +67,12 @@ final class Journal {
 
   <T> List<T> shuffled(List<T> all) {
     List<T> shuffled = new ArrayList<>(all);
-    Collections.shuffle(shuffled, new Random(random.nextLong()));
+    Collections.shuffle(shuffled, newRandom());
     return shuffled;
+  }
+
+  Random newRandom() {
+    return new Random(random.nextLong());
   }
 
   /** Lets a random time pass. */

@@ -1,8 +1,13 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.harness.Backend;
+import io.leasehold.harness.ChildProcess;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Directories;
 import io.leasehold.harness.Distribution;
+import io.leasehold.harness.Program;
 import io.leasehold.harness.Repository;
-import io.leasehold.harness.ServerProcess;
+import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.NativeHelpers;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.cluster.Shim;
@@ -12,10 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +35,14 @@ final class Launcher implements AutoCloseable {
   private final Path directory;
   private final Map<String, String> environment = new HashMap<>();
   private final @Nullable Shim shim;
-  private final boolean canCutPower;
+  private final Set<Capability> capabilities =
+      EnumSet.of(
+          Capability.PROCESSES,
+          Capability.CPU,
+          Capability.ISOLATION,
+          Capability.CUTS,
+          Capability.DELAYS,
+          Capability.RELAYS);
   private final List<SharedJvm> jvms = new ArrayList<>();
   private final List<SharedJvm> strayJvms = new ArrayList<>();
   private List<String> memberCommand = List.of();
@@ -42,13 +56,16 @@ final class Launcher implements AutoCloseable {
     this.classesFirst = classesFirst;
     this.directory = Files.createDirectories(directory);
     if (NativeHelpers.reasonMissing() == null) {
-      shim = new Shim(NativeHelpers.shim(directory), directory, directory.resolve("page"));
+      shim = new Shim(NativeHelpers.shim(directory), directory.resolve("page"));
       environment.putAll(shim.preload());
-      environment.put("JEPSEN_HANG", "1");
+      environment.put("JEPSEN_SIMULATE", "1");
+      capabilities.addAll(Set.of(Capability.SYNCS, Capability.WALL_CLOCKS));
     } else {
       shim = null;
     }
-    canCutPower = shim != null && UnsyncedData.isRecordedIn(directory);
+    if (shim != null && UnsyncedData.isRecordedIn(directory)) {
+      capabilities.add(Capability.POWER);
+    }
   }
 
   /** Returns the file with what a shared JVM logs on threads that belong to no one member. */
@@ -56,42 +73,40 @@ final class Launcher implements AutoCloseable {
     return directory.resolve("shared-jvm.txt");
   }
 
-  /** Returns whether members' disks and clocks can be hindered on this machine. */
-  boolean hasShim() {
-    return shim != null;
+  Set<Capability> capabilities() {
+    return capabilities;
   }
 
-  boolean canCutPower() {
-    return canCutPower;
-  }
-
-  /** Sets the wall clock of all members so far from the true time. */
-  void moveClocks(Duration offset) {
-    if (shim != null) {
-      shim.move(offset.toSeconds());
-    }
+  /** Returns the one shim of all members. */
+  Shim shim() {
+    return Objects.requireNonNull(shim);
   }
 
   /** Starts a member. One of the former release always has a process to itself. */
-  Program member(Member member, Path log, List<String> flags) {
+  Program member(Member member, List<String> flags) {
     if (member.isFormerRelease) {
-      return process(Distribution.formerCommand("256m", List.of()), log, flags);
+      return Backend.processes(Distribution.formerCommand("256m", List.of()), environment)
+          .start(member, flags);
     }
     if (!usesProcesses) {
       // JRaft allows one node of an address in a JVM, and a member that moved keeps its first one.
-      return jvmWithout(member.name, member.isStray ? strayJvms : jvms)
-          .start("member", member.name, log, flags);
+      return jvmWithout(member.name(), member.isStray ? strayJvms : jvms)
+          .start("member", member.name(), member.log(), flags);
     }
     if (memberCommand.isEmpty()) {
       memberCommand = ServerProgram.LEASEHOLD.command(classesFirst);
     }
-    return process(memberCommand, log, flags);
+    return Backend.processes(memberCommand, environment).start(member, flags);
   }
 
   Program leasectl(Path log, List<String> words) {
-    return usesProcesses
-        ? process(java("io.leasehold.cli.Main"), log, words)
-        : jvmWithout("leasectl", jvms).start("leasectl", "leasectl", log, words);
+    if (!usesProcesses) {
+      return jvmWithout("leasectl", jvms).start("leasectl", "leasectl", log, words);
+    }
+    ProcessBuilder command = new ProcessBuilder(new ArrayList<>(java("io.leasehold.cli.Main")));
+    command.command().addAll(words);
+    command.environment().putAll(environment);
+    return ChildProcess.start(command, log);
   }
 
   private SharedJvm jvmWithout(String id, List<SharedJvm> among) {
@@ -130,34 +145,10 @@ final class Launcher implements AutoCloseable {
         mainClass);
   }
 
-  private Program process(List<String> command, Path log, List<String> words) {
-    ServerProcess process = new ServerProcess(log.toString(), command, environment, log);
-    CompletableFuture<Integer> exit = new CompletableFuture<>();
-    process.onUnexpectedEnd((name, code) -> exit.complete(code));
-    process.start(words);
-    return new Program() {
-      @Override
-      public CompletableFuture<Integer> exit() {
-        return exit;
-      }
-
-      @Override
-      public void end(boolean isGraceful) {
-        if (!isGraceful) {
-          process.kill();
-        }
-        exit.complete(process.stop());
-      }
-
-      @Override
-      public void pause(boolean isPaused) {
-        if (isPaused) {
-          process.pause();
-        } else {
-          process.resume();
-        }
-      }
-    };
+  /** Kills a command, and waits for its end. */
+  static void kill(Program command) {
+    command.end(false);
+    Conditions.await("leasectl ends", Duration.ofSeconds(60), command.exit()::isDone);
   }
 
   /** Ends the shared JVMs. The next program starts a new one. */
@@ -174,5 +165,6 @@ final class Launcher implements AutoCloseable {
     if (shim != null) {
       shim.close();
     }
+    Directories.delete(directory);
   }
 }

@@ -7,7 +7,9 @@ import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.nemesis.CutShape;
+import io.leasehold.jepsen.history.Reach;
+import io.leasehold.jepsen.nemesis.Effect;
+import io.leasehold.jepsen.nemesis.FaultKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,14 +26,10 @@ import org.jspecify.annotations.Nullable;
 /** Draws the steps of one life-cycle run from its seed, takes them, and collects the verdicts. */
 final class LifeCycleRun {
 
-  private static final List<CutShape> TWO_WAY = List.of(CutShape.HALF, CutShape.BRIDGE);
-  private static final List<CutShape> ONE_WAY =
-      List.of(CutShape.DEAF, CutShape.MUTE, CutShape.RING);
-
   private final LifeCyclePlan plan;
   private final long seed;
   private final Path directory;
-  private final Launcher launcher;
+
   private final Journal journal;
   private final Fleet fleet;
   private final Expectations expect;
@@ -58,7 +56,7 @@ final class LifeCycleRun {
     this.plan = plan;
     this.seed = seed;
     this.directory = Files.createDirectories(directory);
-    this.launcher = launcher;
+
     journal = new Journal(seed, directory.resolve("steps.txt"));
     size = journal.any(Foundings.SIZES);
     Settings settings = Settings.draw(journal);
@@ -74,7 +72,7 @@ final class LifeCycleRun {
     Set<String> unknown = new TreeSet<>(plan.only());
     for (Step step : steps()) {
       // A run that favours a few kinds of steps combines them more often than an even mix does.
-      int emphasis = journal.any(List.of(1, 1, 2, 8));
+      int emphasis = journal.any(List.of(1, 1, 2, 4));
       if (unknown.remove(step.name()) || plan.only().isEmpty()) {
         lots.addAll(Collections.nCopies(step.weight() * emphasis, step));
       }
@@ -86,59 +84,66 @@ final class LifeCycleRun {
 
   private List<Step> steps() {
     BooleanSupplier always = () -> true;
-    BooleanSupplier several = () -> fleet.members.size() > 1;
-    BooleanSupplier hasRoom = () -> fleet.members.size() < Changes.MEMBERS_MAX;
+    BooleanSupplier several = () -> fleet.members().size() > 1;
+    BooleanSupplier hasRoom = () -> fleet.members().size() < Changes.MEMBERS_MAX;
     return List.of(
-        new Step("crash", 8, always, faults::crash),
-        new Step("restart", 6, always, faults::restart),
+        new Step("crash", 5, always, faults::crash),
+        new Step("restart", 3, always, faults::restart),
         new Step("restart-all", 2, always, faults::restartAll),
-        new Step("pause", 3, always, faults::pause),
-        new Step("isolate", 6, several, faults::isolate),
-        new Step("partition", 3, several, () -> faults.partition(TWO_WAY)),
-        new Step("one-way-partition", 5, several, () -> faults.partition(ONE_WAY)),
-        new Step("hanging-disk", 4, launcher::hasShim, faults::hangDisk),
-        new Step("failing-disk", 2, launcher::canCutPower, faults::failDisk),
-        new Step("power-cut", 4, launcher::canCutPower, faults::cutPower),
-        upgraded(
-            "pausing-disks",
-            5,
-            () -> launcher.hasShim() && !fleet.settings.checkpointsSoon(),
-            badDays::pauseDisks),
-        upgraded("slow-disks", 5, launcher::hasShim, badDays::slowDisks),
-        upgraded("stale-names", 3, voters(3), badDays::swapNames),
-        upgraded(
-            "neighbour",
-            20,
-            () -> !fleet.neighbours.isEmpty() && fleet.voters().size() >= 3,
-            badDays::meetNeighbour),
-        new Step("clock-jump", 2, launcher::hasShim, faults::jumpClocks),
+        new Step("pause", 2, always, () -> faults.begin(Effect.PAUSE)),
+        new Step("isolate", 4, several, () -> faults.begin(Effect.CUT_OFF)),
+        new Step("partition", 3, several, () -> faults.begin(Effect.HALVES, Effect.BRIDGE)),
+        new Step(
+            "one-way-partition",
+            4,
+            several,
+            () -> faults.begin(Effect.DEAFNESS, Effect.MUTENESS, Effect.RING)),
+        new Step(
+            "hanging-disk",
+            3,
+            offers(Effect.HANGING_DISK),
+            () -> faults.begin(Effect.HANGING_DISK)),
+        new Step("failing-disk", 2, offers(Effect.POWER_CUT), faults::failDisk),
+        new Step("power-cut", 3, offers(Effect.POWER_CUT), faults::cutPower),
+        new Step("clock-jump", 2, offers(Effect.CLOCK_JUMP), faults::jumpClocks),
+        badDays.step("pausing-disks", 8, kind -> kind.reach == Reach.NO_WRITES),
+        badDays.step("slow-disks", 8, kind -> kind.effect == Effect.SLOW_DISK),
+        badDays.step("cpu-quota", 2, kind -> kind.effect == Effect.CPU_QUOTA),
+        badDays.step("stale-names", 5, FaultKind.STALE_NAMES::equals),
+        badDays.step("neighbour", 3, FaultKind.NEIGHBOUR::equals),
+        badDays.step("any-fault", 5, kind -> true),
         new Step("delay", 2, always, faults::delay),
         new Step("transfer-leadership", 3, voters(2), faults::transferLeadership),
         new Step("idle", 2, () -> !expect.isIdle, this::idle),
-        new Step("repair", 12, () -> !fleet.isWhole(), expect::wholeCluster),
+        new Step("repair", 6, () -> !fleet.isWhole(), expect::wholeCluster),
         new Step("add", 6, hasRoom, () -> changes.add(false)),
         new Step(
             "grow",
-            30,
+            60,
             () -> fleet.voters().size() < 3 && hasRoom.getAsBoolean(),
             () -> changes.add(false)),
         new Step("add-learner", 4, hasRoom, this::addLearner),
-        new Step("promote", 10, () -> !fleet.voters().equals(fleet.members), changes::promote),
+        new Step("promote", 10, () -> !fleet.voters().equals(fleet.members()), changes::promote),
         new Step("remove", 4, several, changes::remove),
         new Step("replace", 9, always, changes::replace),
         new Step("lost-disk", 6, voters(3), changes::loseDisks),
+        new Step(
+            "lost-founder",
+            30,
+            () -> fleet.voters().size() >= 3 && fleet.member(0).wasOnlyVoter,
+            () -> changes.replaceInPlace(fleet.member(0))),
         new Step("move", 4, always, changes::move),
         new Step("upgrade", 15, () -> !fleet.isUpgraded(), changes::upgrade),
         new Step("backup", 5, always, foundings::backUp),
-        new Step("restore", 9, foundings::hasBackup, this::restore),
-        new Step("recover", 2, voters(2), () -> nextHistory = foundings::recover),
+        new Step("restore", 20, foundings::hasBackup, this::restore),
+        new Step("recover", 4, voters(2), () -> nextHistory = foundings::recover),
         new Step("wipe", 1, always, () -> nextHistory = () -> foundings.wipe(size)),
         mistake("empty-disk", 6, voters(2), Mistakes::emptyDisk),
-        mistake("copied-directory", 3, voters(2), Mistakes::copiedDirectory),
-        mistake("old-directory", 2, voters(3), Mistakes::oldDirectory),
+        mistake("copied-directory", 4, voters(2), Mistakes::copiedDirectory),
+        mistake("old-directory", 6, voters(3), Mistakes::oldDirectory),
         mistake("wrong-list", 2, always, Mistakes::wrongList),
-        mistake("started-alone", 1, always, Mistakes::startedAlone),
-        mistake("replace-living", 2, voters(3), Mistakes::replaceLiving),
+        mistake("started-alone", 3, always, Mistakes::startedAlone),
+        mistake("replace-living", 5, voters(3), Mistakes::replaceLiving),
         mistake("former-member", 3, () -> !fleet.retired.isEmpty(), Mistakes::formerMember));
   }
 
@@ -146,9 +151,8 @@ final class LifeCycleRun {
     return () -> fleet.voters().size() >= least;
   }
 
-  /** Returns a step that the former release is known not to survive. */
-  private Step upgraded(String name, int weight, BooleanSupplier isPossible, Runnable action) {
-    return new Step(name, weight, () -> fleet.isUpgraded() && isPossible.getAsBoolean(), action);
+  private BooleanSupplier offers(Effect effect) {
+    return () -> fleet.offers(effect);
   }
 
   private Step mistake(String name, int weight, BooleanSupplier isPossible, Consumer<Mistakes> it) {
@@ -171,14 +175,11 @@ final class LifeCycleRun {
       expect.wholeCluster();
       sessions.requireLocksFree();
       expect.leasesEnd();
-      for (Member member : journal.shuffled(fleet.members)) {
+      for (Member member : journal.shuffled(fleet.members())) {
         // Only a power cut leaves a member of a shared JVM with entries to apply again.
-        if (launcher.canCutPower()) {
-          fleet.cutPower(member);
-        } else {
-          fleet.end(member);
-        }
-        fleet.start(member);
+        faults
+            .begin(fleet.offers(Effect.POWER_CUT) ? Effect.POWER_CUT : Effect.KILL, List.of(member))
+            .heal();
         expect.service();
       }
     }
@@ -199,9 +200,7 @@ final class LifeCycleRun {
       boolean isFormerRelease = journal.chance(0.15) && plan.hasFormerRelease();
       fleet.autoReplaces = seed % 2 == 0;
       journal.note("auto-replace-member: " + fleet.autoReplaces);
-      if (journal.chance(0.3) && size == 3) {
-        foundings.foundNeighbour(size);
-      }
+
       foundings.found(size, isFormerRelease);
       if (journal.chance(0.2) || size == 1) {
         foundings.fillLog();
@@ -219,7 +218,9 @@ final class LifeCycleRun {
     }
     verdicts.addAll(sessions.judge());
     History excuses =
-        fleet.hasFailedSyncs ? History.of(new FaultWindow("FAILING_DISK", "", 0, 0)) : History.of();
+        faults.hasFailedSyncs
+            ? History.of(new FaultWindow("FAILING_DISK", "", 0, 0))
+            : History.of();
     verdicts.add(MemberLogs.judge(directory, excuses));
     return verdicts;
   }
@@ -233,7 +234,9 @@ final class LifeCycleRun {
     try (recording) {
       recording.begin(name);
       sessions.rest(false);
-      while (taken.size() < plan.steps() && nextHistory == null) {
+      while (taken.size() < plan.steps()
+          && nextHistory == null
+          && lots.stream().anyMatch(step -> step.isPossible().getAsBoolean())) {
         take(draw(), recording);
       }
       journal.note("check " + name);
@@ -261,7 +264,7 @@ final class LifeCycleRun {
     return journal.shuffled(lots).stream()
         .filter(step -> step.isPossible().getAsBoolean())
         .findFirst()
-        .orElseThrow(() -> new HarnessException("no step is possible"));
+        .orElseThrow();
   }
 
   private void take(Step step, Recording recording) {
@@ -281,10 +284,13 @@ final class LifeCycleRun {
           }
           for (Member member : journal.shuffled(fleet.down())) {
             if (!fleet.majorityCanTalk()) {
-              fleet.start(member);
+              member.start();
             }
           }
           expect.service();
+          if (!expect.isIdle) {
+            expect.renewals();
+          }
         });
     if (fleet.isWhole()) {
       expect.wholeCluster();

@@ -1,97 +1,47 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.harness.Backend;
+import io.leasehold.harness.Cluster;
+import io.leasehold.harness.Machine;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.jepsen.cluster.Syncs;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/** Holds what the operator knows of one member: its settings, its data and its process. */
-final class Member {
-  final String name;
-  Machine machine;
-  Path data;
-  String initialCluster = "";
-  String token;
-  boolean isExisting;
+/** Adds to a member what the operator of a life-cycle run knows of it. */
+final class Member extends MemberProcess {
+  /** Whether its data are from a mistake, so that the recorded clients must not reach it. */
+  final boolean isStray;
+
   boolean replaces;
   boolean isFormerRelease;
   boolean votes;
   boolean wasOnlyVoter;
 
-  /** Whether its data are from a mistake, so that the recorded clients must not reach it. */
-  boolean isStray;
-
   /** Whether it has a reason to stop by itself. */
-  boolean mayExit;
+  volatile boolean mayExit;
 
-  /** Null while the operator or a fault keeps it down. */
-  @Nullable Program program;
-
-  Member(String name, Machine machine, Path data, String token) {
-    this.name = name;
-    this.machine = machine;
-    this.data = data;
-    this.token = token;
+  Member(Backend backend, String name, Machine machine, Path data, Path log, boolean isStray) {
+    super(backend, name, machine, data, log);
+    this.isStray = isStray;
+    this.mayExit = isStray;
   }
 
-  /** Returns a stray with this member's name and settings. */
-  Member twin(Machine on, Path otherData) {
-    Member twin = new Member(name, on, otherData, token);
-    twin.initialCluster = initialCluster;
-    twin.isExisting = isExisting;
-    twin.isStray = true;
-    twin.mayExit = true;
-    return twin;
+  String token() {
+    return setting("--initial-cluster-token");
   }
 
-  boolean isRunning() {
-    return program != null && !program.exit().isDone();
-  }
-
-  /** Returns whether it has stopped by itself without a reason. */
-  boolean hasFailed() {
-    return program != null && !isRunning() && !mayExit;
+  String initialCluster() {
+    return setting("--initial-cluster");
   }
 
   /** Returns whether its settings name another member at that member's present address. */
   boolean lists(Member other) {
-    return List.of(initialCluster.split(",")).contains(list(List.of(other)));
+    return List.of(initialCluster().split(",")).contains(Cluster.list(List.of(other)));
   }
 
-  /** The file whose existence makes the syncs of this member hang. */
-  Path hangMarker() {
-    return Path.of(data + ".hang");
-  }
-
-  /** The file whose existence makes the syncs of this member fail. */
-  Path failMarker() {
-    return Path.of(data + ".fail");
-  }
-
-  /** Returns its flags, apart from those that decide on a replacement. */
-  List<String> flags() {
-    return List.of(
-        "--name=" + name,
-        "--data-dir=" + data,
-        "--listen-peer-urls=" + machine.peerListener().url(),
-        "--initial-advertise-peer-urls=" + machine.peer().url(),
-        "--listen-client-urls=" + machine.clientListener().url(),
-        "--advertise-client-urls=" + machine.client().url(),
-        "--listen-metrics-urls=",
-        "--initial-cluster=" + initialCluster,
-        "--initial-cluster-token=" + token,
-        "--initial-cluster-state=" + (isExisting ? "existing" : "new"));
-  }
-
-  /** Returns the value of {@code initial-cluster} that lists these members. */
-  static String list(List<Member> members) {
-    return members.stream()
-        .map(member -> member.name + "=" + member.machine.peer().url())
-        .collect(Collectors.joining(","));
-  }
-
-  @Override
-  public String toString() {
-    return name;
+  /** Returns whether it runs, with a disk that works. */
+  boolean isResponsive() {
+    return isRunning() && !isFrozen() && !Syncs.of(this).hangs();
   }
 }

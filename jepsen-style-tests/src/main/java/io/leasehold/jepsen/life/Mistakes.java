@@ -1,8 +1,11 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.harness.Cluster;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Directories;
+import io.leasehold.harness.Machine;
 import io.leasehold.jepsen.check.Property;
+import io.leasehold.jepsen.nemesis.Effect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,11 +34,11 @@ final class Mistakes {
   /** Makes a mistake once the cluster has all protections of this release. */
   void make(Consumer<Mistakes> mistake) {
     expect.wholeCluster();
-    for (Member member : fleet.members) {
+    for (Member member : fleet.members()) {
       expect.await(
           Property.CHANGES_COMPLETE,
           () -> "the cluster version of " + member + " has not risen",
-          () -> fleet.probe.hasNewestClusterVersion(member));
+          () -> Probe.hasNewestClusterVersion(member));
     }
     expect.service();
     mistake.accept(this);
@@ -43,18 +46,18 @@ final class Mistakes {
 
   /** Starts a member on an empty directory, often while the others cannot reach it. */
   void emptyDisk() {
-    Member member = journal.chance(0.5) ? fleet.members.get(0) : fleet.victim(fleet.members);
+    Member member = journal.chance(0.5) ? fleet.members().get(0) : fleet.victim(fleet.members());
     fleet.end(member);
-    Member empty = member.twin(member.machine, fleet.newPath("empty"));
+    Member empty = fleet.twin(member, member.machine(), fleet.newPath("empty"));
     if (journal.chance(0.7)) {
-      faults.isolate(member);
+      faults.begin(Effect.CUT_OFF, List.of(member));
     }
-    fleet.start(empty);
+    empty.start();
     // If it founds the cluster again, its log gets entries of its own.
     Conditions.until(
         Duration.ofMillis(1000 + journal.below(1500)),
         () -> {
-          boolean unused = Probe.succeeds(fleet.probe.write(empty, "stray"));
+          boolean unused = Probe.succeeds(Probe.write(empty, "stray"));
           return !empty.isRunning();
         });
     fleet.heal();
@@ -62,21 +65,21 @@ final class Mistakes {
     if (journal.chance(0.5) && member.votes && fleet.voters().size() >= 3) {
       changes.replaceInPlace(member);
     } else {
-      fleet.start(member);
+      member.start();
     }
   }
 
   /** Starts a copy of a running member elsewhere; by chance again while the member is down. */
   void copiedDirectory() {
-    Member member = fleet.victim(fleet.members);
+    Member member = fleet.victim(fleet.members());
     Member copy = twinElsewhere(member, copyOf(member));
-    fleet.start(copy);
+    copy.start();
     expect.stops(copy, "the copy of " + member);
     if (journal.chance(0.5)) {
       fleet.end(member);
-      fleet.start(copy);
+      copy.start();
       expect.stops(copy, "the copy of " + member + ", started again,");
-      fleet.start(member);
+      member.start();
     }
   }
 
@@ -101,20 +104,20 @@ final class Mistakes {
       expect.await(
           Property.MISTAKES_CONTAINED,
           () -> "a minority keeps its leader",
-          () -> fleet.leader() == null);
+          () -> fleet.leaderNow().isEmpty());
     }
-    member.data = old;
-    fleet.start(member);
+    member.useData(old);
+    member.start();
     // In a minority it could only catch up by voting.
     expect.await(
         Property.MISTAKES_CONTAINED,
         () -> member + " has not noticed its short log" + (behind == 0 ? " or caught up" : ""),
         () ->
             Files.exists(old.resolve("short-log"))
-                || (behind == 0 && Probe.succeeds(fleet.probe.read(member))));
+                || (behind == 0 && Probe.succeeds(Probe.read(member))));
     if (behind > 0) {
-      others.subList(behind, others.size()).forEach(fleet::kill);
-      others.subList(0, behind).forEach(fleet::start);
+      others.subList(behind, others.size()).forEach(Member::kill);
+      others.subList(0, behind).forEach(Member::start);
       // Long enough for an election, which would lose acknowledged entries.
       Conditions.letPass(fleet.settings.elections(6));
     }
@@ -123,37 +126,38 @@ final class Mistakes {
 
   /** Starts a member with a list that has only itself, or strangers. */
   void wrongList() {
-    Member member = fleet.victim(fleet.members);
+    Member member = fleet.victim(fleet.members());
     fleet.end(member);
-    String right = member.initialCluster;
-    member.initialCluster =
-        Member.list(journal.chance(0.5) ? List.of(member) : List.of(member, changes.newcomer()));
-    journal.note("  initial-cluster " + member.initialCluster);
+    String right = member.initialCluster();
+    member.set(
+        "--initial-cluster",
+        Cluster.list(journal.chance(0.5) ? List.of(member) : List.of(member, changes.newcomer())));
+    journal.note("  initial-cluster " + member.initialCluster());
     member.mayExit = true;
-    fleet.start(member);
+    member.start();
     expect.await(
         Property.MISTAKES_CONTAINED,
         () -> member + " neither serves nor stops",
-        () -> !member.isRunning() || Probe.succeeds(fleet.probe.read(member)));
+        () -> !member.isRunning() || Probe.succeeds(Probe.read(member)));
     // If it serves, the recorded clients find out whether it does so as a member.
     journal.linger(1000);
     fleet.end(member);
     member.mayExit = false;
-    member.initialCluster = right;
-    fleet.start(member);
+    member.set("--initial-cluster", right);
+    member.start();
   }
 
   /** Starts a new installation alone, and then with the list of the cluster. */
   void startedAlone() {
     Member newcomer = changes.newcomer();
-    Member alone = newcomer.twin(newcomer.machine, newcomer.data);
-    alone.isExisting = false;
-    alone.initialCluster = Member.list(List.of(alone));
-    fleet.start(alone);
+    Member alone = fleet.twin(newcomer, newcomer.machine(), newcomer.dataDirectory());
+    alone.set("--initial-cluster-state", "new");
+    alone.set("--initial-cluster", Cluster.list(List.of(alone)));
+    alone.start();
     expect.serving(List.of(alone), 1);
     fleet.end(alone);
-    alone.initialCluster = newcomer.initialCluster;
-    fleet.start(alone);
+    alone.set("--initial-cluster", newcomer.initialCluster());
+    alone.start();
     expect.stops(alone, alone + ", a cluster of its own with the list of another,");
   }
 
@@ -162,20 +166,20 @@ final class Mistakes {
     Member member = fleet.victim(fleet.voters());
     Member replacement = twinElsewhere(member, fleet.newPath("empty"));
     replacement.replaces = true;
-    replacement.isExisting = true;
-    fleet.start(replacement);
+    replacement.set("--initial-cluster-state", "existing");
+    replacement.start();
     expect.stops(replacement, "the replacement of the living " + member);
   }
 
   /** Starts a member that was removed, or one from before a restore or recovery. */
   void formerMember() {
     Member former = journal.any(fleet.retired);
-    fleet.kill(former);
+    former.kill();
     Machine free = fleet.freeMachine();
-    boolean isTaken = !fleet.those(member -> member.machine.equals(former.machine)).isEmpty();
-    Member stray = former.twin(isTaken ? free : former.machine, former.data);
-    fleet.retired.forEach(fleet::kill);
-    fleet.start(stray);
+    boolean isTaken = !fleet.those(member -> member.machine().equals(former.machine())).isEmpty();
+    Member stray = fleet.twin(former, isTaken ? free : former.machine(), former.dataDirectory());
+    fleet.retired.forEach(Member::kill);
+    stray.start();
     expect.servesNoClient(stray, "the former member " + former);
   }
 
@@ -183,15 +187,17 @@ final class Mistakes {
   private Path copyOf(Member member) {
     Path copy = fleet.newPath("copy-of-" + member);
     fleet.end(member);
-    Directories.copy(member.data, copy);
-    fleet.start(member);
+    Directories.copy(member.dataDirectory(), copy);
+    member.start();
     expect.service();
     return copy;
   }
 
   private Member twinElsewhere(Member member, Path data) {
-    Member twin = member.twin(fleet.freeMachine(), data);
-    twin.initialCluster = Member.list(Changes.with(Changes.without(fleet.members, member), twin));
+    Member twin = fleet.twin(member, fleet.freeMachine(), data);
+    twin.set(
+        "--initial-cluster",
+        Cluster.list(Changes.with(Changes.without(fleet.members(), member), twin)));
     return twin;
   }
 }

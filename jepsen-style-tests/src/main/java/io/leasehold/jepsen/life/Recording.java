@@ -1,26 +1,26 @@
 package io.leasehold.jepsen.life;
 
-import io.grpc.StatusRuntimeException;
+import io.leasehold.harness.Machine;
 import io.leasehold.jepsen.check.Judge;
 import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.Connections;
-import io.leasehold.jepsen.client.RepeatingTask;
+import io.leasehold.jepsen.client.MemberReading;
 import io.leasehold.jepsen.client.RunClock;
-import io.leasehold.jepsen.client.RunnerStallMonitor;
 import io.leasehold.jepsen.client.WatchPlan;
+import io.leasehold.jepsen.cluster.RelayNetwork;
 import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.Entry.MemberState;
 import io.leasehold.jepsen.history.Entry.Phase;
 import io.leasehold.jepsen.history.HistoryReader;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.Recorder;
 import io.leasehold.jepsen.history.Request;
 import io.leasehold.jepsen.workload.CanonicalWatches;
 import io.leasehold.jepsen.workload.LifeCycleLoad;
+import io.leasehold.jepsen.workload.Observation;
 import io.leasehold.jepsen.workload.WorkloadContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ final class Recording implements AutoCloseable {
   /** The one kind of fault window. It delays messages, and may leave no majority. */
   private static final String OUTAGE = "PARTITION_OR_OUTAGE";
 
-  private static final long POLL_MILLIS = 400;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
   /** The longest TTL and an election timeout, which a leader change may add to a lease. */
   private static final Duration LEADER_CHANGE_MAX = Duration.ofSeconds(5);
@@ -49,51 +49,46 @@ final class Recording implements AutoCloseable {
   private final Expectations expect;
   private final Path file;
   private final RunClock clock = new RunClock();
-  private final Recorder recorder;
-  private final Connections connections;
+  private final MemberReading reading =
+      new MemberReading(clock, true, member -> member.dataDirectory().getFileName().toString());
+  private final Observation seen;
   private final WorkloadContext context;
-  private final List<RepeatingTask> tasks = new ArrayList<>();
+
   private @Nullable CanonicalWatches watches;
 
   Recording(Fleet fleet, Expectations expect, Path file, long seed) throws IOException {
     this.fleet = fleet;
     this.expect = expect;
     this.file = file;
-    recorder = new Recorder(file);
-    connections =
+    Connections connections =
         new Connections(
             fleet.machines.stream()
-                .collect(Collectors.toMap(Machine::name, Machine::recordedClient)));
-    context = new WorkloadContext(connections, clock, seed, true, recorder);
+                .collect(Collectors.toMap(Machine::name, RelayNetwork::recordedClient)));
+    seen = new Observation(file, connections, seed, reading, this::poll, POLL_INTERVAL);
+    context = seen.context;
   }
 
   /** Reads the keys that the history has inherited, and starts the clients. */
   void begin(String name) {
-    Op inherited = readAll(fleet.members.get(0));
+    Op inherited = readAll(fleet.members().get(0));
     context.record(new Phase(Phase.INHERITED, clock.nowNanos()));
     watches = new CanonicalWatches(context, WatchPlan.everything().from(inherited.revision() + 1));
-    tasks.add(RunnerStallMonitor.start(clock, recorder));
-    for (Machine machine : fleet.machines) {
-      tasks.add(new RepeatingTask("poll-" + machine.name(), round -> poll(machine)));
-    }
+
     new LifeCycleLoad(name, () -> expect.isIdle, expect.writingTurns).begin(context);
   }
 
-  private void poll(Machine machine) throws InterruptedException {
-    String data = fleet.recordedData(machine);
-    try {
-      MemberState state = data == null ? null : fleet.probe.state(machine, data, clock);
-      if (state != null && state.node().equals(fleet.recordedData(machine))) {
-        context.record(state);
-      }
-    } catch (StatusRuntimeException e) {
-      // A member that does not answer has no state to compare.
-    }
-    Thread.sleep(POLL_MILLIS);
+  private @Nullable MemberState poll(String machine, long round) {
+    Member member = fleet.recorded.get(machine);
+    MemberState state = member == null ? null : reading.of(member, false);
+    // Other data may have taken the machine meanwhile.
+    Member after = fleet.recorded.get(machine);
+    return state != null && after != null && state.node().equals(reading.label().apply(after))
+        ? state
+        : null;
   }
 
   private Op readAll(Member member) {
-    Client client = context.pinned(member.machine.name());
+    Client client = context.pinned(member.machine().name());
     return expect.answer(
         "a read at " + member,
         () ->
@@ -116,29 +111,21 @@ final class Recording implements AutoCloseable {
   void finish() {
     context.close();
     expect.leasesEnd();
-    tasks.forEach(RepeatingTask::close);
+    seen.poll.close();
     context.record(new Phase(Phase.FINAL, clock.nowNanos()));
     List<MemberState> states = new ArrayList<>();
     expect.await(
         Property.DETERMINISTIC_APPLY,
         () -> "the members have not applied the same entries: " + states,
-        () -> {
-          states.clear();
-          for (Member member : fleet.members) {
-            states.add(
-                fleet.probe.state(member.machine, member.data.getFileName().toString(), clock));
-          }
-          return states.stream().map(MemberState::appliedIndex).distinct().count() == 1
-              && states.stream().noneMatch(state -> state.digest().isEmpty());
-        });
+        () -> reading.agree(fleet.members(), states));
     states.forEach(context::record);
     long revision =
-        fleet.members.stream().mapToLong(member -> readAll(member).revision()).max().orElse(0);
-    List<String> watched = fleet.members.stream().map(member -> member.machine.name()).toList();
+        fleet.members().stream().mapToLong(member -> readAll(member).revision()).max().orElse(0);
+    List<String> watched = fleet.members().stream().map(member -> member.machine().name()).toList();
     Map<Machine, Member> lastRetired = new HashMap<>();
-    fleet.retired.forEach(former -> lastRetired.put(former.machine, former));
+    fleet.retired.forEach(former -> lastRetired.put(former.machine(), former));
     for (Member former : lastRetired.values()) {
-      String machine = former.machine.name();
+      String machine = former.machine().name();
       if (!watched.contains(machine) && fleet.those(former::lists).isEmpty()) {
         context.record(new Phase(Phase.without(machine), clock.nowNanos()));
       }
@@ -157,13 +144,12 @@ final class Recording implements AutoCloseable {
    * @param excused what the members' release is known to violate
    */
   List<Verdict> judge(Duration lateness, Set<Property> excused) throws IOException {
-    recorder.verify();
+
     RunParameters parameters =
         RunParameters.defaults()
             .withLatenessNanosMax(lateness.toNanos())
             .withLeaderChangeNanosMax(LEADER_CHANGE_MAX.toNanos())
-            .withQuorumLossFaults(Set.of(OUTAGE))
-            .withMinorityFaultsOnly(false);
+            .withQuorumLossFaults(Set.of(OUTAGE));
     // Availability is checked instead of recovery, which expects a member at every address.
     return Judge.judge(HistoryReader.read(file), parameters).each().stream()
         .filter(verdict -> verdict.property() != Property.RECOVERY)
@@ -174,11 +160,10 @@ final class Recording implements AutoCloseable {
   @Override
   public void close() throws IOException {
     context.close();
-    tasks.forEach(RepeatingTask::close);
+
     if (watches != null) {
       watches.close();
     }
-    connections.close();
-    recorder.close();
+    seen.close();
   }
 }

@@ -146,12 +146,12 @@ final class SessionClients implements AutoCloseable {
   }
 
   void requireCachesFollow() {
-    Member member = fleet.members.get(0);
+    Member member = fleet.members().get(0);
     Bytes value = Bytes.of("at " + clock.nowNanos());
     expect.await(
         Property.AVAILABILITY,
         () -> member + " takes no write",
-        () -> Probe.succeeds(fleet.probe.write(member, value.text())));
+        () -> Probe.succeeds(Probe.write(member, value.text())));
     expect.await(
         Property.CLIENTS_RECOVER,
         () -> "a cache shows an old state: " + caches.stream().map(KeyCache::entries).toList(),
@@ -163,11 +163,11 @@ final class SessionClients implements AutoCloseable {
 
   /** Checks that, while the clients rest, no lock stays taken, though the sessions live. */
   void requireLocksFree() {
-    Member member = fleet.members.get(0);
+    Member member = fleet.members().get(0);
     expect.await(
         Property.CLIENTS_RECOVER,
         () -> "a lock that no session holds is still taken",
-        () -> fleet.probe.keys(member, LOCK_PREFIX).isEmpty());
+        () -> Probe.keys(member, LOCK_PREFIX).isEmpty());
   }
 
   /** Returns the verdicts on all holds that have ended. */

@@ -1,12 +1,11 @@
 package io.leasehold.jepsen.life;
 
-import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Program;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Starts and ends programs inside one {@code MemberHost} process. */
 final class SharedJvm implements AutoCloseable {
-  private static final Duration END_MAX = Duration.ofSeconds(60);
 
   private final Process process;
   private final PrintStream orders;
@@ -76,8 +74,16 @@ final class SharedJvm implements AutoCloseable {
       public void end(boolean isGraceful) {
         if (!exit.isDone()) {
           orders.println((isGraceful ? "stop\t" : "kill\t") + id);
-          Conditions.await(id + " ends", END_MAX, exit::isDone);
         }
+      }
+
+      /** Its threads run on. */
+      @Override
+      public void pause(boolean isPaused) {}
+
+      @Override
+      public long pid() {
+        return process.pid();
       }
     };
   }

@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.jepsen.cluster.Disk;
+import io.leasehold.jepsen.cluster.Syncs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -17,10 +19,13 @@ import java.util.stream.Stream;
  * Drops what a member has written but not synced, as a power cut does. The preloaded library
  * records each file's length at its last sync. Changes of directories always survive.
  */
-final class UnsyncedData {
+record UnsyncedData(Path data, Random random) implements Disk {
   private static final String SYNCED = "synced";
 
-  private UnsyncedData() {}
+  @Override
+  public void powerCut() {
+    new Syncs(data).refuse();
+  }
 
   /** Returns whether a directory's file system can record lengths. */
   static boolean isRecordedIn(Path directory) {
@@ -44,7 +49,9 @@ final class UnsyncedData {
   }
 
   /** Cuts each file of a stopped member somewhere behind its synced part, mostly right there. */
-  static void drop(Path data, Random random) {
+  @Override
+  public void powerOn() {
+    new Syncs(data).heal();
     try {
       for (Path file : files(data)) {
         long synced = syncedLength(file);

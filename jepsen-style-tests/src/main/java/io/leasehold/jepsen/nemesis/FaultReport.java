@@ -29,10 +29,6 @@ public record FaultReport(
     members = Set.copyOf(members);
   }
 
-  public boolean isClean() {
-    return complaint.isEmpty() && readyNanos >= 0;
-  }
-
   /** Returns the history entry, if the fault took effect. */
   public Optional<FaultWindow> window() {
     return hasHappened

@@ -1,120 +1,95 @@
 package io.leasehold.jepsen.nemesis;
 
+import io.leasehold.harness.Cleanup;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.client.RunClock;
-import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/**
- * Injects faults into a cluster on a schedule, on the calling thread. Heals each fault before the
- * next, and everything at the end, even after exceptions and interrupts.
- */
+/** Injects the faults of a schedule on the calling thread, and heals each before the next. */
 public final class Nemesis {
   private static final Duration READY_MAX = Duration.ofSeconds(60);
 
   private final FaultCluster cluster;
   private final RunClock clock;
-  private final Consumer<? super FaultReport> listener;
+  private volatile String current = "";
 
-  /**
-   * @param listener notified of each fault when it is healed, on the nemesis's thread
-   */
-  public Nemesis(FaultCluster cluster, RunClock clock, Consumer<? super FaultReport> listener) {
+  public Nemesis(FaultCluster cluster, RunClock clock) {
     this.cluster = cluster;
     this.clock = clock;
-    this.listener = listener;
+  }
+
+  /** Returns the kind of the current or next fault, for people. Any thread. */
+  public String current() {
+    return current;
   }
 
   /**
-   * Runs the schedule and returns a report for each started step, including any failure to inject
-   * or heal its fault. An interrupt ends the run early, stays set, and leaves nothing broken.
-   *
-   * @throws io.leasehold.harness.HarnessException when the cluster could not be restored
+   * Takes the steps that fit before a time, and reports each. Returns why the run cannot be
+   * trusted, a sentence each.
    */
-  public List<FaultReport> run(Schedule schedule) {
-    List<FaultReport> reports = new ArrayList<>();
-    Cleanup all = new Cleanup();
-    all.attempt(
-        () -> {
-          for (Schedule.Step step : schedule.steps()) {
-            if (!sleep(step.quietMillis())) {
-              return;
-            }
-            FaultReport report = execute(step);
-            reports.add(report);
-            listener.accept(report);
-          }
-        });
-    all.attempt(() -> uninterrupted(cluster::restore));
-    all.finish("the nemesis did not end well");
-    return List.copyOf(reports);
+  public List<String> until(
+      long endNanos, Schedule schedule, Consumer<? super FaultReport> listener) {
+    List<String> complaints = new ArrayList<>();
+    Map<FaultKind, Boolean> hasHappened = new EnumMap<>(FaultKind.class);
+    for (Schedule.Step step : schedule.steps()) {
+      if (clock.nowNanos() + TimeUnit.MILLISECONDS.toNanos(step.quietMillis() + step.lengthMillis())
+          > endNanos) {
+        break;
+      }
+      current = step.kind().name();
+      Conditions.letPass(Duration.ofMillis(step.quietMillis()));
+      FaultReport report = take(step);
+      listener.accept(report);
+      if (!report.complaint().isEmpty()) {
+        complaints.add(step.kind() + ": " + report.complaint());
+      } else if (report.readyNanos() < 0) {
+        complaints.add(step.kind() + ": the members did not get ready afterwards");
+      }
+      hasHappened.merge(step.kind(), report.hasHappened(), Boolean::logicalOr);
+    }
+    current = "";
+    hasHappened.values().removeIf(happened -> happened);
+    hasHappened.keySet().forEach(kind -> complaints.add(kind + ": tried in vain"));
+    return complaints;
   }
 
-  private FaultReport execute(Schedule.Step step) {
-    Fault fault = step.fault();
+  private FaultReport take(Schedule.Step step) {
+    Random random = new Random(step.seed());
+    Duration length = Duration.ofMillis(step.lengthMillis());
     Cleanup all = new Cleanup();
+    List<MemberProcess> hit = new ArrayList<>();
+    // A member that has crashed is on record, and must not add to this fault.
+    all.attempt(() -> cluster.regulars().forEach(MemberProcess::start));
+    all.attempt(() -> hit.addAll(step.kind().victims.choose(cluster, cluster.regulars(), random)));
+    Fault fault = new Fault(step.kind().effect, cluster, hit, random, length);
     long fromNanos = clock.nowNanos();
-    Set<?> missing = missing(fault);
-    if (missing.isEmpty()) {
-      all.attempt(() -> inject(fault, step.lengthMillis(), fromNanos));
-      all.attempt(() -> uninterrupted(() -> fault.heal(cluster)));
-    }
+    all.attempt(
+        () -> {
+          fault.inject();
+          Conditions.letPass(length.minusNanos(clock.nowNanos() - fromNanos));
+        });
+    all.attempt(fault::heal);
     long toNanos = clock.nowNanos();
-    // An interrupted thread does not wait for the members.
-    boolean isReady = !Thread.currentThread().isInterrupted() && awaitReady();
-    long readyNanos = isReady ? clock.nowNanos() : -1;
+    long readyNanos = Conditions.until(READY_MAX, cluster::isReady) ? clock.nowNanos() : -1;
+    all.attempt(() -> cluster.regulars().forEach(MemberProcess::start));
     return new FaultReport(
         step.kind(),
-        fault.describe(),
-        fault.members(),
+        fault.toString(),
+        hit.stream().map(MemberProcess::name).collect(Collectors.toSet()),
         fromNanos,
         toNanos,
         readyNanos,
-        missing.isEmpty() && fault.hasHappened(),
-        missing.isEmpty() ? all.complaint() : "the cluster does not offer " + missing);
-  }
-
-  private Set<?> missing(Fault fault) {
-    Set<?> missing = new java.util.TreeSet<>(fault.requires());
-    missing.removeAll(cluster.capabilities());
-    return missing;
-  }
-
-  private void inject(Fault fault, long lengthMillis, long fromNanos) {
-    fault.inject(cluster);
-    long goneMillis = (clock.nowNanos() - fromNanos) / 1_000_000;
-    sleep(Math.max(0, lengthMillis - goneMillis));
-  }
-
-  private boolean awaitReady() {
-    return Conditions.until(READY_MAX, cluster::isReady);
-  }
-
-  /** Returns whether the time passed without an interrupt, which stays set. */
-  private static boolean sleep(long millis) {
-    try {
-      Thread.sleep(millis);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
-
-  /** Healing must work on an interrupted thread. */
-  private static void uninterrupted(Cleanup.Step step) throws Exception {
-    boolean wasInterrupted = Thread.interrupted();
-    try {
-      step.run();
-    } finally {
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+        fault.hasHappened(),
+        all.complaint());
   }
 }

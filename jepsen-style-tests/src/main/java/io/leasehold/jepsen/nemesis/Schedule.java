@@ -25,10 +25,6 @@ public record Schedule(List<Step> steps) {
         throw new IllegalArgumentException(kind + ": times are not negative");
       }
     }
-
-    Fault fault() {
-      return kind.create(seed, Duration.ofMillis(lengthMillis));
-    }
   }
 
   /** Lengths of time between which chance decides. */
@@ -75,17 +71,6 @@ public record Schedule(List<Step> steps) {
       plannedMillis += Math.max(1, step.quietMillis() + step.lengthMillis());
     }
     return new Schedule(steps);
-  }
-
-  /** As above, with the kinds that target the leader. */
-  public static Schedule atTheLeader(
-      long seed, List<FaultKind> kinds, Duration total, Lengths quiet, Lengths length) {
-    return random(
-        seed,
-        kinds.stream().filter(kind -> kind.name().contains("LEADER")).toList(),
-        total,
-        quiet,
-        length);
   }
 
   public Duration length() {

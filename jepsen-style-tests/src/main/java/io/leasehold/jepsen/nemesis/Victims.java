@@ -1,30 +1,38 @@
 package io.leasehold.jepsen.nemesis;
 
-import io.leasehold.harness.Conditions;
-import io.leasehold.jepsen.cluster.FaultCluster;
-import java.time.Duration;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.jepsen.cluster.Testbed;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Selects the members that a fault targets. */
-enum Victims {
-  /** Any one member that runs. */
+/** Selects the members that a fault hits. */
+public enum Victims {
   ONE,
-  /** The leader, which is waited for. */
   LEADER,
-  ALL;
+  MINORITY,
+  MINORITY_WITH_LEADER,
+  MAJORITY,
+  ALL,
+  SPARES;
 
-  private static final Duration LEADER_MAX = Duration.ofSeconds(15);
-
-  /** Returns no members if none matches. */
-  List<String> choose(FaultCluster cluster, Random random) {
-    if (this == LEADER) {
-      Conditions.until(LEADER_MAX, () -> cluster.leader().isPresent());
-      return cluster.leader().map(List::of).orElse(List.of());
+  /** Chooses among some members of a cluster, and waits for a leader if it needs one. */
+  public List<MemberProcess> choose(
+      Testbed<?> cluster, List<? extends MemberProcess> among, Random random) {
+    List<MemberProcess> order = new ArrayList<>(among);
+    Collections.shuffle(order, random);
+    if (this == LEADER || this == MINORITY_WITH_LEADER) {
+      MemberProcess leader = cluster.leader();
+      order.remove(leader);
+      order.add(0, leader);
     }
-    List<String> running = cluster.members().stream().filter(cluster::isRunning).toList();
-    return this == ALL || running.isEmpty()
-        ? running
-        : List.of(running.get(random.nextInt(running.size())));
+    return switch (this) {
+      case ONE, LEADER -> order.subList(0, 1);
+      case MINORITY, MINORITY_WITH_LEADER -> order.subList(0, (order.size() - 1) / 2);
+      case MAJORITY -> order.subList(0, order.size() / 2 + 1);
+      case ALL -> order;
+      case SPARES -> cluster.spares();
+    };
   }
 }

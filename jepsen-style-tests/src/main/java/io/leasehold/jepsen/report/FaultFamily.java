@@ -12,8 +12,8 @@ public enum FaultFamily {
   GONE("KILL|STOP|RESTART|REPLACE|GROW", "a member is killed, restarted, added or removed"),
   WRONG_TIME("CLOCK", "a clock is wrong"),
   HINDERED("LINKS", "what members send gets lost, or comes slowly or late"),
-  FROZEN("PAUSE|SUSPEND", "a member is paused or suspended"),
-  CUT("PARTITION|CUT_OFF", "members cannot reach each other"),
+  FROZEN("PAUSE|SUSPEND|CPU", "a member is paused, suspended or throttled"),
+  CUT("PARTITION|CUT_OFF|NAMES|NEIGHBOUR", "members cannot reach each other"),
   HANDED_OVER("TRANSFER", "leadership is handed over"),
   DAMAGED("DISK|POWER|FLIP|WIPE", "a disk fails or is slow, or what was stored is damaged or lost"),
   OTHER("", "another fault");

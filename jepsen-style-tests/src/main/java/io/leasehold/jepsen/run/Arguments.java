@@ -36,7 +36,10 @@ final class Arguments {
   @Option(names = "--size", paramLabel = "N", description = "members")
   int size = SIZE;
 
-  @Option(names = "--backend", paramLabel = "B", description = "process, netns or containers")
+  @Option(
+      names = "--backend",
+      paramLabel = "B",
+      description = "process, relay, netns or containers")
   @Nullable FaultBackend backend;
 
   @Option(names = "--target", paramLabel = "T", description = "leasehold or etcd")

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.run;
 
+import io.leasehold.harness.Directories;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.jepsen.bugs.Bug;
 import io.leasehold.jepsen.bugs.BuggyClasses;
@@ -9,7 +10,8 @@ import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.life.LifeCyclePlan;
-import io.leasehold.jepsen.life.LifeCycleSeries;
+import io.leasehold.jepsen.life.LifeCycleRuns;
+import io.leasehold.jepsen.series.Series;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -81,19 +83,23 @@ final class BugHunt {
             ? Set.of()
             : Set.of(bug.faults().split(", ", -1));
     Duration bound = Duration.ofSeconds(LifeCyclePlan.BOUND_SECONDS);
-    LifeCycleSeries series =
-        new LifeCycleSeries(
-            LifeCyclePlan.fast(LifeCyclePlan.STEPS, bound, only, classes), directory, out);
+    LifeCyclePlan plan = LifeCyclePlan.fast(LifeCyclePlan.STEPS, bound, only, classes);
+    Series series = new Series(directory, out);
     Supplier<Optional<Property>> catcher =
         () ->
             series.failures().values().stream()
-                .flatMap(List::stream)
+                .flatMap(verdicts -> verdicts.each().stream())
                 .filter(verdict -> verdict.ruling() == Ruling.VIOLATED)
                 .map(Verdict::property)
                 .filter(bug.caughtBy()::contains)
                 .findFirst();
     RunClock clock = new RunClock();
-    series.run(seed, 1, begun -> catcher.get().isEmpty() && clock.nowNanos() / 1e9 < seconds);
+    try (LifeCycleRuns seeds = new LifeCycleRuns(plan, out)) {
+      series.run(
+          1,
+          begun -> catcher.get().isEmpty() && clock.nowNanos() / 1e9 < seconds,
+          begun -> seeds.of(seed + begun));
+    }
     if (catcher.get().isEmpty()) {
       note(bug, seconds, seed, "not caught", "");
       return;
@@ -101,7 +107,7 @@ final class BugHunt {
     caught++;
     String took = String.format(Locale.ROOT, "%.1f", clock.nowNanos() / 1e9);
     note(bug, seconds, seed, "**" + catcher.get().orElseThrow() + "**", took);
-    Run.delete(directory);
+    Directories.delete(directory);
   }
 
   void judge(Bug bug, RunSpec spec, RunResult result) throws IOException {
@@ -131,7 +137,7 @@ final class BugHunt {
         spec.seed(),
         by.toString(),
         String.format(Locale.ROOT, "%.1f", provenSeconds(first.get())));
-    Run.delete(result.directory());
+    Directories.delete(result.directory());
   }
 
   private static double provenSeconds(Verdict verdict) {

@@ -40,7 +40,8 @@ record FaultGroup(String name, List<FaultKind> kinds) {
     NAMED.put("clock", List.of(CLOCK_JUMP_ONE, CLOCK_JUMP_LEADER, CLOCK_JUMP_ALL));
     NAMED.put("suspend", List.of(SUSPEND_ONE, SUSPEND_LEADER));
     NAMED.put(CLOCK_RATE, List.of(KILL_LEADER, PAUSE_LEADER, LEADER_TRANSFERS));
-    NAMED.put("slow-disk", List.of(SLOW_DISK_ONE, SLOW_DISK_LEADER));
+    NAMED.put("slow-disk", containing("SLOW_DISK"));
+    NAMED.put("bad-days", containing("SLOW_DISK|HANGING|CPU|LATE_LINKS|BYTES|NAMES|NEIGHBOUR"));
     NAMED.put("failing-disk", List.of(FAILING_DISK_ONE, FAILING_DISK_LEADER));
     NAMED.put("slow-network", containing("_LINKS_"));
     List<FaultKind> mixed =
@@ -73,8 +74,10 @@ record FaultGroup(String name, List<FaultKind> kinds) {
     kinds = List.copyOf(kinds);
   }
 
-  private static List<FaultKind> containing(String part) {
-    return Arrays.stream(FaultKind.values()).filter(kind -> kind.name().contains(part)).toList();
+  private static List<FaultKind> containing(String pattern) {
+    return Arrays.stream(FaultKind.values())
+        .filter(kind -> kind.name().matches(".*(" + pattern + ").*"))
+        .toList();
   }
 
   static List<String> names() {
@@ -138,12 +141,12 @@ record FaultGroup(String name, List<FaultKind> kinds) {
     return new FaultGroup(
         name,
         kinds.stream()
-            .filter(kind -> Collections.disjoint(kind.requires(), capabilities))
+            .filter(kind -> Collections.disjoint(kind.effect.requires(), capabilities))
             .toList());
   }
 
   boolean needs(Capability capability) {
-    return kinds.stream().anyMatch(kind -> kind.requires().contains(capability));
+    return kinds.stream().anyMatch(kind -> kind.effect.requires().contains(capability));
   }
 
   /** Whether members' clocks are to run at different rates all the time. */
@@ -156,20 +159,12 @@ record FaultGroup(String name, List<FaultKind> kinds) {
     return hasClockRates() || needs(Capability.WALL_CLOCKS);
   }
 
-  boolean needsCuts() {
-    return needs(Capability.CUTS) || needs(Capability.ISOLATION);
-  }
-
   boolean needsDisks() {
-    return needs(Capability.DISKS);
-  }
-
-  boolean isOfAMinority() {
-    return kinds.stream().allMatch(kind -> kind.reach() == FaultKind.Reach.MINORITY);
+    return needs(Capability.DISKS) || needs(Capability.POWER);
   }
 
   boolean startsMembers() {
-    return kinds.stream().anyMatch(FaultKind::startsMembers);
+    return kinds.stream().anyMatch(kind -> kind.effect.startsMembers());
   }
 
   boolean changesLeaders() {

@@ -1,6 +1,7 @@
 package io.leasehold.jepsen.run;
 
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.MetricsPage;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.MemberReading;
 import io.leasehold.jepsen.client.RunClock;
@@ -113,19 +114,7 @@ final class FinalPhase {
   /** Polls until all members are at the same index, and records the last reading. */
   private long readStates() {
     List<MemberState> states = new ArrayList<>();
-    Conditions.until(
-        AGREEMENT_MAX,
-        () -> {
-          states.clear();
-          for (String member : context.members()) {
-            MemberState state = reading.of(member, true);
-            if (state != null) {
-              states.add(state);
-            }
-          }
-          return states.size() == context.members().size()
-              && states.stream().mapToLong(MemberState::appliedIndex).distinct().count() == 1;
-        });
+    Conditions.until(AGREEMENT_MAX, () -> reading.agree(cluster.regulars(), states));
     states.forEach(context::record);
     return states.stream().mapToLong(MemberState::revision).max().orElse(0);
   }
@@ -142,7 +131,7 @@ final class FinalPhase {
   private void readCounters(String member) {
     String page;
     try {
-      page = cluster.metrics(member);
+      page = MetricsPage.text(cluster.member(member));
     } catch (IOException e) {
       // A run that requires these counters reports them as missing.
       return;

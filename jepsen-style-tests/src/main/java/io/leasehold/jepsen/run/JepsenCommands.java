@@ -46,7 +46,8 @@ public final class JepsenCommands {
           "clock",
           "slow-disk",
           "failing-disk",
-          "slow-network");
+          "slow-network",
+          "bad-days");
 
   /** Single-member faults that a client that renews on time must not notice. */
   private static final List<String> RENEWALS_FAULTS =
@@ -79,15 +80,17 @@ public final class JepsenCommands {
   private static final int[] SIZES = {3, 3, 3, 5};
   private static final int[] CHECKPOINT_SECONDS = {1, 5, 10};
   private static final int[] SNAPSHOT_COUNTS = {500, 2000, 20_000};
+  private static final int DEFAULT_CHECKPOINT_SECONDS = 60;
+  private static final int DEFAULT_SNAPSHOT_COUNT = 100_000;
 
   private final PrintStream out;
   private final Run.RunReport report;
-  private final SeriesRunner runner;
+  private final FaultRuns runner;
 
   JepsenCommands(PrintStream out, Run.RunReport report) {
     this.out = out;
     this.report = report;
-    this.runner = new SeriesRunner(out, report);
+    this.runner = new FaultRuns(out, report);
   }
 
   @Option(
@@ -130,8 +133,7 @@ public final class JepsenCommands {
   }
 
   private int run(RunPlan plan, Path runs) throws IOException {
-    RunResult result =
-        new Run(plan, SeriesRunner.directory(runs, plan.spec()), out, report).execute();
+    RunResult result = new Run(plan, FaultRuns.directory(runs, plan.spec()), out, report).execute();
     result.print(out);
     if (result.isOk()) {
       Run.deleteMembersData(result.directory());
@@ -258,6 +260,11 @@ public final class JepsenCommands {
               .withCheckpointSeconds(CHECKPOINT_SECONDS[random.nextInt(CHECKPOINT_SECONDS.length)])
               .withSnapshotCount(SNAPSHOT_COUNTS[random.nextInt(SNAPSHOT_COUNTS.length)])
               .withFaults(any(SOAK_FAULTS, random));
+      if (random.nextInt(3) == 0) {
+        spec =
+            spec.withCheckpointSeconds(DEFAULT_CHECKPOINT_SECONDS)
+                .withSnapshotCount(DEFAULT_SNAPSHOT_COUNT);
+      }
       runner.run(spec, series, arguments.runs(), true);
       out.println("so far: " + series.total());
     }
@@ -292,10 +299,10 @@ public final class JepsenCommands {
             Objects.requireNonNullElse(arguments.seed, bug.seed()),
             Objects.requireNonNullElse(arguments.seconds, bug.seconds()),
             takesAllSteps,
-            SeriesRunner.directory(arguments.runs(), bug.name()));
+            FaultRuns.directory(arguments.runs(), bug.name()));
       } else {
         RunSpec spec = changed(BugHunt.spec(bug), arguments);
-        hunt.hunt(bug, spec, SeriesRunner.directory(arguments.runs(), spec));
+        hunt.hunt(bug, spec, FaultRuns.directory(arguments.runs(), spec));
       }
     }
     out.println("\n" + hunt.table());

@@ -3,7 +3,8 @@ package io.leasehold.jepsen.run;
 import io.leasehold.harness.Distribution;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.life.LifeCyclePlan;
-import io.leasehold.jepsen.life.LifeCycleSeries;
+import io.leasehold.jepsen.life.LifeCycleRuns;
+import io.leasehold.jepsen.series.Series;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,10 +69,14 @@ final class LifeCycleCommand {
     int runsMax = runs != null ? runs : hours == null ? 10 : Integer.MAX_VALUE;
     double nanosMax = hours == null ? Double.MAX_VALUE : hours * Duration.ofHours(1).toNanos();
     RunClock clock = new RunClock();
-    LifeCycleSeries series =
-        new LifeCycleSeries(plan, SeriesRunner.directory(out.toAbsolutePath(), "life-" + seed), to);
-    series.run(seed, jobs, begun -> begun < runsMax && clock.nowNanos() < nanosMax);
-    to.println("\n" + series.summary());
+    Series series = new Series(FaultRuns.directory(out.toAbsolutePath(), "life-" + seed), to);
+    try (LifeCycleRuns seeds = new LifeCycleRuns(plan, to)) {
+      series.run(
+          jobs,
+          begun -> begun < runsMax && clock.nowNanos() < nanosMax,
+          begun -> seeds.of(seed + begun));
+      to.println("\n" + series.summary() + "\nsteps: " + seeds.steps());
+    }
     return series.failures().isEmpty();
   }
 }

@@ -1,5 +1,8 @@
 package io.leasehold.jepsen.run;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Directories;
+import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.check.Judge;
 import io.leasehold.jepsen.check.MemberLogs;
 import io.leasehold.jepsen.check.RunParameters;
@@ -10,11 +13,8 @@ import io.leasehold.jepsen.check.Verdicts;
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.MemberPoll;
 import io.leasehold.jepsen.client.MemberReading;
-import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunClock;
-import io.leasehold.jepsen.client.RunnerStallMonitor;
 import io.leasehold.jepsen.client.WatchPlan;
-import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.cluster.ClusterPlan;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.ServerProgram;
@@ -24,8 +24,10 @@ import io.leasehold.jepsen.history.HistoryReader;
 import io.leasehold.jepsen.history.Json;
 import io.leasehold.jepsen.history.Recorder;
 import io.leasehold.jepsen.nemesis.FaultReport;
+import io.leasehold.jepsen.nemesis.Nemesis;
 import io.leasehold.jepsen.workload.CanonicalWatches;
 import io.leasehold.jepsen.workload.LastingLeases;
+import io.leasehold.jepsen.workload.Observation;
 import io.leasehold.jepsen.workload.Workload;
 import io.leasehold.jepsen.workload.WorkloadContext;
 import java.io.IOException;
@@ -33,7 +35,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,6 +50,7 @@ final class Run {
   private static final String CLUSTER = "cluster";
   private static final String LOG = ".log";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final int POLLS_PER_LEASE_COUNT = 8;
 
   /** Startup time of three members on an idle machine. */
   private static final Duration USUAL_START = Duration.ofSeconds(5);
@@ -134,7 +136,11 @@ final class Run {
   }
 
   static RunPlan storedPlan(Path file) throws IOException {
-    return Json.read(Files.readString(file), RunPlan.class);
+    // Plans of release 0.3 do not classify their faults.
+    String text =
+        Files.readString(file)
+            .replaceFirst("\"minorityFaultsOnly\" ?: ?\\w+", "\"reachByFault\": {}");
+    return Json.read(text, RunPlan.class);
   }
 
   private static RunResult judge(RunPlan plan, Path directory, RunReport report)
@@ -168,49 +174,46 @@ final class Run {
     return Math.max(1, (double) history.startNanos() / USUAL_START.toNanos());
   }
 
-  private static boolean isLog(Path file) {
-    return file.getFileName().toString().endsWith(LOG);
-  }
-
-  @SuppressWarnings("try") // the stall detector only has to run
   private RunNotes record(FaultCluster cluster, Duration start) throws IOException {
     RunClock clock = new RunClock();
     List<UnexpectedExit> ends = new CopyOnWriteArrayList<>();
-    cluster.onUnexpectedEnd(
-        (member, exitCode) -> ends.add(new UnexpectedExit(member, exitCode, clock.nowNanos())));
+    for (MemberProcess member : cluster.regulars()) {
+      member.onUnexpectedExit(
+          code -> ends.add(new UnexpectedExit(member.name(), code, clock.nowNanos())));
+    }
     boolean isOurs = plan.spec().target() == ServerProgram.LEASEHOLD;
-    MemberReading reading =
-        isOurs ? MemberReading.ofLeasehold(cluster, clock) : MemberReading.plain(cluster, clock);
-    try (Recorder recorder = new Recorder(directory.resolve(HISTORY));
-        RepeatingTask stalls = RunnerStallMonitor.start(clock, recorder);
-        Connections connections = new Connections(cluster);
-        MemberPoll poll = new MemberPoll(cluster, reading, POLL_INTERVAL, recorder);
-        WorkloadContext context =
-            new WorkloadContext(connections, clock, plan.spec().seed(), isOurs, recorder);
-        CanonicalWatches watches = new CanonicalWatches(context, WatchPlan.everything())) {
+    MemberReading reading = new MemberReading(clock, isOurs, MemberProcess::name);
+    MemberPoll.Source states =
+        (name, round) -> reading.of(cluster.member(name), round % POLLS_PER_LEASE_COUNT == 0);
+    try (Observation seen =
+            new Observation(
+                directory.resolve(HISTORY),
+                new Connections(cluster),
+                plan.spec().seed(),
+                reading,
+                states,
+                POLL_INTERVAL);
+        CanonicalWatches watches = new CanonicalWatches(seen.context, WatchPlan.everything())) {
+      WorkloadContext context = seen.context;
       context.record(new Counter(Counter.START_MILLIS, "", start.toMillis()));
       FinalPhase ending = new FinalPhase(cluster, context, reading, clock);
-      List<String> complaints = act(cluster, clock, recorder, poll, context, ending, start);
+      List<String> complaints = act(cluster, clock, seen, ending, start);
       ending.drain(plan.workload().longestTtl());
       ending.read(watches);
-      recorder.verify();
+
       return new RunNotes(complaints, List.copyOf(ends));
     }
   }
 
   /** Runs the workload and faults for the planned time and until the cluster has recovered. */
   private List<String> act(
-      FaultCluster cluster,
-      RunClock clock,
-      Recorder recorder,
-      MemberPoll poll,
-      WorkloadContext context,
-      FinalPhase ending,
-      Duration start) {
+      FaultCluster cluster, RunClock clock, Observation seen, FinalPhase ending, Duration start) {
     Workload workload = plan.workload();
-    FaultPhase breaking = new FaultPhase(cluster, clock);
+    WorkloadContext context = seen.context;
+    Nemesis breaking = new Nemesis(cluster, clock);
     try (RunProgress progress =
-        new RunProgress(out, () -> progressLine(clock, recorder, poll, breaking.current()))) {
+        new RunProgress(
+            out, () -> progressLine(clock, seen.recorder, seen.poll, breaking.current()))) {
       LastingLeases.begin(context);
       workload.begin(context);
       long endNanos = clock.nowNanos() + Duration.ofSeconds(plan.spec().seconds()).toNanos();
@@ -219,9 +222,10 @@ final class Run {
               endNanos,
               plan.schedule(),
               fault -> {
-                fault.window().ifPresent(recorder);
+                fault.window().ifPresent(seen.recorder);
                 progress.note(line(fault));
               });
+      Conditions.letPass(Duration.ofNanos(endNanos - clock.nowNanos()));
       ending.awaitService(
           Duration.ofNanos(plan.parameters().recoveryNanosMax()).plus(start).plus(SERVICE_SLACK));
       context.close();
@@ -242,26 +246,8 @@ final class Run {
 
   /** Deletes what members had on disk; logs, history and verdict stay. */
   static void deleteMembersData(Path directory) throws IOException {
-    deleteWhere(directory.resolve(CLUSTER), false);
-  }
-
-  static void delete(Path directory) throws IOException {
-    deleteWhere(directory, true);
-  }
-
-  private static void deleteWhere(Path directory, boolean logsToo) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      Cleanup all = new Cleanup();
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        boolean isMembersLog = directory.equals(file.getParent()) && isLog(file);
-        if (logsToo || !(isMembersLog || file.equals(directory))) {
-          all.attempt(() -> Files.delete(file));
-        }
-      }
-      all.finish(directory + " was not deleted");
+    try (Stream<Path> files = Files.list(directory.resolve(CLUSTER))) {
+      files.filter(file -> !file.toString().endsWith(LOG)).forEach(Directories::delete);
     }
   }
 

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.ClusterPlan;
+import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.FaultHooks;
 import io.leasehold.jepsen.cluster.ServerProgram;
+import io.leasehold.jepsen.history.Reach;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.nemesis.Schedule;
 import io.leasehold.jepsen.workload.Workload;
@@ -20,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Holds the options of a fault run, and everything derived from them and the seed.
@@ -80,7 +83,9 @@ record RunPlan(
     }
     for (Capability capability :
         List.of(Capability.WALL_CLOCKS, Capability.SYNCS, Capability.DELAYS)) {
-      faults = asFarAsPossible(faults, capability, leftOut);
+      if (capability != Capability.DELAYS || spec.backend() == FaultBackend.NETNS) {
+        faults = asFarAsPossible(faults, capability, leftOut);
+      }
     }
     if (faults.kinds().isEmpty() && !FaultGroup.of(spec.faults()).kinds().isEmpty()) {
       throw new IllegalArgumentException(
@@ -104,7 +109,7 @@ record RunPlan(
         flags(spec),
         faults.needsDisks() ? DISK_MEBIBYTES : 0,
         schedule,
-        hooks(faults, leftOut),
+        hooks(spec, faults, leftOut),
         leftOut,
         parameters(spec, faults, schedule, workload));
   }
@@ -151,7 +156,7 @@ record RunPlan(
     return rest;
   }
 
-  private static FaultHooks hooks(FaultGroup faults, List<String> leftOut) {
+  private static FaultHooks hooks(RunSpec spec, FaultGroup faults, List<String> leftOut) {
     boolean bases = faults.isAboutClocks();
     if (bases) {
       String reason = FaultHooks.reasonNoBases();
@@ -162,7 +167,7 @@ record RunPlan(
     }
     return new FaultHooks(
         faults.needs(Capability.WALL_CLOCKS) || faults.needs(Capability.SYNCS),
-        faults.needs(Capability.DELAYS),
+        faults.needs(Capability.DELAYS) && spec.backend() == FaultBackend.NETNS,
         bases,
         rates(faults));
   }
@@ -182,8 +187,22 @@ record RunPlan(
 
   /** In a ring of three, each member receives from one other, so no pair communicates both ways. */
   private static boolean leavesNoMajority(FaultKind kind, int size) {
-    return kind.reach() == FaultKind.Reach.ALL
+    return kind.reach == Reach.OUTAGE
+        || kind.reach == Reach.NO_WRITES
         || (kind == FaultKind.PARTITION_RING && size / 2 % 2 == 1);
+  }
+
+  /**
+   * No promise holds without a member to spare, or where timely renewals meet checkpoints that wait
+   * for disks.
+   */
+  private static Reach reach(FaultKind kind, RunSpec spec) {
+    boolean isVoid =
+        kind.reach == Reach.FAILOVER
+            ? spec.size() < 3
+            : kind.reach == Reach.NO_WRITES
+                && spec.checkpointSeconds() < RunSpec.CHECKPOINT_SECONDS;
+    return isVoid ? Reach.UNBOUNDED : kind.reach;
   }
 
   private static RunParameters parameters(
@@ -201,7 +220,7 @@ record RunPlan(
             // Nothing is timed by a wall clock.
             case CLOCK_JUMP_ONE, CLOCK_JUMP_LEADER, CLOCK_JUMP_ALL -> 0;
             default ->
-                kind.reach() == FaultKind.Reach.ALL && kind.startsMembers()
+                kind.reach == Reach.OUTAGE && kind.effect.startsMembers()
                     ? START_SECONDS_MAX + spec.checkpointSeconds()
                     : 3 * (2 * ELECTION_SECONDS) + spec.checkpointSeconds();
           };
@@ -216,7 +235,11 @@ record RunPlan(
         .withQuorumLossFaults(ofAll)
         .withLeaderChangeNanosMax(
             (long) ((spec.checkpointSeconds() + ELECTION_SECONDS) * 1e9 / (1 - rho)))
-        .withMinorityFaultsOnly(faults.isOfAMinority())
+        .withReachByFault(
+            faults.kinds().stream()
+                .collect(
+                    Collectors.toMap(
+                        FaultKind::name, kind -> reach(kind, spec), (one, same) -> one)))
         .withRecoveryNanosMax(
             TimeUnit.SECONDS.toNanos(
                 faults.startsMembers() ? START_SECONDS_MAX : RECONNECT_SECONDS_MAX))
@@ -252,7 +275,7 @@ record RunPlan(
 
   private boolean needsSpares() {
     return schedule.steps().stream()
-        .anyMatch(step -> step.kind().requires().contains(Capability.SPARES));
+        .anyMatch(step -> step.kind().effect.requires().contains(Capability.SPARES));
   }
 
   ClusterPlan cluster(Path home) {

@@ -26,10 +26,11 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
     }
     String why = target + " says who leads and in which term at two moments";
     return found.replacing(
-        verdict -> verdict.property() == Property.DETERMINISTIC_APPLY,
         verdict ->
-            new Verdict(
-                Property.DETERMINISTIC_APPLY, Ruling.NOT_APPLICABLE, why, List.of(), Map.of()));
+            verdict.property() == Property.DETERMINISTIC_APPLY
+                || verdict.property() == Property.STABLE_LEADER,
+        verdict ->
+            new Verdict(verdict.property(), Ruling.NOT_APPLICABLE, why, List.of(), Map.of()));
   }
 
   /**

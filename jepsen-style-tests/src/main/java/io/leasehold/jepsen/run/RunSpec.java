@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.run;
 
+import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -72,7 +73,13 @@ record RunSpec(
 
   /** Returns the process backend that supports these faults. */
   static FaultBackend backendFor(String faults) {
-    return FaultGroup.of(faults).needsCuts() ? FaultBackend.NETNS : FaultBackend.PROCESS;
+    FaultGroup group = FaultGroup.of(faults);
+    if (group.needs(Capability.RELAYS)) {
+      return FaultBackend.RELAY;
+    }
+    return FaultBackend.PROCESS.ruledOut().stream().anyMatch(group::needs)
+        ? FaultBackend.NETNS
+        : FaultBackend.PROCESS;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.leasehold.jepsen.workload;
 
 import io.leasehold.client.LeaseClient;
+import io.leasehold.harness.Cleanup;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.LeaseKeeper;
@@ -10,7 +11,6 @@ import io.leasehold.jepsen.client.ProcessNumbers;
 import io.leasehold.jepsen.client.RecordedWatch;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.client.WatchPlan;
-import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Request;

@@ -3,17 +3,18 @@
  * page that the harness writes while the member runs, and what was done is counted there. Without a page nothing is
  * done. The harness compiles this on the machine of the run.
  *
- * JEPSEN_PAGE  file of the page
- * JEPSEN_DATA  directory below which syncs are delayed or refused, without links in it
- * JEPSEN_HANG  if set, syncs below any directory D wait while the file D.hang exists, and fail while D.fail exists.
- *              They take a millisecond for each byte of D.slow.
- *              Otherwise they only record the file's length in its attribute user.synced, without waiting for a disk
+ * A sync below any directory D takes a millisecond for each byte of the file D.slow, and fails unless D.fail is empty.
+ *
+ * JEPSEN_PAGE       file of the page
+ * JEPSEN_SIMULATE   if set, a sync only records the file's length in its attribute user.synced, without a disk
+ * JEPSEN_NEXT_DOOR  if set, connections to 127.x.y.1 go to 127.x.y.2, as if names resolved differently here
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <netinet/in.h>
 #include <pthread.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -27,34 +28,26 @@
 #include <unistd.h>
 
 #define PAGE_BYTES 4096
-#define STEP_MICROS 50000
+#define STEP_MICROS 10000
 
 /* In the order of the harness's ControlPage.Field. */
 struct page {
   volatile int64_t wall_offset_seconds;
-  volatile int64_t sync_delay_micros;
-  volatile int64_t sync_error;
   int64_t wall_reads_moved;
-  int64_t syncs_delayed;
-  int64_t syncs_refused;
+  int64_t syncs_hindered;
   volatile int64_t suspended_nanos;
   int64_t reads_held_back;
 };
 
 static struct page no_page;
 static struct page *page = &no_page;
-static const char *data = "";
-static size_t data_length;
-static int may_hang;
+static int simulates;
+static int is_next_door;
 
 __attribute__((constructor)) static void find_page(void) {
   const char *file = getenv("JEPSEN_PAGE");
-  const char *directory = getenv("JEPSEN_DATA");
-  may_hang = getenv("JEPSEN_HANG") != NULL;
-  if (directory != NULL) {
-    data = directory;
-    data_length = strlen(directory);
-  }
+  simulates = getenv("JEPSEN_SIMULATE") != NULL;
+  is_next_door = getenv("JEPSEN_NEXT_DOOR") != NULL;
   if (file == NULL) {
     return;
   }
@@ -194,7 +187,7 @@ static size_t path_of(int descriptor, char target[PATH_MAX]) {
 /* Returns the length of the marker of a directory above an open file; -1 if there is none. */
 static off_t marker_length(int descriptor, const char *suffix) {
   struct stat marker;
-  char target[PATH_MAX + sizeof ".hang"];
+  char target[PATH_MAX + sizeof ".slow"];
   size_t length = path_of(descriptor, target);
   for (size_t end = length; end > 0; end--) {
     if (end == length || target[end] == '/') {
@@ -207,81 +200,68 @@ static off_t marker_length(int descriptor, const char *suffix) {
   return -1;
 }
 
-static int has_marker(int descriptor, const char *suffix) { return marker_length(descriptor, suffix) >= 0; }
+static int64_t now_millis(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_BOOTTIME, &now);
+  return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
 
-static int simulate_sync(int descriptor) {
-  /* RocksDB's background threads work for all members of a JVM, so one disk must not block them. */
-  char thread[16];
-  int is_shared = pthread_getname_np(pthread_self(), thread, sizeof thread) == 0 && strncmp(thread, "rocksdb:", 8) == 0;
-  off_t slow_millis = is_shared ? 0 : marker_length(descriptor, ".slow");
-  if (slow_millis > 0) {
-    usleep(slow_millis * 1000);
-  }
-  while (!is_shared && has_marker(descriptor, ".hang") && !has_marker(descriptor, ".fail")) {
-    usleep(10000);
-  }
-  if (has_marker(descriptor, ".fail")) {
-    errno = EIO;
-    return -1;
+/* RocksDB's background threads work for all members of a JVM, so one simulated disk must not block them. */
+static int is_shared_thread(void) {
+  char name[16];
+  return simulates && pthread_getname_np(pthread_self(), name, sizeof name) == 0 && strncmp(name, "rocksdb:", 8) == 0;
+}
+
+static int sync_hindered(int descriptor, int (*real)(int)) {
+  int64_t begun = now_millis();
+  for (int steps = 0;; steps++) {
+    if (marker_length(descriptor, ".fail") > 0) {
+      count(&page->syncs_hindered);
+      errno = EIO;
+      return -1;
+    }
+    if (now_millis() - begun >= marker_length(descriptor, ".slow") || is_shared_thread()) {
+      break;
+    }
+    if (steps == 0) {
+      count(&page->syncs_hindered);
+    }
+    usleep(STEP_MICROS);
   }
   struct stat file;
-  if (fstat(descriptor, &file) == 0 && S_ISREG(file.st_mode)) {
+  if (simulates && fstat(descriptor, &file) == 0 && S_ISREG(file.st_mode)) {
     int64_t length = file.st_size;
     fsetxattr(descriptor, "user.synced", &length, sizeof length, 0);
   }
-  return 0;
-}
-
-static int is_data(int descriptor) {
-  char target[PATH_MAX];
-  if (data_length == 0 || path_of(descriptor, target) < data_length) {
-    return 0;
-  }
-  return strncmp(target, data, data_length) == 0 && (target[data_length] == '/' || target[data_length] == '\0');
-}
-
-/* Returns the error with which the sync fails, or 0 after the delay that it is to have. */
-static int hinder(int descriptor) {
-  int64_t delay_micros = page->sync_delay_micros;
-  int error = (int)page->sync_error;
-  if ((delay_micros == 0 && error == 0) || !is_data(descriptor)) {
-    return 0;
-  }
-  if (delay_micros > 0) {
-    count(&page->syncs_delayed);
-    /* In steps, so that a sync returns when its disk is healed. */
-    for (int64_t left = delay_micros; left > 0 && page->sync_delay_micros != 0; left -= STEP_MICROS) {
-      usleep(left < STEP_MICROS ? left : STEP_MICROS);
-    }
-  }
-  if (error != 0) {
-    count(&page->syncs_refused);
-  }
-  return error;
+  return simulates ? 0 : real(descriptor);
 }
 
 int fsync(int descriptor) {
   REAL(fsync, NULL)
-  if (may_hang) {
-    return simulate_sync(descriptor);
-  }
-  int error = hinder(descriptor);
-  if (error != 0) {
-    errno = error;
-    return -1;
-  }
-  return real(descriptor);
+  return sync_hindered(descriptor, real);
 }
 
 int fdatasync(int descriptor) {
   REAL(fdatasync, NULL)
-  if (may_hang) {
-    return simulate_sync(descriptor);
+  return sync_hindered(descriptor, real);
+}
+
+/* ---- network -------------------------------------------------------------------------------------------------- */
+
+int connect(int descriptor, const struct sockaddr *to, socklen_t length) {
+  REAL(connect, NULL)
+  union {
+    struct sockaddr any;
+    struct sockaddr_in v4;
+    struct sockaddr_in6 v6;
+  } moved;
+  if (!is_next_door || length > sizeof moved || (to->sa_family != AF_INET && to->sa_family != AF_INET6)) {
+    return real(descriptor, to, length);
   }
-  int error = hinder(descriptor);
-  if (error != 0) {
-    errno = error;
-    return -1;
+  memcpy(&moved, to, length);
+  uint8_t *host = to->sa_family == AF_INET ? (uint8_t *)&moved.v4.sin_addr : moved.v6.sin6_addr.s6_addr + 12;
+  if (host[0] == 127 && host[3] == 1) {
+    host[3] = 2;
   }
-  return real(descriptor);
+  return real(descriptor, &moved.any, length);
 }

@@ -3,8 +3,12 @@ package io.leasehold.jepsen.check;
 import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.jepsen.history.Reach;
 import io.leasehold.jepsen.history.Request;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RenewalAvailabilityTest {
   private final Checker checker = new RenewalAvailability();
@@ -59,13 +63,20 @@ class RenewalAvailabilityTest {
     renewing(30_000).revoked(1, 30_400, 30_410).gone(1, 30_500, 30_510).doesNotApply(checker);
   }
 
-  @Test
-  void notApplicableUnlessFaultsHitOnlyAMinority() {
+  @ParameterizedTest
+  @CsvSource({
+    "NO_WRITES, 29000, VIOLATED",
+    "FAILOVER, 29000, VIOLATED",
+    "OUTAGE, 29000, NOT_APPLICABLE",
+    "OUTAGE, 2000, VIOLATED"
+  })
+  void onlyARecentOutageExcusesALoss(Reach reach, long healedMillis, Ruling ruling) {
     Verdict verdict =
         renewing(30_000)
+            .fault("F", "n1", 0, healedMillis)
             .gone(1, 30_500, 30_510)
-            .judgedBy(checker, RunParameters.defaults().withMinorityFaultsOnly(false));
-    assertThat(verdict.ruling()).isEqualTo(Ruling.NOT_APPLICABLE);
+            .judgedBy(checker, RunParameters.defaults().withReachByFault(Map.of("F", reach)));
+    assertThat(verdict.ruling()).isEqualTo(ruling);
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.leasehold.jepsen.client;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.leasehold.jepsen.cluster.HostPort;
+import io.leasehold.sockets.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

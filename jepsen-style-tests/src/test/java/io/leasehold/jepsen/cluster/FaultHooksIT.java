@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
@@ -18,6 +17,7 @@ import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.api.v1.LockRequest;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.MemberChoice;
@@ -110,13 +110,13 @@ final class FaultHooksIT {
     FaultHooks shim = new FaultHooks(true, false, false, List.of());
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, shim)) {
       cluster.start();
-      cluster.wallClock("n1").move(3600);
+      cluster.shim(cluster.member(0)).move(3600);
       assertThat(lifeOf(cluster, 3)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(6));
-      cluster.kill("n1");
+      cluster.member(0).kill();
       cluster.start();
 
-      assertThat(cluster.wallClock("n1").readsMoved()).isPositive();
-      List<String> lines = Files.readAllLines(cluster.log("n1"));
+      assertThat(cluster.shim(cluster.member(0)).readsMoved()).isPositive();
+      List<String> lines = Files.readAllLines(cluster.member(0).log());
       OffsetDateTime first = OffsetDateTime.parse(lines.get(0).split(" ", 2)[0]);
       OffsetDateTime last = OffsetDateTime.parse(lines.get(lines.size() - 1).split(" ", 2)[0]);
       assertThat(Duration.between(first, last)).isGreaterThan(Duration.ofMinutes(59));
@@ -128,11 +128,11 @@ final class FaultHooksIT {
     FaultHooks shim = new FaultHooks(true, false, false, List.of());
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, shim)) {
       cluster.start();
-      cluster.pause("n1");
-      cluster.wallClock("n1").holdBack(Duration.ofMillis(1));
-      cluster.resume("n1");
+      cluster.member(0).freeze();
+      cluster.shim(cluster.member(0)).holdBack(Duration.ofMillis(1));
+      cluster.member(0).thaw();
       assertThat(lifeOf(cluster, 3)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(6));
-      assertThat(cluster.wallClock("n1").readsHeldBack()).isPositive();
+      assertThat(cluster.shim(cluster.member(0)).readsHeldBack()).isPositive();
     }
   }
 
@@ -142,25 +142,26 @@ final class FaultHooksIT {
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, shim)) {
       cluster.start();
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
-      cluster.onUnexpectedEnd((member, exitCode) -> ended.add(member + " " + exitCode));
+      cluster.member(0).onUnexpectedExit(exitCode -> ended.add("n1 " + exitCode));
       try (Connections connections = new Connections(cluster)) {
         Client client = client(connections);
-        cluster.syncs("n1").delay(Duration.ofMillis(400));
+        Syncs.of(cluster.member(0)).delay(Duration.ofMillis(400));
         Op slow = client.call(new Request.Put("key", "slow", 0, false));
         assertThat(slow.isOk()).isTrue();
         assertThat(slow.returnedNanos() - slow.invokedNanos()).isGreaterThan(390_000_000L);
-        assertThat(cluster.syncs("n1").delayed()).isPositive();
+        assertThat(cluster.shim(cluster.member(0)).syncsHindered()).isPositive();
 
-        cluster.syncs("n1").refuse();
+        Syncs.of(cluster.member(0)).refuse();
         assertThat(client.call(new Request.Put("key", "lost", 0, false)).isOk()).isFalse();
-        assertThat(cluster.syncs("n1").refused()).isPositive();
+        assertThat(cluster.shim(cluster.member(0)).syncsHindered()).isPositive();
         await("the member stops itself")
             .atMost(MAX)
             .ignoreExceptions()
-            .until(() -> !cluster.isRunning("n1"));
+            .until(() -> !cluster.member(0).isRunning());
         await("that is told").atMost(MAX).until(() -> ended.contains("n1 1"));
 
-        cluster.restore();
+        Syncs.of(cluster.member(0)).heal();
+        cluster.start();
         cluster.awaitReady(MAX);
         assertThat(client.call(new Request.Put("key", "well", 0, false)).isOk()).isTrue();
       }
@@ -172,10 +173,10 @@ final class FaultHooksIT {
     FaultHooks bases = new FaultHooks(false, false, true, List.of());
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 3, bases)) {
       cluster.start();
-      assertThat(cluster.leader()).isPresent();
-      cluster.pause("n1");
-      assertThat(cluster.isPaused("n1")).isTrue();
-      cluster.resume("n1");
+      assertThat(cluster.leaderNow()).isPresent();
+      cluster.member(0).freeze();
+      assertThat(cluster.member(0).isFrozen()).isTrue();
+      cluster.member(0).thaw();
       cluster.awaitReady(MAX);
     }
   }
@@ -185,18 +186,18 @@ final class FaultHooksIT {
     FaultHooks wires = new FaultHooks(false, true, false, List.of());
     try (FaultCluster cluster = open(FaultBackend.NETNS, 3, wires)) {
       cluster.start();
-      cluster.degrade(Set.of("n1", "n2", "n3"), LinkQuality.delayed(100, 0));
+      cluster.network().degrade(Set.of("n1", "n2", "n3"), LinkQuality.delayed(100, 0));
       try (Connections connections = new Connections(cluster)) {
         Client client = client(connections);
         Op put = client.call(new Request.Put("key", "value", 0, false));
         assertThat(put.isOk()).isTrue();
         assertThat(put.returnedNanos() - put.invokedNanos()).isGreaterThan(190_000_000L);
-        assertThat(cluster.packetsDegraded()).isPositive();
+        assertThat(cluster.network().hindered()).isPositive();
         long before = clock.nowNanos();
-        cluster.status("n1");
+        cluster.member(0).status();
         assertThat(clock.nowNanos() - before).isLessThan(190_000_000L);
       }
-      cluster.heal();
+      cluster.network().heal();
       cluster.awaitReady(MAX);
     }
   }
@@ -208,85 +209,65 @@ final class FaultHooksIT {
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 3, shim)) {
       cluster.start();
       cluster.awaitReady(MAX);
-      String leader = cluster.leader().orElseThrow();
-      String hanging = isLeader ? leader : other(cluster, leader);
-      ManagedChannel toHanging = channel(cluster, hanging);
-      ManagedChannel toOther = channel(cluster, other(cluster, hanging));
-      try {
-        var watch = WatchGrpc.newBlockingV2Stub(toHanging).watch();
-        WatchCreateRequest.Builder key =
-            WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("lock"));
-        watch.write(WatchRequest.newBuilder().setCreateRequest(key).build());
-        assertThat(watch.read().getCreated()).isTrue();
-        AcquireRequest acquire =
-            AcquireRequest.newBuilder().setName(key.getKey()).setTtl(600).setWaitMillis(-1).build();
-        LocksGrpc.newBlockingStub(toOther).acquire(acquire);
-        var waiter = LocksGrpc.newBlockingV2Stub(toHanging).exchange();
-        LockRequest.Builder join = LockRequest.newBuilder().setId(1).setAcquire(acquire);
-        waiter.write(LockRequests.newBuilder().addRequests(join).build());
-        await("the waiter is queued")
-            .atMost(MAX)
-            .until(() -> waiter.read().toString().contains("QUEUED"));
+      MemberProcess leader = cluster.leader();
+      MemberProcess hanging = isLeader ? leader : cluster.othersThan(leader).get(0);
+      ManagedChannel toHanging = hanging.channel();
+      ManagedChannel toOther = cluster.othersThan(hanging).get(0).channel();
+      var watch = WatchGrpc.newBlockingV2Stub(toHanging).watch();
+      WatchCreateRequest.Builder key =
+          WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("lock"));
+      watch.write(WatchRequest.newBuilder().setCreateRequest(key).build());
+      assertThat(watch.read().getCreated()).isTrue();
+      AcquireRequest acquire =
+          AcquireRequest.newBuilder().setName(key.getKey()).setTtl(600).setWaitMillis(-1).build();
+      LocksGrpc.newBlockingStub(toOther).acquire(acquire);
+      var waiter = LocksGrpc.newBlockingV2Stub(toHanging).exchange();
+      LockRequest.Builder join = LockRequest.newBuilder().setId(1).setAcquire(acquire);
+      waiter.write(LockRequests.newBuilder().addRequests(join).build());
+      await("the waiter is queued")
+          .atMost(MAX)
+          .until(() -> waiter.read().toString().contains("QUEUED"));
 
-        cluster.syncs(hanging).delay(Duration.ofMinutes(5));
-        PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("other")).build();
-        KVGrpc.newBlockingStub(toOther).put(put);
+      Syncs.of(hanging).delay(Duration.ofMinutes(5));
+      PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("other")).build();
+      KVGrpc.newBlockingStub(toOther).put(put);
 
-        assertThatThrownBy(() -> watch.read(MAX.toSeconds(), TimeUnit.SECONDS))
-            .hasMessageContaining("fallen behind");
-        assertThatThrownBy(() -> waiter.read(MAX.toSeconds(), TimeUnit.SECONDS))
-            .hasMessageContaining("fallen behind");
-        await("the others serve")
-            .atMost(MAX)
-            .ignoreExceptions()
-            .until(() -> KVGrpc.newBlockingStub(toOther).put(put).hasHeader());
-        URI ready = URI.create("http://" + cluster.clientEndpoint(hanging) + "/readyz");
+      assertThatThrownBy(() -> watch.read(MAX.toSeconds(), TimeUnit.SECONDS))
+          .hasMessageContaining("fallen behind");
+      assertThatThrownBy(() -> waiter.read(MAX.toSeconds(), TimeUnit.SECONDS))
+          .hasMessageContaining("fallen behind");
+      await("the others serve")
+          .atMost(MAX)
+          .ignoreExceptions()
+          .until(() -> KVGrpc.newBlockingStub(toOther).put(put).hasHeader());
+      URI ready = URI.create("http://" + hanging.endpoint() + "/readyz");
+      assertThat(
+              HttpClient.newHttpClient()
+                  .send(HttpRequest.newBuilder(ready).build(), HttpResponse.BodyHandlers.ofString())
+                  .body())
+          .contains("the disk is stalled");
+      for (ManagedChannel asked : List.of(toOther, toHanging)) {
         assertThat(
-                HttpClient.newHttpClient()
-                    .send(
-                        HttpRequest.newBuilder(ready).build(), HttpResponse.BodyHandlers.ofString())
-                    .body())
-            .contains("the disk is stalled");
-        for (ManagedChannel asked : List.of(toOther, toHanging)) {
-          assertThat(
-                  InsightGrpc.newBlockingStub(asked)
-                      .examine(ExamineRequest.getDefaultInstance())
-                      .getFindingsList())
-              .anyMatch(
-                  found ->
-                      found.getMember().equals(hanging)
-                          && found.getText().contains("the disk is stalled"));
-        }
-      } finally {
-        toHanging.shutdownNow();
-        toOther.shutdownNow();
-        cluster.kill(hanging);
+                InsightGrpc.newBlockingStub(asked)
+                    .examine(ExamineRequest.getDefaultInstance())
+                    .getFindingsList())
+            .anyMatch(
+                found ->
+                    found.getMember().equals(hanging.name())
+                        && found.getText().contains("the disk is stalled"));
       }
     }
-  }
-
-  private static String other(FaultCluster cluster, String member) {
-    return cluster.members().stream()
-        .filter(name -> !name.equals(member))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static ManagedChannel channel(FaultCluster cluster, String member) {
-    return NettyChannelBuilder.forTarget(cluster.clientEndpoint(member).toString())
-        .usePlaintext()
-        .build();
   }
 
   @Test
   void killedOrStoppedMemberIsNotAnUnexpectedExit() {
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, FaultHooks.NONE)) {
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
-      cluster.onUnexpectedEnd((member, exitCode) -> ended.add(member));
+      cluster.member(0).onUnexpectedExit(exitCode -> ended.add("n1"));
       cluster.start();
-      cluster.kill("n1");
+      cluster.member(0).kill();
       cluster.start();
-      cluster.stop("n1");
+      cluster.member(0).stop();
 
       assertThat(ended).isEmpty();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.Repository;
+import io.leasehold.harness.RunTag;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -53,8 +54,10 @@ final class LeftoversIT {
     }
     if (backend == FaultBackend.NETNS) {
       String tag = "lj" + run.pid();
-      assertThat(HostPrograms.run("ip", "netns", "list")).doesNotContain(tag);
-      assertThat(HostPrograms.run("nft", "list", "tables")).doesNotContain(tag);
+      assertThat(HostPrograms.run("ip", "netns", "list"))
+          .doesNotContain(tag, "lj" + RunTag.currentPid());
+      assertThat(HostPrograms.run("nft", "list", "tables"))
+          .doesNotContain(tag, "lj" + RunTag.currentPid());
     }
   }
 

@@ -1,11 +1,14 @@
 package io.leasehold.jepsen.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.StatusRuntimeException;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.client.RunClock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,8 +39,8 @@ final class SlowDisksIT {
 
   @AutoClose private FaultCluster cluster;
   private final List<LeaseClient> clients = new ArrayList<>();
-  private String leader;
-  private List<String> followers;
+  private MemberProcess leader;
+  private List<MemberProcess> followers;
 
   @BeforeEach
   void start() {
@@ -47,8 +50,8 @@ final class SlowDisksIT {
     Skips.unless(FaultBackend.PROCESS, plan);
     cluster = FaultBackend.PROCESS.open(plan);
     cluster.start();
-    leader = cluster.leader().orElseThrow();
-    followers = cluster.members().stream().filter(name -> !name.equals(leader)).toList();
+    leader = cluster.leader();
+    followers = cluster.othersThan(leader);
   }
 
   @AfterEach
@@ -64,25 +67,25 @@ final class SlowDisksIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void locksOutlastAPauseOfOneDiskWhileAMemberIsDown(boolean isOfLeader) {
-    cluster.kill(followers.get(0));
+    followers.get(0).kill();
     assertPauseKeepsLocks(List.of(isOfLeader ? leader : followers.get(1)));
   }
 
-  private void assertPauseKeepsLocks(List<String> paused) {
+  private void assertPauseKeepsLocks(List<MemberProcess> paused) {
     List<Hold> holds = new ArrayList<>();
-    for (String member : cluster.members()) {
-      if (cluster.isRunning(member)) {
-        holds.add(client(member).tryHoldAsync(member, SOON, TTL).join().orElseThrow());
+    for (MemberProcess member : cluster.members()) {
+      if (member.isRunning()) {
+        holds.add(client(member).tryHoldAsync(member.name(), SOON, TTL).join().orElseThrow());
       }
     }
     LeaseClient writer = client(leader);
-    long term = cluster.status(leader).getRaftTerm();
+    long term = leader.status().getRaftTerm();
     if (paused.containsAll(followers)) {
       // Disks never stop at the same entry: the followers sync one that the leader does not.
-      cluster.syncs(leader).delay(SOON);
+      Syncs.of(leader).delay(SOON);
       writer.keys().put(Bytes.of("last"), Bytes.empty());
     }
-    paused.forEach(member -> cluster.syncs(member).delay(SOON));
+    paused.forEach(member -> Syncs.of(member).delay(SOON));
     var pending = writer.tryHoldAsync("pending", SOON, SOON);
 
     await("all locks stay held")
@@ -91,13 +94,13 @@ final class SlowDisksIT {
         .failFast(() -> assertThat(holds).allMatch(Hold::isHeld))
         .until(() -> !pending.isDone() || pending.isCompletedExceptionally());
 
-    paused.forEach(member -> cluster.syncs(member).heal());
+    paused.forEach(member -> Syncs.of(member).heal());
     await("writes resume")
         .atMost(SOON)
         .ignoreExceptions()
         .until(() -> writer.keys().put(Bytes.of("after"), Bytes.empty()) > 0);
     assertThat(holds).allMatch(Hold::isHeld);
-    assertThat(cluster.status(leader).getRaftTerm()).isEqualTo(term);
+    assertThat(leader.status().getRaftTerm()).isEqualTo(term);
   }
 
   @ParameterizedTest
@@ -105,11 +108,11 @@ final class SlowDisksIT {
   void leaderIsElectedOnSlowDisks(int syncMillis, int slowDisks, int seconds) {
     followers
         .subList(2 - slowDisks, 2)
-        .forEach(member -> cluster.syncs(member).delay(Duration.ofMillis(syncMillis)));
-    long term = cluster.status(leader).getRaftTerm();
+        .forEach(member -> Syncs.of(member).delay(Duration.ofMillis(syncMillis)));
+    long term = leader.status().getRaftTerm();
     RunClock clock = new RunClock();
 
-    cluster.kill(leader);
+    leader.kill();
 
     cluster.awaitReady(Duration.ofSeconds(seconds));
     System.out.printf(
@@ -117,15 +120,15 @@ final class SlowDisksIT {
         slowDisks,
         syncMillis,
         clock.nowNanos() / 1_000_000,
-        cluster.status(followers.get(0)).getRaftTerm() - term);
+        followers.get(0).status().getRaftTerm() - term);
     assertThat(client(followers.get(0)).keys().put(Bytes.of("key"), Bytes.empty())).isPositive();
   }
 
   @Test
   void busyLeaderWhoseDiskHangsGivesWayToSlowFollowers() {
     LeaseClient writer = client(leader);
-    followers.forEach(member -> cluster.syncs(member).delay(Duration.ofMillis(800)));
-    cluster.syncs(leader).delay(SOON.multipliedBy(3));
+    followers.forEach(member -> Syncs.of(member).delay(Duration.ofMillis(800)));
+    Syncs.of(leader).delay(SOON.multipliedBy(3));
     AtomicInteger writes = new AtomicInteger();
 
     await("a follower leads")
@@ -134,28 +137,26 @@ final class SlowDisksIT {
             () -> {
               var unused = writer.tryHoldAsync("load" + writes.incrementAndGet(), SOON, SOON);
               return followers.stream()
-                  .map(cluster::status)
+                  .map(MemberProcess::status)
                   .anyMatch(status -> status.getLeader() == status.getHeader().getMemberId());
             });
   }
 
   @Test
   void leadershipIsNotMovedToAnIdleMemberWhoseDiskHangs() {
-    long term = cluster.status(leader).getRaftTerm();
-    cluster.syncs(followers.get(0)).delay(SOON);
+    long term = leader.status().getRaftTerm();
+    Syncs.of(followers.get(0)).delay(SOON);
 
-    assertThat(cluster.moveLeader(leader, followers.get(0))).isFalse();
+    assertThatThrownBy(() -> leader.moveLeaderTo(followers.get(0)))
+        .isInstanceOf(StatusRuntimeException.class);
 
-    assertThat(cluster.status(leader).getRaftTerm()).isEqualTo(term);
-    assertThat(cluster.moveLeader(leader, followers.get(1))).isTrue();
+    assertThat(leader.status().getRaftTerm()).isEqualTo(term);
+    leader.moveLeaderTo(followers.get(1));
   }
 
   /** Returns a client that uses no other member. */
-  private LeaseClient client(String member) {
-    LeaseClient client =
-        LeaseClient.builder(cluster.clientEndpoint(member).toString())
-            .discoverMembers(false)
-            .build();
+  private LeaseClient client(MemberProcess member) {
+    LeaseClient client = LeaseClient.builder(member.endpoint()).discoverMembers(false).build();
     clients.add(client);
     return client;
   }

@@ -3,6 +3,7 @@ package io.leasehold.jepsen.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.Distribution;
+import io.leasehold.jepsen.series.Series;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,8 +46,10 @@ final class LifeCycleIT {
   }
 
   private void assertAllOk(LifeCyclePlan plan, long firstSeed, int runs) {
-    LifeCycleSeries series = new LifeCycleSeries(plan, home.resolve("runs"), System.out);
-    series.run(firstSeed, 1, begun -> begun < runs);
+    Series series = new Series(home.resolve("runs"), System.out);
+    try (LifeCycleRuns seeds = new LifeCycleRuns(plan, System.out)) {
+      series.run(1, begun -> begun < runs, begun -> seeds.of(firstSeed + begun));
+    }
     assertThat(series.failures()).as(series.summary()).isEmpty();
   }
 }

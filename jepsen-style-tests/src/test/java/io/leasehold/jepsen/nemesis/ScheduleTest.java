@@ -7,7 +7,6 @@ import io.leasehold.jepsen.nemesis.Schedule.Lengths;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,33 +52,6 @@ final class ScheduleTest {
     assertThat(
             random(1).steps().stream().map(Schedule.Step::kind).collect(Collectors.toSet()).size())
         .isGreaterThan(ALL.size() / 2);
-  }
-
-  @Test
-  void leaderFaultsHitOnlyTheLeader() {
-    Schedule schedule = Schedule.atTheLeader(1, ALL, Duration.ofMinutes(10), QUIET, LENGTH);
-
-    assertThat(schedule.steps()).isNotEmpty();
-    assertThat(schedule.steps().stream().map(Schedule.Step::kind).collect(Collectors.toSet()))
-        .isSubsetOf(
-            EnumSet.of(
-                FaultKind.KILL_LEADER,
-                FaultKind.PAUSE_LEADER,
-                FaultKind.STOP_LEADER,
-                FaultKind.REPLACE_LEADER,
-                FaultKind.LEADER_TRANSFERS,
-                FaultKind.PARTITION_LEADER,
-                FaultKind.PARTITION_LEADER_HALF,
-                FaultKind.PARTITION_LEADER_MUTE,
-                FaultKind.PARTITION_LEADER_DEAF,
-                FaultKind.DISK_FULL_LEADER,
-                FaultKind.CLOCK_JUMP_LEADER,
-                FaultKind.SUSPEND_LEADER,
-                FaultKind.SLOW_DISK_LEADER,
-                FaultKind.FAILING_DISK_LEADER,
-                FaultKind.LOSSY_LINKS_LEADER,
-                FaultKind.SLOW_LINKS_LEADER,
-                FaultKind.LATE_LINKS_LEADER));
   }
 
   @Test

@@ -3,21 +3,22 @@ package io.leasehold.jepsen.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.leasehold.harness.ChildProcess;
+import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.jepsen.history.Json;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
 import org.jsoup.nodes.Element;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.opentest4j.TestAbortedException;
 
 /** Tests the report pages by opening their files in Chromium. Skipped if it is not installed. */
 @Tag("tools")
@@ -59,23 +60,16 @@ class BrowserIT {
       command.add("--no-sandbox");
     }
     command.add(directory.toUri() + page);
-    File printed = directory.resolve("printed.html").toFile();
-    File log = directory.resolve("browser.log").toFile();
-    Process browser = start(new ProcessBuilder(command).redirectOutput(printed).redirectError(log));
-    try {
-      assertThat(browser.waitFor(60, TimeUnit.SECONDS)).as("the browser ends").isTrue();
-    } finally {
-      browser.destroyForcibly();
-    }
-    assertThat(log).content().doesNotContain("Uncaught");
-    return Jsoup.parse(printed);
-  }
 
-  private static Process start(ProcessBuilder browser) {
-    try {
-      return browser.start();
-    } catch (IOException e) {
-      throw new TestAbortedException("Skipped: Chromium is not installed", e);
-    }
+    File log = directory.resolve("browser.log").toFile();
+    OptionalPrograms.assume(
+        HostPrograms.works(command.get(0), "--version"), "Chromium is not installed");
+    ChildProcess browser =
+        ChildProcess.start(
+            new ProcessBuilder(command).redirectError(log),
+            Files.createTempFile(directory, "printed", ".html"));
+    browser.awaitExit(Duration.ofSeconds(60));
+    assertThat(log).content().doesNotContain("Uncaught");
+    return Jsoup.parse(browser.output());
   }
 }

@@ -9,6 +9,7 @@ import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.FaultHooks;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.history.Json;
+import io.leasehold.jepsen.history.Reach;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.workload.Workloads;
 import java.io.ByteArrayOutputStream;
@@ -123,10 +124,13 @@ class RunPlanTest {
   }
 
   @Test
-  void renewalAvailabilityIsCheckedOnlyUnderMinorityFaults() {
-    assertThat(RunPlan.of(SPEC).parameters().minorityFaultsOnly()).isTrue();
-    assertThat(RunPlan.of(SPEC.withFaults("restart-all")).parameters().minorityFaultsOnly())
-        .isFalse();
+  void renewalAvailabilityDependsOnFaultsAndSettings() {
+    assertThat(RunPlan.of(SPEC).parameters().reachByFault().values()).containsOnly(Reach.FAILOVER);
+    RunSpec hanging = SPEC.withFaults("hanging-disk-all");
+    assertThat(RunPlan.of(hanging).parameters().reachByFault().values())
+        .containsOnly(Reach.NO_WRITES);
+    assertThat(RunPlan.of(hanging.withCheckpointSeconds(1)).parameters().reachByFault().values())
+        .containsOnly(Reach.UNBOUNDED);
     assertThat(RunPlan.of(SPEC.withFaults("restart-all")).parameters().quorumLossFaults())
         .containsExactlyInAnyOrder("KILL_ALL", "STOP_ALL");
   }

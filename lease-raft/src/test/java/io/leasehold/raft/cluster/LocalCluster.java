@@ -26,6 +26,7 @@ import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.jraft.JraftReplica;
 import io.leasehold.raft.start.RaftMember;
+import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -71,7 +72,6 @@ public final class LocalCluster implements AutoCloseable {
 
   private final Map<String, PeerTls> secured = new ConcurrentHashMap<>();
   private final Map<String, String> twins = new ConcurrentHashMap<>();
-  private final ReservedPorts reserved = new ReservedPorts();
   private final Map<String, Integer> ports = new ConcurrentHashMap<>();
   private final Map<String, RaftMember> running = new ConcurrentHashMap<>();
   private final List<String> fatalLines = new CopyOnWriteArrayList<>();
@@ -87,15 +87,11 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Gives a member that does not exist yet an address, and settings that name all. */
   public void giveAddress(String name) {
-    try {
-      int port = reserved.next();
-      FaultyLink link = new FaultyLink(port);
-      ports.put(name, port);
-      links.put(name, link);
-      addresses.put(name, new PeerAddress("localhost", link.port()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    int port = FreePorts.run(1);
+    FaultyLink link = new FaultyLink(port);
+    ports.put(name, port);
+    links.put(name, link);
+    addresses.put(name, new PeerAddress("localhost", link.port()));
   }
 
   /**
@@ -297,14 +293,10 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Gives the stopped member another port; its advertised address is unchanged. */
   public void move(String name) {
-    try {
-      int port = reserved.next();
-      ports.put(name, port);
-      link(name).pointAt(port);
-      link(name).cut();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    int port = FreePorts.run(1);
+    ports.put(name, port);
+    link(name).pointAt(port);
+    link(name).cut();
   }
 
   /**
@@ -312,16 +304,13 @@ public final class LocalCluster implements AutoCloseable {
    * address. The old address stops responding.
    */
   public PeerAddress moveAway(String name) {
-    try {
-      link(name).close();
-      int port = reserved.next();
-      FaultyLink link = new FaultyLink(port);
-      ports.put(name, port);
-      links.put(name, link);
-      return new PeerAddress("localhost", link.port());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+
+    link(name).close();
+    int port = FreePorts.run(1);
+    FaultyLink link = new FaultyLink(port);
+    ports.put(name, port);
+    links.put(name, link);
+    return new PeerAddress("localhost", link.port());
   }
 
   /** Has the settings of a member name another address of one of the members from now on. */
@@ -345,7 +334,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** As {@link #prepareTwin}, at the member's own address. Only new connections reach the twin. */
   public void prepareTwinAtSameAddress(String label, String name) throws IOException {
-    int port = reserved.next();
+    int port = FreePorts.run(1);
     ports.put(label, port);
     twins.put(label, name);
     link(name).pointAt(port);
@@ -575,6 +564,5 @@ public final class LocalCluster implements AutoCloseable {
   public void close() {
     stopAll();
     links.values().forEach(FaultyLink::close);
-    reserved.close();
   }
 }

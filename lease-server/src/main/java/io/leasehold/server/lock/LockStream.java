@@ -277,6 +277,9 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
     @Override
     public void send(LockStatus.Builder status, long revision) {
+      if (revision > 0) {
+        status.setHeader(context.headers().at(revision));
+      }
       LockStream.this.send(LockResponse.newBuilder().setId(id).setStatus(status));
     }
 

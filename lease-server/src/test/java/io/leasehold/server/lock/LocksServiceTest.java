@@ -104,12 +104,14 @@ class LocksServiceTest {
     Stream waiter = new Stream("n2");
     LockStatus queued = waiter.acquire(own(0).setAttempt(0), State.QUEUED);
     assertThat(queued.getLease()).isPositive();
+    assertThat(queued.getHeader().getRevision()).isEqualTo(queued.getToken());
     assertThat(locks("n2").release(release(held)).getState()).isEqualTo(State.RELEASED);
     assertThat(waiter.expect(State.HELD).getToken())
         .isEqualTo(queued.getToken())
         .isGreaterThan(held.getToken());
     waiter.send(LockRequest.newBuilder().setRelease(release(queued)));
-    waiter.expect(State.RELEASED);
+    assertThat(waiter.expect(State.RELEASED).getHeader().getRevision())
+        .isEqualTo(queued.getToken() + 2);
     await().until(() -> leases() == 0);
     assertThat(entries() - before).isEqualTo(4);
   }

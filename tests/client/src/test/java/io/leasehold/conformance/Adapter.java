@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -36,12 +35,11 @@ final class Adapter implements AutoCloseable {
     }
 
     static boolean hasPython() {
-      return OptionalPrograms.isInstalled(
-          "python3", "-c", "import sys; assert sys.version_info >= (3, 10)");
+      return HostPrograms.works("python3", "-c", "import sys; assert sys.version_info >= (3, 10)");
     }
 
     static boolean hasNode() {
-      return OptionalPrograms.isInstalled("node", "-e", "process.exit(+!Symbol.asyncDispose)");
+      return HostPrograms.works("node", "-e", "process.exit(+!Symbol.asyncDispose)");
     }
 
     /** Returns Java, the installed ones of Python and Node, and that of the property "adapter". */

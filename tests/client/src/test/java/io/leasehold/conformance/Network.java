@@ -2,20 +2,14 @@ package io.leasehold.conformance;
 
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.sockets.HostPort;
+import io.leasehold.sockets.TcpRelay;
 import java.io.Closeable;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Relays one client's connections to the members, and can cut them all. Any thread. */
 final class Network implements Closeable {
@@ -24,8 +18,7 @@ final class Network implements Closeable {
 
   private static final Duration LAST_ANSWER_MAX = Duration.ofSeconds(1);
 
-  private final List<ServerSocket> ports = new ArrayList<>();
-  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final List<TcpRelay> ports = new ArrayList<>();
 
   /** Null while the network is whole; completes with the time of the last request. */
   private volatile CompletableFuture<Long> cut;
@@ -35,18 +28,16 @@ final class Network implements Closeable {
   /** Opens a port for each list of members, whose connections go to these in turn. */
   Network(List<List<MemberProcess>> targets) {
     for (List<MemberProcess> members : targets) {
-      try {
-        ServerSocket port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-        ports.add(port);
-        start(() -> accept(port, members));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      AtomicInteger turn = new AtomicInteger();
+      ports.add(
+          new TcpRelay(
+              new HostPort("127.0.0.1", 0),
+              () -> gateTo(members.get(turn.getAndIncrement() % members.size()))));
     }
   }
 
   String endpoints() {
-    return String.join(",", ports.stream().map(it -> "127.0.0.1:" + it.getLocalPort()).toList());
+    return String.join(",", ports.stream().map(it -> "127.0.0.1:" + it.port()).toList());
   }
 
   MemberProcess lastAsked() {
@@ -59,54 +50,23 @@ final class Network implements Closeable {
     return cut.join();
   }
 
-  void heal() throws IOException {
-    for (Socket socket : sockets) {
-      socket.close();
-    }
+  void heal() {
+    ports.forEach(port -> port.disconnect(gate -> true));
     cut = null;
   }
 
-  private static void start(Runnable task) {
-    Thread thread = new Thread(task, "network");
-    thread.setDaemon(true);
-    thread.start();
-  }
-
-  private void accept(ServerSocket port, List<MemberProcess> members) {
-    for (int turn = 0; !port.isClosed(); turn++) {
-      MemberProcess member = members.get(turn % members.size());
-      try {
-        Socket client = port.accept();
-        Socket server = new Socket();
-        try {
-          server.connect(new InetSocketAddress(port.getInetAddress(), member.clientPort()));
-        } catch (IOException e) {
-          client.close();
-          continue;
-        }
-        start(() -> copy(client, server, () -> passesRequest(member)));
-        start(() -> copy(server, client, this::passesAnswer));
-      } catch (IOException e) {
-        // The port was closed.
+  private TcpRelay.Gate gateTo(MemberProcess member) {
+    return new TcpRelay.Gate() {
+      @Override
+      public HostPort target() {
+        return member.machine().client();
       }
-    }
-  }
 
-  private void copy(Socket from, Socket to, BooleanSupplier passes) {
-    sockets.add(from);
-    try (from;
-        to) {
-      to.setTcpNoDelay(true);
-      byte[] bytes = new byte[1 << 16];
-      for (int count; (count = from.getInputStream().read(bytes)) > 0; ) {
-        if (passes.getAsBoolean()) {
-          to.getOutputStream().write(bytes, 0, count);
-        }
+      @Override
+      public boolean passes(boolean isFromCaller, byte[] bytes, int length) {
+        return length > 0 && (isFromCaller ? passesRequest(member) : passesAnswer());
       }
-    } catch (IOException e) {
-      // One side has gone, and so does the other.
-    }
-    sockets.remove(from);
+    };
   }
 
   private boolean passesRequest(MemberProcess member) {
@@ -126,10 +86,7 @@ final class Network implements Closeable {
   }
 
   @Override
-  public void close() throws IOException {
-    for (ServerSocket port : ports) {
-      port.close();
-    }
-    heal();
+  public void close() {
+    ports.forEach(TcpRelay::close);
   }
 }

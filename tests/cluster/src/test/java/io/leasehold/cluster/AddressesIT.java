@@ -7,10 +7,11 @@ import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.harness.Conditions;
-import io.leasehold.harness.FreePorts;
 import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.Machine;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.Server;
+import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -117,7 +118,8 @@ final class AddressesIT {
             "--listen-metrics-urls",
             "");
     try (MemberProcess member =
-        new MemberProcess(Server.LEASEHOLD, "alone", "127.0.0.1", port, home, "256m", arguments)) {
+        new MemberProcess(Server.LEASEHOLD, Machine.at("alone", "127.0.0.1", port), home)) {
+      member.add(arguments);
       for (int starts = 0; starts < 2; starts++) {
         member.start();
         Conditions.await("the member leads", MAX, () -> member.status().getLeader() != 0);

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.FirstUsers;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import io.leasehold.harness.TlsFixtures;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,8 +33,7 @@ final class GatewayExamplesIT {
   @Test
   void documentedCommandsPrintTheDocumentedOutput() throws Exception {
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("curl", "--version"),
-        "curl is not installed (Debian package curl)");
+        HostPrograms.works("curl", "--version"), "curl is not installed (Debian package curl)");
     try (LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
       run("http://" + cluster.member(0).endpoint(), "");
     }
@@ -44,8 +43,7 @@ final class GatewayExamplesIT {
   @Test
   void documentedCommandsWorkWithTlsAndAuth() throws Exception {
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("curl", "--version"),
-        "curl is not installed (Debian package curl)");
+        HostPrograms.works("curl", "--version"), "curl is not installed (Debian package curl)");
     String files = "--cacert certs/ca.pem --cert certs/billing.pem --key certs/billing.key";
     assertThat(Files.readString(PAGE)).contains("`" + files + "`");
     TlsFixtures tls = new TlsFixtures(home.resolve("certs"));
@@ -76,11 +74,9 @@ final class GatewayExamplesIT {
     assertThat(examples).hasSizeGreaterThanOrEqualTo(COMMANDS_MIN);
     for (PageExample example : examples) {
       String command = example.command().replace(URL, url).replace("curl ", "curl " + options);
-      Process process =
-          new ProcessBuilder("sh", "-c", command)
-              .redirectError(ProcessBuilder.Redirect.INHERIT)
-              .start();
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      ProcessBuilder shell =
+          new ProcessBuilder("sh", "-c", command).redirectError(ProcessBuilder.Redirect.INHERIT);
+      String output = HostPrograms.attempt("", shell).output();
       assertThat(plain(output)).as(command).isEqualTo(plain(example.output()));
     }
   }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
-import io.leasehold.harness.FreePorts;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.HostPrograms.Ended;
-import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.sockets.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,7 +106,7 @@ final class LauncherIT {
     assertThat(run("leasectl", endpoint, trusted, "lease", "list").exitCode()).isNotZero();
     assertThat(run("leasectl", "--endpoints=127.0.0.1:" + basePort, "lease", "list").exitCode())
         .isNotZero();
-    if (OptionalPrograms.isInstalled("etcdctl", "version")) {
+    if (HostPrograms.works("etcdctl", "version")) {
       assertThat(ChildProcess.start(Map.of(), List.of("etcdctl"), files).finish().output())
           .contains("granted with TTL(10s)");
     }

@@ -8,11 +8,12 @@ import io.leasehold.api.v1.ExamineRequest;
 import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.backup.Restore;
 import io.leasehold.harness.Conditions;
-import io.leasehold.harness.FreePorts;
+import io.leasehold.harness.Machine;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.Server;
 import io.leasehold.raft.start.QuorumLossRecovery;
 import io.leasehold.raft.time.SecureRandomSource;
+import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ final class NeighboursIT {
     ClusterGrpc.newBlockingStub(theirs.get(0).channel())
         .memberAdd(MemberAddRequest.newBuilder().addPeerURLs(peerUrl(4)).build());
     MemberProcess added = member("theirs", 4);
-    added.add("--initial-cluster-state", "existing");
+    added.set("--initial-cluster-state", "existing");
     theirs.add(added);
 
     startAt(added, 13);
@@ -120,7 +121,7 @@ final class NeighboursIT {
     ours.get(2).kill();
     resolve("replacement", 21, 12, 13);
     MemberProcess replacement = member("replacement", 3);
-    replacement.add("--replace-member", "true");
+    replacement.set("--replace-member", "true");
     startAt(replacement, 13);
     awaitLog(replacement, "answer for different histories");
 
@@ -174,19 +175,12 @@ final class NeighboursIT {
             "--listen-client-urls=http://127.0.0.1:" + port,
             "--listen-metrics-urls=",
             "--initial-advertise-peer-urls=" + peerUrl(number),
-            "--initial-cluster=" + list,
-            "--listen-peer-urls",
-            "");
+            "--initial-cluster=" + list);
     MemberProcess member =
         new MemberProcess(
-            Server.LEASEHOLD,
-            "n" + number,
-            "127.0.0.1",
-            port,
-            home.resolve(cluster),
-            "256m",
-            flags);
-    member.resolveBy(home.resolve(cluster).resolve("hosts"));
+            Server.LEASEHOLD, Machine.at("n" + number, "127.0.0.1", port), home.resolve(cluster));
+    member.add(flags);
+    member.jvmOptions().add("-Djdk.net.hosts.file=" + home.resolve(cluster).resolve("hosts"));
     started.add(member);
     return member;
   }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
-import io.leasehold.harness.FreePorts;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.HostPrograms.Ended;
@@ -13,6 +12,7 @@ import io.leasehold.harness.LogEnd;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -56,7 +56,7 @@ final class PatroniIT {
   @Test
   void thereIsOnePrimaryThroughSwitchoverAndFailover() throws Exception {
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("patroni", "--version") && Files.isDirectory(POSTGRESQL),
+        HostPrograms.works("patroni", "--version") && Files.isDirectory(POSTGRESQL),
         "Patroni or PostgreSQL is not installed (Debian packages patroni, python3-etcd,"
             + " postgresql)");
     // PostgreSQL runs as a different user, which cannot access the other directory.

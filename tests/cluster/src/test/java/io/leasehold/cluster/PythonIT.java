@@ -21,7 +21,7 @@ final class PythonIT extends OnEachServer {
   @WithTools
   void leaseLockTransactionAndWatchWork() throws Exception {
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled(PYTHON, "-c", "import etcd3"),
+        HostPrograms.works(PYTHON, "-c", "import etcd3"),
         "python-etcd3 is not installed (Debian package python3-etcd3)");
     Path script = home.resolve("etcd3_smoke.py");
     if (Files.notExists(script)) {
@@ -32,7 +32,7 @@ final class PythonIT extends OnEachServer {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String output =
           HostPrograms.run(
-              60, PYTHON, script.toString(), "127.0.0.1", Integer.toString(member.clientPort()));
+              PYTHON, script.toString(), "127.0.0.1", Integer.toString(member.clientPort()));
       assertThat(output).isEqualTo("lease\nlock\ntransaction\nwatch\n");
     }
   }

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Etcdctl;
-import io.leasehold.harness.FreePorts;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -36,7 +37,7 @@ final class TraefikIT {
   void takesNewRoutesWhileItsTokensExpireAndTheMembersRestart() {
     Etcdctl.assumeInstalled();
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("traefik", "version"),
+        HostPrograms.works("traefik", "version"),
         "traefik is not installed (conda-forge package traefik)");
     try (LoopbackCluster cluster =
         LoopbackCluster.start(home, "--auth-token-ttl", "20", "--bcrypt-cost", "4")) {

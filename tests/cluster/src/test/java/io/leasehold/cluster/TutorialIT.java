@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Distribution;
-import io.leasehold.harness.FreePorts;
+import io.leasehold.sockets.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.leasehold.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HostPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,17 +26,17 @@ final class ArchiveIT {
 
   @TempDir Path directory;
 
-  private Shell.Result run(String script, String... arguments) {
+  private String run(String script, String... arguments) {
     Path home = directory.resolve("leasehold-" + Packages.VERSION);
     List<String> command =
         Stream.concat(Stream.of("./" + script), Arrays.stream(arguments)).toList();
-    return Shell.run(home, Map.of("HOME", directory.toString()), command);
+    return HostPrograms.run(home, Map.of("HOME", directory.toString()), command).stripTrailing();
   }
 
   private Path unpack(String architecture) {
     Path archive = Packages.archive(architecture);
     Packages.assume(archive);
-    Shell.run("tar", "-xf", archive.toString(), "-C", directory.toString());
+    HostPrograms.run("tar", "-xf", archive.toString(), "-C", directory.toString());
     return directory.resolve("leasehold-" + Packages.VERSION);
   }
 
@@ -43,9 +44,9 @@ final class ArchiveIT {
   void theArchiveOfAnotherPlatformSaysSo() {
     Path home = unpack(Packages.ARCHITECTURE.equals("amd64") ? "arm64" : "amd64");
     for (String script : List.of("./leasehold", "./leasehold-server", "./leasectl")) {
-      Shell.Result result = Shell.tryToRun(home, Map.of(), List.of(script, "status"));
-      assertThat(result.text()).contains("this package is for Linux", "but this machine is");
-      assertThat(result.code()).isOne();
+      HostPrograms.Ended result = HostPrograms.attempt(home, Map.of(), List.of(script, "status"));
+      assertThat(result.output()).contains("this package is for Linux", "but this machine is");
+      assertThat(result.exitCode()).isOne();
     }
   }
 
@@ -55,10 +56,10 @@ final class ArchiveIT {
     unpack(isForAllPlatforms ? "all" : Packages.ARCHITECTURE);
     String endpoint = "--endpoints=127.0.0.1:" + BASE_PORT;
     try {
-      assertThat(run("leasehold", "up", "--base-port", "" + BASE_PORT).text())
+      assertThat(run("leasehold", "up", "--base-port", "" + BASE_PORT))
           .contains("3 members", "every member says that it is gone");
-      assertThat(run("leasectl", endpoint, "lease", "grant", "10").text()).contains("granted");
-      assertThat(run("leasehold", "status").text()).contains("ready");
+      assertThat(run("leasectl", endpoint, "lease", "grant", "10")).contains("granted");
+      assertThat(run("leasehold", "status")).contains("ready");
     } finally {
       run("leasehold", "down");
       // Waits for the archive that leasectl makes in the background, among the files to delete.
@@ -67,7 +68,7 @@ final class ArchiveIT {
     }
     // Where a user's data is, not among the programs.
     assertThat(directory.resolve(".leasehold/n1")).isDirectory();
-    assertThat(run("leasehold-server", "--version").text()).contains(Packages.VERSION);
+    assertThat(run("leasehold-server", "--version")).contains(Packages.VERSION);
   }
 
   @Test

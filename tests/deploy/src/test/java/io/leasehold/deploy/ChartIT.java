@@ -220,6 +220,13 @@ final class ChartIT {
         () -> {
           JsonNode set = kubelet.get(SET);
           JsonNode status = set.path("status");
+          if (status.path("availableReplicas").asInt() >= members) {
+            // Ends the controller's pause after a rejection by the guard, as deployment.md says.
+            kubelet.send(
+                "PATCH",
+                SET,
+                "{\"metadata\": {\"annotations\": {\"retry\": \"" + Instant.now() + "\"}}}");
+          }
           return status.path("observedGeneration").equals(set.at("/metadata/generation"))
               && List.of("replicas", "updatedReplicas", "readyReplicas").stream()
                   .allMatch(count -> status.path(count).asInt() == members);

@@ -4,10 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.command.CreateContainerResponse;
 import com.github.dockerjava.api.model.HostConfig;
+import com.google.protobuf.ByteString;
+import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.harness.BulkGrants;
+import io.leasehold.harness.Compose;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.RenewalLoad;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the Compose cluster under container faults. Leases are renewed from the host, unless a test
@@ -40,12 +47,11 @@ final class ContainersIT {
   /** The promise is 300 ms; a machine that is shared with the test is allowed three times that. */
   private static final long HANDOVER_MILLIS_MAX = 900;
 
-  private Compose cluster;
+  private ComposeCluster cluster;
 
   @BeforeAll
-  void start() {
-    Compose.assumeUsable();
-    cluster = Compose.start("docker-compose.yml", 3);
+  void start(@TempDir Path home) {
+    cluster = new ComposeCluster(home);
   }
 
   @AfterAll
@@ -63,18 +69,18 @@ final class ContainersIT {
   @Test
   void killedLeadersContainerEndsNoRenewedLeaseAndNoneEarly() {
     try (RenewalLoad load = load()) {
-      ComposeMember killed = cluster.leader();
+      MemberProcess killed = cluster.leader();
       long grantedNanos = System.nanoTime();
-      long idle = cluster.without(killed).get(0).grant(TTL.toSeconds());
+      long idle = cluster.othersThan(killed).get(0).grant(0, TTL.toSeconds()).getID();
       long grantAnsweredNanos = System.nanoTime();
       killed.kill();
       awaitAnswers(load, 5L * LEASES);
 
-      ComposeMember other = cluster.without(killed).get(0);
+      MemberProcess other = cluster.othersThan(killed).get(0);
       Conditions.await(
           "the lease that nobody renews ends",
           TTL.multipliedBy(3),
-          () -> other.remainingSeconds(idle) == -1);
+          () -> LoopbackCluster.remainingSeconds(other, idle) == -1);
       double lived = (System.nanoTime() - grantedNanos) / 1e9;
       killed.start();
       cluster.awaitReady();
@@ -93,11 +99,11 @@ final class ContainersIT {
 
   @Test
   void pausedLeadersContainerEndsNoLeaseRenewedThroughTheOthers() {
-    ComposeMember paused = cluster.leader();
-    try (RenewalLoad load = load(cluster.without(paused))) {
-      paused.pause();
+    MemberProcess paused = cluster.leader();
+    try (RenewalLoad load = load(cluster.othersThan(paused))) {
+      paused.freeze();
       Conditions.letPass(FAULT);
-      paused.unpause();
+      paused.thaw();
       // Long enough for a deposed leader that goes on by its old deadlines to do harm.
       Conditions.letPass(TTL.plusSeconds(2));
       cluster.awaitReady();
@@ -113,12 +119,12 @@ final class ContainersIT {
 
   @Test
   void leaderWithoutNetworkEndsNoLeaseRenewedThroughTheOthersAndComesBack() {
-    ComposeMember cut = cluster.leader();
-    try (RenewalLoad load = load(cluster.without(cut))) {
-      cut.disconnect(cluster.network());
+    MemberProcess cut = cluster.leader();
+    try (RenewalLoad load = load(cluster.othersThan(cut))) {
+      cluster.compose.detach(cut.name());
       Conditions.letPass(FAULT);
       awaitAnswers(load, LEASES);
-      cut.connect(cluster.network());
+      cluster.compose.attach(cut.name());
       long startNanos = System.nanoTime();
       cluster.awaitReady();
       double rejoinSeconds = (System.nanoTime() - startNanos) / 1e9;
@@ -136,13 +142,13 @@ final class ContainersIT {
   @Test
   void leaderThatIsStoppedHandsItsLeadershipOver() {
     try (RenewalLoad load = load()) {
-      ComposeMember stopped = cluster.leader();
+      MemberProcess stopped = cluster.leader();
       load.resetFigures();
-      stopped.stop();
+      int exitCode = stopped.stop();
       long pauseMillis = load.longestPauseMillis();
       awaitAnswers(load, LEASES);
       pauseMillis = Math.max(pauseMillis, load.longestPauseMillis());
-      long exitCode = stopped.exitCode();
+
       stopped.start();
       cluster.awaitReady();
 
@@ -159,7 +165,7 @@ final class ContainersIT {
   @Test
   void memberThatLostItsVolumeIsReplacedWithoutLosingLeases() {
     try (RenewalLoad load = load()) {
-      ComposeMember lost = cluster.leader();
+      MemberProcess lost = cluster.leader();
       removeWithVolume(lost);
       awaitAnswers(load, LEASES);
       replace(lost);
@@ -175,24 +181,23 @@ final class ContainersIT {
 
   @Test
   void containerThatComesBackWithAnotherAddressRejoins() {
-    ComposeMember moved = cluster.without(cluster.leader()).get(0);
+    MemberProcess moved = cluster.othersThan(cluster.leader()).get(0);
     List<String> squatters = new ArrayList<>();
-    try (RenewalLoad load = load(cluster.without(moved))) {
-      String before = moved.address();
+    try (RenewalLoad load = load(cluster.othersThan(moved))) {
+      String before = address(moved);
       moved.stop();
-      moved.remove();
+      cluster.compose.remove(moved.name());
       // The engine would reuse the free address, so another container takes it first.
       CreateContainerResponse squatter =
-          ComposeMember.docker()
+          Compose.docker()
               .createContainerCmd(Compose.IMAGE)
               .withEntrypoint("sleep", "600")
-              .withHostConfig(HostConfig.newHostConfig().withNetworkMode(cluster.network()))
+              .withHostConfig(HostConfig.newHostConfig().withNetworkMode(cluster.compose.network()))
               .exec();
       squatters.add(squatter.getId());
-      ComposeMember.docker().startContainerCmd(squatter.getId()).exec();
+      Compose.docker().startContainerCmd(squatter.getId()).exec();
 
-      cluster.run(Map.of(), "up", "-d", "--no-build", moved.name());
-      moved.cameBack();
+      moved.start();
       long startNanos = System.nanoTime();
       cluster.awaitReady();
       long appliedByLeader = cluster.leader().status().getRaftAppliedIndex();
@@ -204,27 +209,47 @@ final class ContainersIT {
 
       System.out.printf(
           "Container moved from %s to %s: caught up after %.1f s, leases ended: %d%n",
-          before, moved.address(), rejoinSeconds, load.ended().size());
-      assertThat(moved.address()).isNotEqualTo(before);
+          before, address(moved), rejoinSeconds, load.ended().size());
+      assertThat(address(moved)).isNotEqualTo(before);
       assertThat(load.ended()).isEmpty();
     } finally {
-      squatters.forEach(id -> ComposeMember.docker().removeContainerCmd(id).withForce(true).exec());
+      squatters.forEach(id -> Compose.docker().removeContainerCmd(id).withForce(true).exec());
     }
   }
 
-  private void removeWithVolume(ComposeMember lost) {
+  private String address(MemberProcess member) {
+    return cluster
+        .compose
+        .inspect(member.name())
+        .getNetworkSettings()
+        .getNetworks()
+        .get(cluster.compose.network())
+        .getIpAddress();
+  }
+
+  private static List<KeyValue> clientsKeys(MemberProcess member) {
+    return member
+        .keys()
+        .range(
+            RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("container/"))
+                .setRangeEnd(ByteString.copyFromUtf8("container0"))
+                .build())
+        .getKvsList();
+  }
+
+  private void removeWithVolume(MemberProcess lost) {
     lost.kill();
-    lost.remove();
-    ComposeMember.docker().removeVolumeCmd(cluster.volume(lost)).exec();
+    lost.wipe();
   }
 
   /** Brings a member back that has nothing left, by the recipe of the operations guide. */
-  private void replace(ComposeMember lost) {
-    cluster.run(Map.of("LEASEHOLD_REPLACE_MEMBER", "true"), "up", "-d", "--no-build", lost.name());
-    lost.cameBack();
+  private void replace(MemberProcess lost) {
+    lost.start("--replace-member=true");
     cluster.awaitReady();
     // Without the flag from now on.
-    cluster.run(Map.of(), "up", "-d", "--no-build", lost.name());
+    lost.stop();
+    lost.start();
     cluster.awaitReady();
   }
 
@@ -247,10 +272,10 @@ final class ContainersIT {
           Duration.ofSeconds(60),
           () -> clients.printed().containsAll(List.of("candidate", "holds the lock")));
       List<String> printed = clients.printed();
-      List<KeyValue> held = cluster.leader().keys("container/");
+      List<KeyValue> held = clientsKeys(cluster.leader());
       assertThat(held).hasSize(2).allMatch(key -> key.getLease() != 0);
 
-      Map<String, Consumer<ComposeMember>> faults = new LinkedHashMap<>();
+      Map<String, Consumer<MemberProcess>> faults = new LinkedHashMap<>();
       faults.put("killed", this::killAndStart);
       faults.put("paused", this::pauseForAWhile);
       faults.put("cut off", this::cutOffForAWhile);
@@ -261,11 +286,11 @@ final class ContainersIT {
             cluster.awaitReady();
             // A client that lost its lease would have noticed by now.
             Conditions.letPass(TTL);
-            ComposeMember leader = cluster.leader();
-            assertThat(leader.keys("container/")).as("leader %s", name).isEqualTo(held);
+            MemberProcess leader = cluster.leader();
+            assertThat(clientsKeys(leader)).as("leader %s", name).isEqualTo(held);
             assertThat(held)
                 .as("leader %s", name)
-                .allMatch(key -> leader.remainingSeconds(key.getLease()) > 0);
+                .allMatch(key -> LoopbackCluster.remainingSeconds(leader, key.getLease()) > 0);
             assertThat(clients.printed()).as("leader %s", name).isEqualTo(printed);
             assertThat(clients.isRunning()).as("leader %s", name).isTrue();
           });
@@ -275,25 +300,25 @@ final class ContainersIT {
     }
   }
 
-  private void killAndStart(ComposeMember leader) {
+  private void killAndStart(MemberProcess leader) {
     leader.kill();
     Conditions.letPass(FAULT);
     leader.start();
   }
 
-  private void pauseForAWhile(ComposeMember leader) {
-    leader.pause();
+  private void pauseForAWhile(MemberProcess leader) {
+    leader.freeze();
     Conditions.letPass(FAULT);
-    leader.unpause();
+    leader.thaw();
   }
 
-  private void cutOffForAWhile(ComposeMember leader) {
-    leader.disconnect(cluster.network());
+  private void cutOffForAWhile(MemberProcess leader) {
+    cluster.compose.detach(leader.name());
     Conditions.letPass(FAULT);
-    leader.connect(cluster.network());
+    cluster.compose.attach(leader.name());
   }
 
-  private void loseVolumeAndReplace(ComposeMember leader) {
+  private void loseVolumeAndReplace(MemberProcess leader) {
     removeWithVolume(leader);
     Conditions.letPass(FAULT);
     replace(leader);
@@ -301,9 +326,8 @@ final class ContainersIT {
 
   @Test
   void leasectlInAMembersContainerNeedsNoFlagsAndPrintsOnlyItsResult() {
-    for (ComposeMember member : cluster.members()) {
-      String printed =
-          cluster.run(Map.of(), "exec", "-T", member.name(), "leasectl", "lease", "grant", "10");
+    for (MemberProcess member : cluster.members()) {
+      String printed = cluster.compose.execute(member.name(), "leasectl lease grant 10");
       assertThat(printed.lines())
           .singleElement()
           .asString()
@@ -315,12 +339,15 @@ final class ContainersIT {
   @Test
   void startedContainerGrantsLeases() {
     List<String> seconds = new ArrayList<>();
-    for (ComposeMember started : cluster.members()) {
+    for (MemberProcess started : cluster.members()) {
       started.stop();
       long startNanos = System.nanoTime();
       started.start();
       Conditions.await(
-          "the first grant", Duration.ofSeconds(60), () -> started.grant(TTL.toSeconds()) != 0);
+          "the first grant",
+          Duration.ofSeconds(60),
+          () ->
+              started.status().getLeader() != 0 && started.grant(0, TTL.toSeconds()).getID() != 0);
       seconds.add(String.format("%.1f s", (System.nanoTime() - startNanos) / 1e9));
       cluster.awaitReady();
     }
@@ -335,7 +362,7 @@ final class ContainersIT {
   }
 
   /** Returns a load of leases that are all being renewed already. */
-  private static RenewalLoad load(List<ComposeMember> through) {
+  private static RenewalLoad load(List<MemberProcess> through) {
     RenewalLoad load = new RenewalLoad(through, TTL, INTERVAL);
     List<Long> leases = BulkGrants.many(through, LEASES, TTL.toSeconds(), 32, load::add);
     assertThat(leases).hasSize(LEASES);

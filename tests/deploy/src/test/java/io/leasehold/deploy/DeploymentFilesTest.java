@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.leasehold.harness.Compose;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -36,7 +38,7 @@ final class DeploymentFilesTest {
     assertThat(tested).isEqualTo(alerts());
 
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("promtool", "--version"),
+        HostPrograms.works("promtool", "--version"),
         "no promtool (Debian: apt install prometheus) to run the alerts' tests with");
     assertThat(output("deploy/prometheus", "promtool", "test", "rules", "alerts.test.yml"))
         .contains("SUCCESS");
@@ -130,7 +132,7 @@ final class DeploymentFilesTest {
   @Test
   void unitFilePassesSystemdVerification(@TempDir Path directory) throws Exception {
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("systemd-analyze", "--version"), "no systemd-analyze to ask");
+        HostPrograms.works("systemd-analyze", "--version"), "no systemd-analyze to ask");
     // It looks for the program that the unit starts, which is here as well.
     Path unit = directory.resolve("leasehold.service");
     Files.writeString(
@@ -159,17 +161,8 @@ final class DeploymentFilesTest {
     }
   }
 
-  /** Runs a program that has to end well, and returns what it said. */
-  private static String output(String directory, String... command)
-      throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(command)
-            .directory(SourceTree.path(directory).toFile())
-            .redirectErrorStream(true)
-            .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
-    return said;
+  private static String output(String directory, String... command) {
+    return HostPrograms.run(SourceTree.path(directory), Map.of(), List.of(command));
   }
 
   /** Of {@code address:published:target}. */

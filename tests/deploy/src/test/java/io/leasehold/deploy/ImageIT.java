@@ -2,6 +2,7 @@ package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,19 +27,19 @@ final class ImageIT {
   private static String buildah(String... arguments) {
     List<String> command = new ArrayList<>(List.of("buildah"));
     command.addAll(List.of(arguments));
-    return Shell.run(Path.of("/"), Map.of("BUILDAH_ISOLATION", "chroot"), command).text();
+    return HostPrograms.run(Path.of("/"), Map.of("BUILDAH_ISOLATION", "chroot"), command);
   }
 
   @Test
   void aMemberServesFromTheImageAndIsHealthy() throws Exception {
     OptionalPrograms.assume(
         "root".equals(System.getProperty("user.name"))
-            && OptionalPrograms.isInstalled("buildah", "--version"),
+            && HostPrograms.works("buildah", "--version"),
         "running an image without an engine takes root and buildah (Debian: apt install buildah)");
     Packages.assume(Packages.image());
     // buildah reads the archive uncompressed.
     Path archive = directory.resolve("image.tar");
-    Shell.run("sh", "-c", "gzip -dc '" + Packages.image() + "' >'" + archive + "'");
+    HostPrograms.run("sh", "-c", "gzip -dc '" + Packages.image() + "' >'" + archive + "'");
     String container = "leasehold-image-it";
     buildah("from", "--quiet", "--name=" + container, "docker-archive:" + archive);
     try {

@@ -3,6 +3,7 @@ package io.leasehold.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -74,7 +75,7 @@ final class InBackgroundTest {
   private void start(String limit) throws IOException {
     Path java = program("java", "touch checked; echo '    " + limit + "' >&2");
     String script = SourceTree.path("deploy/scripts/in-background").toString();
-    Shell.run(
+    HostPrograms.run(
         directory,
         Map.of("PATH", directory + ":" + System.getenv("PATH")),
         List.of("sh", script, "" + java, "" + directory, "" + member.pid(), "sh", "-c", TRAINING));

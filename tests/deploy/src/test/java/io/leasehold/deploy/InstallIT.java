@@ -53,13 +53,13 @@ final class InstallIT {
   }
 
   /** Runs the same on all machines at once. */
-  private List<Shell.Result> onAll(Function<Machine, Shell.Result> action) throws Exception {
+  private List<String> onAll(Function<Machine, String> action) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(machines.all().size());
     try {
-      List<Future<Shell.Result>> results =
+      List<Future<String>> results =
           machines.all().stream().map(one -> threads.submit(() -> action.apply(one))).toList();
-      List<Shell.Result> ended = new ArrayList<>();
-      for (Future<Shell.Result> result : results) {
+      List<String> ended = new ArrayList<>();
+      for (Future<String> result : results) {
         ended.add(result.get());
       }
       return ended;
@@ -80,7 +80,7 @@ final class InstallIT {
   }
 
   /** Does what the page says on a machine, and waits until its member serves. */
-  private Shell.Result install(Machine machine) {
+  private String install(Machine machine) {
     List<String> script = new ArrayList<>();
     script.add("cat >>/etc/hosts <<END");
     machines.all().forEach(one -> script.add(one.address() + " " + one.name() + ".example"));
@@ -105,7 +105,8 @@ final class InstallIT {
     String boot = "systemctl stop multi-user.target; systemctl start multi-user.target";
 
     machine.run(boot);
-    assertThat(machine.tryToRun("systemctl is-active leasehold").text()).isEqualTo("inactive");
+    assertThat(machine.tryToRun("systemctl is-active leasehold").output().strip())
+        .isEqualTo("inactive");
 
     machine.run("systemctl start leasehold; leasectl --command-timeout 300s lease grant 10");
     machine.run("systemctl stop leasehold; " + boot + "; systemctl is-active leasehold");
@@ -119,11 +120,10 @@ final class InstallIT {
       machine.put(Packages.debian());
     }
     assertThat(onAll(this::install))
-        .allSatisfy(result -> assertThat(result.text()).contains("granted with TTL(10s)"));
-    assertThat(machine(2).run("leasectl " + ENDPOINTS + " member list").text().lines()).hasSize(3);
-    assertThat(machine(1).run("stat -c '%U %a' /var/lib/leasehold").text())
-        .isEqualTo("leasehold 700");
-    assertThat(machine(1).run("systemctl is-enabled leasehold").text()).isEqualTo("enabled");
+        .allSatisfy(result -> assertThat(result).contains("granted with TTL(10s)"));
+    assertThat(machine(2).run("leasectl " + ENDPOINTS + " member list").lines()).hasSize(3);
+    assertThat(machine(1).run("stat -c '%U %a' /var/lib/leasehold")).isEqualTo("leasehold 700");
+    assertThat(machine(1).run("systemctl is-enabled leasehold")).isEqualTo("enabled");
   }
 
   @Test
@@ -132,27 +132,30 @@ final class InstallIT {
     machine(1).run("leasectl " + ENDPOINTS + " put kept value");
     // Valid for systemd, but not for a shell.
     machine(1).run("echo 'LEASEHOLD_JAVA_OPTS=-Xms64m -Xmx1g' >>/etc/default/leasehold");
-    assertThat(machine(1).run("stat -c %a /etc/default/leasehold").text()).isEqualTo("600");
+    assertThat(machine(1).run("stat -c %a /etc/default/leasehold")).isEqualTo("600");
     Path newer = Packages.newer(directory, "1000.0.1");
     for (Machine machine : machines.all()) {
       machine.put(newer);
     }
-    List<Shell.Result> upgrades = onAll(machine -> machine.run("dpkg -i " + newer.getFileName()));
+    String timed =
+        "dpkg -i %s 2>&1 | while read -r line; do echo $(date +%%s%%N) \"$line\"; done"
+            .formatted(newer.getFileName());
+    List<String> upgrades = onAll(machine -> machine.run("bash -o pipefail -c '" + timed + "'"));
     for (int i = 0; i < upgrades.size(); i++) {
       for (int j = 0; j < upgrades.size(); j++) {
         if (i != j) {
-          long startNanos = upgrades.get(i).nanosOf("restarting n" + (i + 1));
-          long otherStartNanos = upgrades.get(j).nanosOf("restarting n" + (j + 1));
-          long otherEndNanos = upgrades.get(j).nanosOf("n" + (j + 1) + " serves");
+          long startNanos = nanosOf(upgrades.get(i), "restarting n" + (i + 1));
+          long otherStartNanos = nanosOf(upgrades.get(j), "restarting n" + (j + 1));
+          long otherEndNanos = nanosOf(upgrades.get(j), "n" + (j + 1) + " serves");
           assertThat(startNanos - otherStartNanos > 0 && startNanos - otherEndNanos < 0)
               .as("n%d restarted while n%d did", i + 1, j + 1)
               .isFalse();
         }
       }
     }
-    assertThat(machine(3).run("leasectl " + ENDPOINTS + " get kept --print-value-only").text())
+    assertThat(machine(3).run("leasectl " + ENDPOINTS + " get kept --print-value-only"))
         .isEqualTo("value");
-    assertThat(machine(1).run("ls /usr/lib/leasehold/app").text())
+    assertThat(machine(1).run("ls /usr/lib/leasehold/app"))
         .contains("1000.0.1.jar")
         .doesNotContain(Packages.VERSION + ".jar");
   }
@@ -161,20 +164,18 @@ final class InstallIT {
   @Order(3)
   void aMemberWhoseJavaIsUpgradedRestarts() {
     Machine machine = machine(2);
-    String former = machine.run(MAIN_PID).text();
+    String former = machine.run(MAIN_PID);
     // Simulates a JRE upgrade, which replaces the running file.
     assertThat(
-            machine
-                .run(
-                    """
+            machine.run(
+                """
                     cd /usr/lib/jvm/java-17-openjdk-amd64/bin
                     cp java new
                     mv new java
                     dpkg-trigger --by-package=openjdk-17-jre-headless /usr/lib/jvm
-                    dpkg --triggers-only --pending""")
-                .text())
+                    dpkg --triggers-only --pending"""))
         .contains("n2 serves");
-    assertThat(machine.run(MAIN_PID).text()).isNotEqualTo(former);
+    assertThat(machine.run(MAIN_PID)).isNotEqualTo(former);
   }
 
   @Test
@@ -183,22 +184,21 @@ final class InstallIT {
     Path newer = Packages.newer(directory, "1000.0.2");
     Machine upgraded = machine(1);
     upgraded.put(newer);
-    String former = upgraded.run(MAIN_PID).text();
+    String former = upgraded.run(MAIN_PID);
     machine(3).run("systemctl stop leasehold");
 
-    assertThat(upgraded.run("dpkg -i " + newer.getFileName()).text())
+    assertThat(upgraded.run("dpkg -i " + newer.getFileName()))
         .contains("member n3 does not serve", "the former process runs on", "leasehold-restart");
-    assertThat(upgraded.run(MAIN_PID).text()).isEqualTo(former);
+    assertThat(upgraded.run(MAIN_PID)).isEqualTo(former);
     // Its jars are gone, and it serves: only with it there is a majority.
-    assertThat(machine(2).run("leasectl " + ENDPOINTS + " lease grant 10").text())
-        .contains("granted");
-    assertThat(upgraded.tryToRun("leasehold-restart").code()).isEqualTo(3);
+    assertThat(machine(2).run("leasectl " + ENDPOINTS + " lease grant 10")).contains("granted");
+    assertThat(upgraded.tryToRun("leasehold-restart").exitCode()).isEqualTo(3);
 
     machine(3).run("systemctl start leasehold");
     machine(3).run("leasectl --endpoints 10.0.0.3:2379 --command-timeout 60s get kept");
-    assertThat(upgraded.run("leasehold-restart").text()).contains("n1 serves");
-    assertThat(upgraded.run(MAIN_PID).text()).isNotEqualTo(former);
-    assertThat(upgraded.run("journalctl -u leasehold").text())
+    assertThat(upgraded.run("leasehold-restart")).contains("n1 serves");
+    assertThat(upgraded.run(MAIN_PID)).isNotEqualTo(former);
+    assertThat(upgraded.run("journalctl -u leasehold"))
         .doesNotContain("Failed with result", "NoClassDefFoundError");
   }
 
@@ -207,9 +207,16 @@ final class InstallIT {
   void removalLeavesTheData() {
     Machine machine = machine(2);
     machine.run("dpkg --purge leasehold");
-    assertThat(machine.run("ls /var/lib/leasehold/member").text()).contains("cluster.properties");
-    assertThat(machine.tryToRun("systemctl is-active leasehold").code()).isNotZero();
-    assertThat(machine.tryToRun("ls /etc/leasehold /usr/lib/leasehold").code()).isNotZero();
-    assertThat(machine(1).run("leasectl " + ENDPOINTS + " get kept").text()).contains("value");
+    assertThat(machine.run("ls /var/lib/leasehold/member")).contains("cluster.properties");
+    assertThat(machine.tryToRun("systemctl is-active leasehold").exitCode()).isNotZero();
+    assertThat(machine.tryToRun("ls /etc/leasehold /usr/lib/leasehold").exitCode()).isNotZero();
+    assertThat(machine(1).run("leasectl " + ENDPOINTS + " get kept")).contains("value");
+  }
+
+  /** Returns the time before the first line with a text. */
+  private static long nanosOf(String output, String text) {
+    assertThat(output).contains(text);
+    String line = output.lines().filter(each -> each.contains(text)).findFirst().orElseThrow();
+    return Long.parseLong(line.substring(0, line.indexOf(' ')));
   }
 }

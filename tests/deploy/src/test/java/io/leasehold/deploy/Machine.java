@@ -1,6 +1,7 @@
 package io.leasehold.deploy;
 
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ final class Machine implements AutoCloseable {
     Path written = Files.createDirectory(directory.resolve("written"));
     Path work = Files.createDirectory(directory.resolve("work"));
     String layers = "lowerdir=" + debian + ",upperdir=" + written + ",workdir=" + work;
-    Shell.run("mount", "-t", "overlay", "overlay", "-o", layers, root.toString());
+    HostPrograms.run("mount", "-t", "overlay", "overlay", "-o", layers, root.toString());
     connect(network);
     container =
         new ProcessBuilder(
@@ -47,15 +48,15 @@ final class Machine implements AutoCloseable {
   }
 
   private void connect(String network) {
-    Shell.run("ip", "netns", "add", namespace);
+    HostPrograms.run("ip", "netns", "add", namespace);
     String port = "port" + number;
-    Shell.run(
+    HostPrograms.run(
         "ip", "-n", network, "link", "add", port, "type", "veth", "peer", "name", "eth0", "netns",
         namespace);
-    Shell.run("ip", "-n", network, "link", "set", port, "master", "bridge", "up");
-    Shell.run("ip", "-n", namespace, "address", "add", address() + "/24", "dev", "eth0");
-    Shell.run("ip", "-n", namespace, "link", "set", "eth0", "up");
-    Shell.run("ip", "-n", namespace, "link", "set", "lo", "up");
+    HostPrograms.run("ip", "-n", network, "link", "set", port, "master", "bridge", "up");
+    HostPrograms.run("ip", "-n", namespace, "address", "add", address() + "/24", "dev", "eth0");
+    HostPrograms.run("ip", "-n", namespace, "link", "set", "eth0", "up");
+    HostPrograms.run("ip", "-n", namespace, "link", "set", "lo", "up");
   }
 
   String name() {
@@ -70,7 +71,7 @@ final class Machine implements AutoCloseable {
     Conditions.await(
         name() + " has booted",
         BOOT_MAX,
-        () -> tryToRun("systemctl is-system-running").text().contains("running"));
+        () -> tryToRun("systemctl is-system-running").output().strip().contains("running"));
   }
 
   /** Copies a file to where scripts are run. */
@@ -79,23 +80,23 @@ final class Machine implements AutoCloseable {
   }
 
   /** Runs a shell script that has to end well. */
-  Shell.Result run(String script) {
-    Shell.Result result = tryToRun(script);
-    if (result.code() != 0) {
+  String run(String script) {
+    HostPrograms.Ended result = tryToRun(script);
+    if (result.exitCode() != 0) {
       throw new AssertionError(
-          name() + " ended with " + result.code() + ":\n" + script + "\n" + result.text());
+          name() + " ended with " + result.exitCode() + ":\n" + script + "\n" + result.output());
     }
-    return result;
+    return result.output().stripTrailing();
   }
 
-  Shell.Result tryToRun(String script) {
+  HostPrograms.Ended tryToRun(String script) {
     long init =
         container
             .children()
             .findFirst()
             .orElseThrow(() -> new AssertionError(name() + " does not run"))
             .pid();
-    return Shell.tryToRun(
+    return HostPrograms.attempt(
         Path.of("/"),
         Map.of(),
         List.of(
@@ -123,7 +124,7 @@ final class Machine implements AutoCloseable {
     }
     for (List<String> command :
         List.of(List.of("umount", root.toString()), List.of("ip", "netns", "del", namespace))) {
-      var unused = Shell.tryToRun(Path.of("/"), Map.of(), command);
+      var unused = HostPrograms.attempt(Path.of("/"), Map.of(), command);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.deploy;
 
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ final class Machines implements AutoCloseable {
             List.of("ip", "-V"),
             List.of("nsenter", "--version"))) {
       OptionalPrograms.assume(
-          OptionalPrograms.isInstalled(program.get(0), program.get(1)),
+          HostPrograms.works(program.get(0), program.get(1)),
           "no " + program.get(0) + " (Debian: debootstrap, systemd-container, iproute2)");
     }
   }
@@ -49,9 +50,9 @@ final class Machines implements AutoCloseable {
 
   private void bootAll(Path directory, int count) throws IOException {
     Path debian = debian();
-    Shell.run("ip", "netns", "add", network);
-    Shell.run("ip", "-n", network, "link", "add", "bridge", "type", "bridge");
-    Shell.run("ip", "-n", network, "link", "set", "bridge", "up");
+    HostPrograms.run("ip", "netns", "add", network);
+    HostPrograms.run("ip", "-n", network, "link", "add", "bridge", "type", "bridge");
+    HostPrograms.run("ip", "-n", network, "link", "set", "bridge", "up");
     for (int i = 1; i <= count; i++) {
       machines.add(
           new Machine(network, i, debian, Files.createDirectory(directory.resolve("" + i))));
@@ -64,9 +65,9 @@ final class Machines implements AutoCloseable {
     Path debian = SourceTree.path("tests/deploy/target/debian");
     if (!Files.exists(debian)) {
       Path making = debian.resolveSibling("debian.making");
-      Shell.run("rm", "-rf", making.toString());
+      HostPrograms.run("rm", "-rf", making.toString());
       Files.createDirectories(making);
-      Shell.run(
+      HostPrograms.run(
           Path.of("/"),
           Map.of("DEBIAN_FRONTEND", "noninteractive"),
           List.of(
@@ -87,6 +88,7 @@ final class Machines implements AutoCloseable {
   @Override
   public void close() {
     machines.forEach(Machine::close);
-    var unused = Shell.tryToRun(Path.of("/"), Map.of(), List.of("ip", "netns", "del", network));
+    var unused =
+        HostPrograms.attempt(Path.of("/"), Map.of(), List.of("ip", "netns", "del", network));
   }
 }

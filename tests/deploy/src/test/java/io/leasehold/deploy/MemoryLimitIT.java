@@ -13,7 +13,9 @@ import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.RenewalLoad;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -23,11 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests members of the Compose cluster under a load that uses all the memory their limit allows.
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("containers")
 @Tag("long")
 @Timeout(900)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class MemoryLimitIT {
   private static final int LEASES = 200_000;
   private static final Duration TTL = Duration.ofMinutes(5);
@@ -45,14 +45,10 @@ final class MemoryLimitIT {
   private static final long CALL_SECONDS_MAX = 30;
   private static final ByteString VALUE = ByteString.copyFrom(new byte[100]);
 
-  @BeforeAll
-  void needsAnEngine() {
-    Compose.assumeUsable();
-  }
-
   @Test
-  void membersWith200000LeasesAndAsManyKeysStayBelowTheirMemoryLimit() throws Exception {
-    try (Compose cluster = Compose.start("docker-compose.yml", 3);
+  void membersWith200000LeasesAndAsManyKeysStayBelowTheirMemoryLimit(@TempDir Path home)
+      throws Exception {
+    try (ComposeCluster cluster = new ComposeCluster(home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, RENEWAL_INTERVAL)) {
       long startNanos = System.nanoTime();
       Queue<Long> leases = new ConcurrentLinkedQueue<>();
@@ -75,28 +71,24 @@ final class MemoryLimitIT {
           () -> load.answers() >= LEASES || !load.ended().isEmpty());
 
       System.out.printf("%d leases with a key each after %.0f s%n", LEASES, filledSeconds);
-      for (ComposeMember member : cluster.members()) {
-        System.out.printf(
-            "%s: at most %d MB resident, of a limit of %d MB%n",
-            member.name(), cluster.residentPeakMegabytes(member), member.memoryLimitMegabytes());
+      for (MemberProcess member : cluster.members()) {
+        long limit = cluster.compose.inspect(member.name()).getHostConfig().getMemory();
+        String peak = cluster.compose.execute(member.name(), "grep VmHWM /proc/1/status");
+        System.out.printf("%s, with a limit of %d MB: %s", member, limit >> 20, peak);
+        assertThat(limit).isPositive();
       }
       assertThat(load.ended()).isEmpty();
-      assertThat(cluster.members())
-          .allSatisfy(
-              member -> {
-                assertThat(member.memoryLimitMegabytes()).isPositive();
-                assertThat(member.restarts()).as("restarts of %s", member.name()).isZero();
-              });
+      cluster.assertAllRun();
     }
   }
 
-  private static ListenableFuture<LeaseGrantResponse> grant(ComposeMember member) {
+  private static ListenableFuture<LeaseGrantResponse> grant(MemberProcess member) {
     return LeaseGrpc.newFutureStub(member.channel())
         .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
         .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build());
   }
 
-  private static ListenableFuture<PutResponse> putKeyOf(ComposeMember member, long lease) {
+  private static ListenableFuture<PutResponse> putKeyOf(MemberProcess member, long lease) {
     return KVGrpc.newFutureStub(member.channel())
         .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
         .put(
@@ -111,9 +103,9 @@ final class MemoryLimitIT {
    * Calls members in turn, and again where a call failed, as it may while another one is elected.
    */
   private static <T, A> void untilAllSucceed(
-      List<ComposeMember> through,
+      List<MemberProcess> through,
       List<T> todo,
-      BiFunction<ComposeMember, T, ListenableFuture<A>> call,
+      BiFunction<MemberProcess, T, ListenableFuture<A>> call,
       Consumer<A> succeeded)
       throws InterruptedException {
     for (int round = 0; !todo.isEmpty(); round++) {

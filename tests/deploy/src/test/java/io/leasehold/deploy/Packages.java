@@ -1,5 +1,6 @@
 package io.leasehold.deploy;
 
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ final class Packages {
    */
   static Path newer(Path directory, String version) throws IOException {
     Path tree = directory.resolve("package-" + version);
-    Shell.run("dpkg-deb", "-R", debian().toString(), tree.toString());
+    HostPrograms.run("dpkg-deb", "-R", debian().toString(), tree.toString());
     Path control = tree.resolve("DEBIAN/control");
     Files.writeString(
         control, Files.readString(control).replace("Version: " + VERSION, "Version: " + version));
@@ -85,7 +86,7 @@ final class Packages {
     // What it says of its files is no longer true.
     Files.deleteIfExists(tree.resolve("DEBIAN/md5sums"));
     Path file = directory.resolve("leasehold_" + version + "_" + ARCHITECTURE + ".deb");
-    Shell.run("dpkg-deb", "-Zgzip", "-z1", "-b", tree.toString(), file.toString());
+    HostPrograms.run("dpkg-deb", "-Zgzip", "-z1", "-b", tree.toString(), file.toString());
     return file;
   }
 }

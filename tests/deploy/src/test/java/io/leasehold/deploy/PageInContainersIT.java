@@ -2,6 +2,7 @@ package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.OptionalPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +23,8 @@ final class PageInContainersIT {
 
   @TempDir Path directory;
 
-  private Shell.Result run(String script) {
-    return Shell.run(
+  private String run(String script) {
+    return HostPrograms.run(
         directory,
         Map.of("COMPOSE_PROJECT_NAME", "leasehold-install-page"),
         List.of("sh", "-ec", script));
@@ -34,8 +35,7 @@ final class PageInContainersIT {
     OptionalPrograms.assume(
         DockerClientFactory.instance().isDockerAvailable(), "no container engine can be reached");
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("docker", "compose", "version"),
-        "docker has no compose plugin");
+        HostPrograms.works("docker", "compose", "version"), "docker has no compose plugin");
     Packages.assume(Packages.archive("all"));
     Packages.assume(Packages.image());
     for (Path file : List.of(Packages.archive("all"), Packages.image())) {
@@ -49,7 +49,7 @@ final class PageInContainersIT {
                 "cd " + home,
                 "cd " + home + "\nsed -i 's/127.0.0.1/" + ADDRESS + "/' compose.yaml");
     try {
-      assertThat(run(script).text()).contains("granted with TTL(10s)");
+      assertThat(run(script)).contains("granted with TTL(10s)");
     } finally {
       run("cd " + home + " && docker compose down -v -t 5");
     }

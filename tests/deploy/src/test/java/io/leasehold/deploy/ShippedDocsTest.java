@@ -2,6 +2,7 @@ package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,16 +15,16 @@ import org.junit.jupiter.api.io.TempDir;
 final class ShippedDocsTest {
   @TempDir Path out;
 
-  private Shell.Result ship(Path sources) {
+  private HostPrograms.Ended ship(Path sources) {
     String java = System.getProperty("java.home") + "/bin/java";
     String program = SourceTree.path("deploy/package/src/ShippedDocs.java").toString();
-    return Shell.tryToRun(out, Map.of(), List.of(java, program, sources.toString(), "."));
+    return HostPrograms.attempt(out, Map.of(), List.of(java, program, sources.toString(), "."));
   }
 
   @Test
   void linksLeadToShippedFilesOrBecomePaths() {
-    Shell.Result result = ship(SourceTree.ROOT);
-    assertThat(result.code()).as(result.text()).isZero();
+    HostPrograms.Ended result = ship(SourceTree.ROOT);
+    assertThat(result.exitCode()).as(result.output()).isZero();
     assertThat(out.resolve("run/console.png")).exists();
     assertThat(out.resolve("run/console.md")).content().contains("](console.png)");
     assertThat(out.resolve("console.md")).content().contains("](run/console.png)");
@@ -34,9 +35,9 @@ final class ShippedDocsTest {
   void aLinkToAMissingFileOrHeadingFailsTheBuild(@TempDir Path sources) throws IOException {
     Files.createDirectory(sources.resolve("docs"));
     Files.writeString(sources.resolve("README.md"), "# A\n[a](#a) [b](#b) [c](docs/c.md)\n");
-    Shell.Result result = ship(sources);
-    assertThat(result.code()).isEqualTo(1);
-    assertThat(result.text())
+    HostPrograms.Ended result = ship(sources);
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.output())
         .contains("README.md: dead link to #b", "README.md: dead link to docs/c.md")
         .doesNotContain("#a");
   }

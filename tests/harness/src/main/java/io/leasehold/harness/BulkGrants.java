@@ -35,7 +35,7 @@ public final class BulkGrants {
 
   /** Returns the IDs of {@code count} leases granted through the members in turn. */
   public static List<Long> many(
-      List<? extends Reachable> through, int count, long ttlSeconds, int inFlightMax) {
+      List<? extends MemberProcess> through, int count, long ttlSeconds, int inFlightMax) {
     return many(through, count, ttlSeconds, inFlightMax, id -> {});
   }
 
@@ -45,7 +45,7 @@ public final class BulkGrants {
    * @param granted called for each lease as soon as its grant is acknowledged, on any thread
    */
   public static List<Long> many(
-      List<? extends Reachable> through,
+      List<? extends MemberProcess> through,
       int count,
       long ttlSeconds,
       int inFlightMax,
@@ -65,7 +65,7 @@ public final class BulkGrants {
    * @param granted called for each lease as soon as its grant is acknowledged, on any thread
    */
   public static List<Long> many(
-      List<? extends Reachable> through,
+      List<? extends MemberProcess> through,
       int count,
       LongSupplier ttlSeconds,
       int inFlightMax,

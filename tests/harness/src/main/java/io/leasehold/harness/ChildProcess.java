@@ -10,23 +10,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a program in the background and records its output. Closing it kills the program. Test
- * thread only.
+ * Runs a program in the background and records its output. Closing it kills the program. Any
+ * thread.
  */
-public final class ChildProcess implements AutoCloseable {
+public final class ChildProcess implements Program, AutoCloseable {
   private static final Duration OUTPUT_MAX = Duration.ofSeconds(40);
   private static final Duration EXIT_MAX = Duration.ofMinutes(2);
 
   private final Process process;
   private final Path output;
+  private final CompletableFuture<Integer> exit;
 
   private ChildProcess(Process process, Path output) {
     this.process = process;
     this.output = output;
+    this.exit = process.onExit().thenApply(Process::exitValue);
   }
 
   /** Starts a program with further environment variables. Standard error is part of its output. */
@@ -35,12 +38,27 @@ public final class ChildProcess implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
     builder.command().addAll(List.of(arguments));
     builder.environment().putAll(environment);
+    Path output = temporaryFile();
+    output.toFile().deleteOnExit();
+    return start(builder, output);
+  }
+
+  static Path temporaryFile() {
     try {
-      // A file: an undrained pipe would block the program.
-      Path output = Files.createTempFile("leasehold-command", ".out");
-      output.toFile().deleteOnExit();
-      return new ChildProcess(
-          builder.redirectErrorStream(true).redirectOutput(output.toFile()).start(), output);
+      return Files.createTempFile("leasehold-command", ".out");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Starts a program that appends its output to a file, with its errors unless they are redirected.
+   */
+  public static ChildProcess start(ProcessBuilder builder, Path output) {
+    builder.redirectErrorStream(builder.redirectError().equals(ProcessBuilder.Redirect.PIPE));
+    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+    try {
+      return new ChildProcess(builder.start(), output);
     } catch (IOException e) {
       throw new HarnessException(builder.command() + ": " + e.getMessage(), e);
     }
@@ -102,6 +120,43 @@ public final class ChildProcess implements AutoCloseable {
     HostPrograms.run("sh", "-c", "kill -s " + signal + " " + process.pid());
   }
 
+  @Override
+  public CompletableFuture<Integer> exit() {
+    return exit;
+  }
+
+  @Override
+  public void end(boolean isGraceful) {
+    if (isGraceful) {
+      process.destroy();
+    } else {
+      process.destroyForcibly();
+    }
+  }
+
+  @Override
+  public void pause(boolean isPaused) {
+    signal(isPaused ? "STOP" : "CONT");
+    Conditions.await(
+        "the process is paused",
+        OUTPUT_MAX,
+        () -> !isPaused || !isRunning() || state().startsWith("T"));
+  }
+
+  private String state() throws IOException {
+    if (!Files.isDirectory(Path.of("/proc/self"))) {
+      return HostPrograms.run("ps", "-o", "state=", "-p", Long.toString(pid())).strip();
+    }
+    // The state follows the program's name, which may itself hold spaces and brackets.
+    String line = Files.readString(Path.of("/proc/" + pid() + "/stat"));
+    return line.substring(line.lastIndexOf(')') + 1).strip();
+  }
+
+  @Override
+  public long pid() {
+    return process.pid();
+  }
+
   public boolean isRunning() {
     return process.isAlive();
   }
@@ -116,8 +171,9 @@ public final class ChildProcess implements AutoCloseable {
     try {
       return process.onExit().orTimeout(max.toMillis(), TimeUnit.MILLISECONDS).join().exitValue();
     } catch (CompletionException e) {
+      String command = process.info().commandLine().orElse("a program");
       close();
-      throw new HarnessException("did not exit within " + max + ":\n" + output(), e);
+      throw new HarnessException(command + " did not exit within " + max + ":\n" + output(), e);
     }
   }
 

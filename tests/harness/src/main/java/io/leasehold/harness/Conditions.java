@@ -3,7 +3,10 @@ package io.leasehold.harness;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
@@ -49,6 +52,17 @@ public final class Conditions {
           return found.get() != null;
         });
     return requireNonNull(found.get());
+  }
+
+  /** Waits for a call that has a deadline; empty if it fails. */
+  public static <T> Optional<T> answerOf(Future<T> call) {
+    try {
+      return Optional.of(call.get());
+    } catch (ExecutionException e) {
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
   }
 
   /** Lets time pass that is part of a scenario, such as how long a member stays frozen. */

@@ -16,9 +16,6 @@ public final class Distribution {
 
   private static final String HOME = System.getProperty("java.home");
 
-  /** The first call for a build trains a start-up archive, which the script ends after 180 s. */
-  private static final long TRAINING_SECONDS_MAX = 240;
-
   private Distribution() {}
 
   /** Where {@code tools/former-release} builds the last release. */
@@ -56,6 +53,6 @@ public final class Distribution {
   public static List<String> jvmArguments(Path root, String javaHome) {
     Path scripts = Files.exists(root.resolve("deploy/scripts")) ? root.resolve("deploy") : root;
     String script = scripts.resolve("scripts/member-jvm").toString();
-    return HostPrograms.run(TRAINING_SECONDS_MAX, "sh", script, javaHome).lines().toList();
+    return HostPrograms.run("sh", script, javaHome).lines().toList();
   }
 }

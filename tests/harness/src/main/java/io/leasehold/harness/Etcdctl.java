@@ -11,7 +11,7 @@ public final class Etcdctl {
   /** Skips the test, and says so, where etcdctl is not installed. */
   public static void assumeInstalled() {
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("etcdctl", "version"),
+        HostPrograms.works("etcdctl", "version"),
         "etcdctl is not installed (Debian package etcd-client)");
   }
 

@@ -1,15 +1,13 @@
 package io.leasehold.harness;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 
-/** Runs short-lived commands on this machine. */
+/** Runs commands on this machine to their end. */
 public final class HostPrograms {
-  private static final long SECONDS_MAX = 30;
+  private static final Duration RUN_MAX = Duration.ofMinutes(15);
 
   private HostPrograms() {}
 
@@ -18,12 +16,12 @@ public final class HostPrograms {
 
   /** Runs a program that must succeed, and returns its output. */
   public static String run(String... command) {
-    return run(SECONDS_MAX, command);
+    return run(Path.of("."), Map.of(), List.of(command));
   }
 
-  /** As {@link #run(String...)}, with a timeout in seconds. */
-  public static String run(long secondsMax, String... command) {
-    Ended ended = attempt(secondsMax, "", command);
+  /** As {@link #run(String...)}, in a directory and with further variables. */
+  public static String run(Path directory, Map<String, String> variables, List<String> command) {
+    Ended ended = attempt(directory, variables, command);
     if (ended.exitCode() != 0) {
       throw new HarnessException(
           String.join(" ", command) + ": exit code " + ended.exitCode() + "\n" + ended.output());
@@ -31,37 +29,28 @@ public final class HostPrograms {
     return ended.output();
   }
 
-  /** Runs a program that may fail. */
-  public static Ended attempt(String input, String... command) {
-    return attempt(SECONDS_MAX, input, command);
+  /** Runs a program that may fail, in a directory and with further variables. */
+  public static Ended attempt(Path directory, Map<String, String> variables, List<String> command) {
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+    builder.environment().putAll(variables);
+    return attempt("", builder);
   }
 
-  private static Ended attempt(long secondsMax, String input, String... command) {
+  /** Runs a program that may fail, with a text as its standard input. */
+  public static Ended attempt(String input, String... command) {
+    return attempt(input, new ProcessBuilder(command));
+  }
+
+  /** As above, for a program that needs further settings. */
+  public static Ended attempt(String input, ProcessBuilder builder) {
+    Path output = ChildProcess.temporaryFile();
     try {
-      // Redirect to a file: an undrained pipe would block the program.
-      Path output = Files.createTempFile("leasehold-command", ".out");
-      try {
-        Process process =
-            new ProcessBuilder(List.of(command))
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        process.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
-        process.getOutputStream().close();
-        if (!process.waitFor(secondsMax, TimeUnit.SECONDS)) {
-          process.destroyForcibly();
-          throw new HarnessException(
-              String.join(" ", command) + ": did not end within " + secondsMax + " s");
-        }
-        return new Ended(process.exitValue(), Files.readString(output));
-      } finally {
-        Files.deleteIfExists(output);
-      }
-    } catch (IOException e) {
-      throw new HarnessException(String.join(" ", command) + ": " + e.getMessage(), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new HarnessException("interrupted in " + String.join(" ", command), e);
+      ChildProcess program = ChildProcess.start(builder, output);
+      program.type(input);
+      program.endInput();
+      return new Ended(program.awaitExit(RUN_MAX), program.output());
+    } finally {
+      Directories.delete(output);
     }
   }
 

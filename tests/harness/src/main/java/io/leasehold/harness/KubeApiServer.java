@@ -1,5 +1,6 @@
 package io.leasehold.harness;
 
+import io.leasehold.sockets.FreePorts;
 import io.leasehold.tls.ClientTls;
 import java.io.IOException;
 import java.net.URI;
@@ -27,8 +28,8 @@ public final class KubeApiServer implements AutoCloseable {
   /** Skips the test unless the programs of Kubernetes are installed. */
   public static void assumeInstalled() {
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("kube-apiserver", "--version")
-            && OptionalPrograms.isInstalled("kube-controller-manager", "--version"),
+        HostPrograms.works("kube-apiserver", "--version")
+            && HostPrograms.works("kube-controller-manager", "--version"),
         "kube-apiserver and kube-controller-manager are not installed (conda-forge package"
             + " kubernetes-server)");
   }

@@ -1,8 +1,12 @@
 package io.leasehold.harness;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.stub.ClientCalls;
 import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.HashRequest;
 import io.leasehold.api.etcdserverpb.KVGrpc;
@@ -13,170 +17,295 @@ import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.api.etcdserverpb.MoveLeaderRequest;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Manages one member's process, its files and a connection to it. Test thread only. */
-public final class MemberProcess implements Reachable, AutoCloseable {
-
+/**
+ * Describes one member, starts and ends it on its backend, and holds a connection to it. One thread
+ * changes its settings. Starts and ends are serialized; queries never wait for them.
+ */
+public class MemberProcess implements AutoCloseable {
   private static final long CALL_SECONDS_MAX = 10;
+  private static final long QUERY_SECONDS_MAX = 2;
+  private static final Duration EXIT_MAX = Duration.ofSeconds(25);
 
-  private Server server;
   private final String name;
-  private final String host;
-  private final int clientPort;
-  private final Path dataDirectory;
   private final Path log;
-  private final String heap;
-  private final List<String> arguments;
+  private final List<String> flags = new ArrayList<>();
   private final List<String> jvmOptions = new ArrayList<>();
+  private Backend backend;
+  private @Nullable SslContext tls;
+  private volatile Machine machine;
+  private volatile Path dataDirectory;
   private volatile ManagedChannel channel;
-  private final ServerProcess process;
+  private volatile IntConsumer unexpectedExit = exitCode -> {};
+  private volatile CompletableFuture<Integer> exit = CompletableFuture.completedFuture(0);
+  private volatile boolean isFrozen;
+  private boolean isClosed;
 
-  public MemberProcess(
-      Server server,
-      String name,
-      String host,
-      int clientPort,
-      Path home,
-      String heap,
-      List<String> arguments) {
-    this.server = server;
+  /** Null before the first start, and once it is asked to end. */
+  private volatile @Nullable Program program;
+
+  /** Describes a member that is named like its machine, and has its data and log in a directory. */
+  public MemberProcess(Backend backend, Machine machine, Path home) {
+    this(
+        backend,
+        machine.name(),
+        machine,
+        home.resolve(machine.name()),
+        home.resolve(machine.name() + ".log"));
+  }
+
+  protected MemberProcess(Backend backend, String name, Machine machine, Path data, Path log) {
+    this.backend = backend;
     this.name = name;
-    this.host = host;
-    this.clientPort = clientPort;
-    this.dataDirectory = home.resolve(name);
-    this.log = home.resolve(name + ".log");
-    this.heap = heap;
-    this.process = new ServerProcess(name, List.of(), Map.of(), log);
-    this.arguments = new ArrayList<>(arguments);
-    this.arguments.addAll(List.of("--name", name, "--data-dir", dataDirectory.toString()));
-    this.channel = builder().usePlaintext().build();
+    this.machine = machine;
+    this.dataDirectory = data;
+    this.log = log;
+    this.channel = connect(machine, null);
+    flags.addAll(List.of("--name", name, "--data-dir", data.toString()));
   }
 
-  private NettyChannelBuilder builder() {
-    return NettyChannelBuilder.forAddress(host.replaceAll("[\\[\\]]", ""), clientPort)
-        .maxInboundMessageSize(1 << 28);
+  private static ManagedChannel connect(Machine to, @Nullable SslContext tls) {
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forTarget("dns:///" + to.client()).maxInboundMessageSize(1 << 28);
+    return (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
   }
 
-  /** Reconnects, and uses TLS from now on. */
-  public void speakTls(SslContext tls) {
+  /** Reconnects, and uses TLS from now on; plain text if it is null. */
+  public void speakTls(@Nullable SslContext context) {
     ManagedChannel former = channel;
-    channel = builder().sslContext(tls).build();
+    tls = context;
+    channel = connect(machine, context);
     former.shutdownNow();
+  }
+
+  /** Gives the member the addresses of a machine, from its next start on. */
+  public void listenOn(Machine other) {
+    machine = other;
+    speakTls(tls);
+    set("--listen-client-urls", other.clientListener().url(tls != null));
+    set("--advertise-client-urls", other.client().url(tls != null));
+    set("--listen-peer-urls", other.peerListener().url(tls != null));
+    set("--initial-advertise-peer-urls", other.peer().url(tls != null));
+    set("--listen-metrics-urls", other.metrics().url());
+  }
+
+  /** Gives the member another data directory, from its next start on. */
+  public void useData(Path directory) {
+    dataDirectory = directory;
+    set("--data-dir", directory.toString());
+  }
+
+  /** Has the member run another program, from its next start on. */
+  public void runBy(Backend other) {
+    backend = other;
+  }
+
+  /** Sets a flag, from the member's next start on. */
+  public void set(String flag, String value) {
+    if (flags.contains(flag)) {
+      flags.set(flags.indexOf(flag) + 1, value);
+    } else {
+      add(List.of(flag, value));
+    }
+  }
+
+  /** Adds words to the member's flags, from its next start on. */
+  public void add(List<String> words) {
+    flags.addAll(words);
+  }
+
+  /** Returns the value of a flag that the member has. */
+  public String setting(String flag) {
+    if (!flags.contains(flag)) {
+      throw new IllegalArgumentException(name + " has no " + flag);
+    }
+    return flags.get(flags.indexOf(flag) + 1);
+  }
+
+  /** Returns the changeable list of options that a {@link Server} adds to the member's JVM. */
+  public List<String> jvmOptions() {
+    return jvmOptions;
   }
 
   public String name() {
     return name;
   }
 
+  public Machine machine() {
+    return machine;
+  }
+
   public String endpoint() {
-    return host + ":" + clientPort;
+    return machine.client().toString();
   }
 
   public int clientPort() {
-    return clientPort;
+    return machine.client().port();
   }
 
-  /** Returns the process's number; 0 when it does not run. */
-  public long pid() {
-    return process.isRunning() ? process.pid() : 0;
-  }
-
-  @Override
-  public ManagedChannel channel() {
-    return channel;
+  public String peerUrl() {
+    return setting("--initial-advertise-peer-urls");
   }
 
   public Path dataDirectory() {
     return dataDirectory;
   }
 
-  /** Has the member run another program, from its next start on. */
-  public void runBy(Server other) {
-    server = other;
+  public Path log() {
+    return log;
   }
 
-  /** Gives the member another value of a flag that it has, from its next start on. */
-  public void set(String flag, String value) {
-    arguments.set(valueAt(flag), value);
+  /** Returns the process's number; 0 when it does not run. */
+  public long pid() {
+    Program current = program;
+    return current != null && isRunning() ? current.pid() : 0;
   }
 
-  /** Gives the member a flag that it does not have, from its next start on. */
-  public void add(String flag, String value) {
-    arguments.addAll(List.of(flag, value));
-  }
-
-  /** Has the member resolve host names by a file, which may change, from its next start on. */
-  public void resolveBy(Path hosts) {
-    jvmOptions.add("-Djdk.net.hosts.file=" + hosts);
-  }
-
-  /** Returns the value of a flag that the member has. */
-  public String setting(String flag) {
-    return arguments.get(valueAt(flag));
-  }
-
-  private int valueAt(String flag) {
-    int at = arguments.indexOf(flag);
-    if (at < 0) {
-      throw new IllegalArgumentException(name + " has no " + flag);
+  /** Starts the member with further flags, and returns at once. No effect if it runs. */
+  public synchronized void start(String... further) {
+    if (isClosed) {
+      throw new HarnessException(name + " is closed");
     }
-    return at + 1;
-  }
-
-  /** Starts the process, with further server arguments, and returns at once. */
-  public void start(String... further) {
-    List<String> all = new ArrayList<>(arguments);
-    all.addAll(List.of(further));
-    List<String> command = new ArrayList<>(server.command(heap, all));
-    command.addAll(1, jvmOptions);
-    process.start(command);
+    if (isRunning()) {
+      return;
+    }
+    Program started =
+        backend.start(this, Stream.concat(flags.stream(), Stream.of(further)).toList());
+    program = started;
+    isFrozen = false;
+    exit = started.exit().thenApply(this::exited);
     channel.resetConnectBackoff();
   }
 
-  @Override
+  private int exited(int exitCode) {
+    if (!isDown()) {
+      unexpectedExit.accept(exitCode);
+    }
+    return exitCode;
+  }
+
+  /** Reports the code of each exit that was not asked for, on any thread. */
+  public void onUnexpectedExit(IntConsumer listener) {
+    unexpectedExit = listener;
+  }
+
+  /** A frozen member runs. */
   public boolean isRunning() {
-    return process.isRunning();
+    return !exit.isDone();
+  }
+
+  /**
+   * Returns whether it was stopped, killed or never started, as opposed to having exited by itself.
+   */
+  public boolean isDown() {
+    return program == null;
+  }
+
+  public boolean isFrozen() {
+    return isFrozen && isRunning();
   }
 
   /** As a crash would: no signal handler, no flush. */
   public void kill() {
-    process.kill();
+    end(false);
   }
 
-  /** In good order. Returns the exit code. */
+  /** Stops the member gracefully, or kills it if that takes too long. Returns the exit code. */
   public int stop() {
-    return process.stop();
+    thaw();
+    end(true);
+    return exit.join();
   }
 
-  /** Stops the process where it is; its sockets stay open. */
-  public void freeze() {
-    process.pause();
+  private synchronized void end(boolean isGraceful) {
+    Program current = program;
+    program = null;
+    if (current != null && isRunning()) {
+      current.end(isGraceful);
+      if (!endsInTime()) {
+        current.end(false);
+        awaitExit();
+      }
+    }
   }
 
-  /** Lets a frozen process go on. */
-  public void thaw() {
-    process.resume();
-  }
-
-  /** Waits until the process has ended and returns its exit code. */
+  /** Waits until the member has ended, and returns its exit code. */
   public int awaitExit() {
-    return process.awaitExit();
+    if (!endsInTime()) {
+      throw new HarnessException(name + " did not end within " + EXIT_MAX + "\n" + lastLines());
+    }
+    return exit.join();
   }
 
-  /** Deletes everything the member has on disk. */
+  /** Ignores interrupts, since a cleanup must work on an interrupted thread. */
+  private boolean endsInTime() {
+    return exit.thenApply(code -> true)
+        .completeOnTimeout(false, EXIT_MAX.toSeconds(), TimeUnit.SECONDS)
+        .join();
+  }
+
+  /** Stops the member where it is; its sockets stay open. */
+  public void freeze() {
+    pause(true);
+  }
+
+  /** Lets a frozen member go on. */
+  public void thaw() {
+    pause(false);
+  }
+
+  private synchronized void pause(boolean isPaused) {
+    if (program != null && isRunning() && isFrozen != isPaused) {
+      isFrozen = isPaused;
+      program.pause(isPaused);
+    }
+  }
+
+  /** Deletes everything that a stopped member has on disk. */
   public void wipe() {
-    Directories.delete(dataDirectory);
+    if (isRunning()) {
+      throw new HarnessException(name + " runs: stop it before its data is deleted");
+    }
+    backend.wipe(this);
+  }
+
+  public ManagedChannel channel() {
+    return channel;
+  }
+
+  /**
+   * Sends a request with a short deadline, without waiting out the back-off of a connection that
+   * was down.
+   */
+  public <Q, A> Future<A> send(MethodDescriptor<Q, A> method, Q request) {
+    return ClientCalls.futureUnaryCall(query(method), request);
+  }
+
+  /** As {@link #send}, and waits for the answer. */
+  public <Q, A> A ask(MethodDescriptor<Q, A> method, Q request) {
+    return ClientCalls.blockingUnaryCall(query(method), request);
+  }
+
+  private <Q, A> ClientCall<Q, A> query(MethodDescriptor<Q, A> method) {
+    channel.resetConnectBackoff();
+    return channel.newCall(
+        method, CallOptions.DEFAULT.withDeadlineAfter(QUERY_SECONDS_MAX, TimeUnit.SECONDS));
   }
 
   public LeaseGrpc.LeaseBlockingStub leases() {
@@ -215,13 +344,16 @@ public final class MemberProcess implements Reachable, AutoCloseable {
         .getRevision();
   }
 
-  public StatusResponse status() {
-    channel.resetConnectBackoff();
-    return maintenance().status(StatusRequest.getDefaultInstance());
+  /** Asks this leader to transfer its leadership, and waits for that. */
+  public void moveLeaderTo(MemberProcess next) {
+    long id = next.status().getHeader().getMemberId();
+    MaintenanceGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
+        .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build());
   }
 
-  private MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
-    return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(2, TimeUnit.SECONDS);
+  public StatusResponse status() {
+    return ask(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
   }
 
   /** The state's hash with the applied index it belongs to. */
@@ -230,7 +362,7 @@ public final class MemberProcess implements Reachable, AutoCloseable {
   /** Returns the hash of the state, or null when the index moved meanwhile. */
   public @Nullable StateAt stateHash() {
     long before = status().getRaftAppliedIndex();
-    int hash = maintenance().hash(HashRequest.getDefaultInstance()).getHash();
+    int hash = ask(MaintenanceGrpc.getHashMethod(), HashRequest.getDefaultInstance()).getHash();
     return before == status().getRaftAppliedIndex() ? new StateAt(before, hash) : null;
   }
 
@@ -243,14 +375,18 @@ public final class MemberProcess implements Reachable, AutoCloseable {
   }
 
   public String lastLines() {
-    return process.lastLines();
+    return LogEnd.of(log);
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    isClosed = true;
     channel.shutdownNow();
-    if (isRunning()) {
-      kill();
-    }
+    kill();
+  }
+
+  @Override
+  public String toString() {
+    return name;
   }
 }

@@ -28,7 +28,7 @@ public final class MetricsPage {
 
   /** Returns the whole page. */
   public static String text(MemberProcess member) throws IOException {
-    return read("http://127.0.0.1:" + (member.clientPort() + 2));
+    return read(member.machine().metrics().url());
   }
 
   /** Returns the whole page of the metrics port at a URL. */

@@ -48,7 +48,7 @@ public final class RenewalLoad implements AutoCloseable {
   private long answers;
 
   /** Starts without leases. */
-  public RenewalLoad(List<? extends Reachable> through, Duration ttl, Duration interval) {
+  public RenewalLoad(List<? extends MemberProcess> through, Duration ttl, Duration interval) {
     this.intervalNanos = interval.toNanos();
     this.ttlNanos = ttl.toNanos();
     through.forEach(member -> streams.add(new MemberStream(member)));
@@ -67,7 +67,7 @@ public final class RenewalLoad implements AutoCloseable {
   }
 
   /** Renews through another member as well. */
-  public synchronized void addMember(Reachable member) {
+  public synchronized void addMember(MemberProcess member) {
     streams.add(new MemberStream(member));
   }
 
@@ -91,13 +91,13 @@ public final class RenewalLoad implements AutoCloseable {
 
   /** The stream to one member. */
   private final class MemberStream {
-    final Reachable member;
+    final MemberProcess member;
     final Map<Long, ArrayDeque<Long>> sent = new HashMap<>();
     @Nullable StreamObserver<LeaseKeepAliveRequest> requests;
     long openedNanos = System.nanoTime() - REOPEN_NANOS;
     long generation;
 
-    MemberStream(Reachable member) {
+    MemberStream(MemberProcess member) {
       this.member = member;
     }
 

@@ -1,51 +1,46 @@
 package io.leasehold.harness;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the servers that a test suite can run against: Leasehold, its previous release, and etcd as
  * the reference for compatibility. Both take the same flags.
  */
-public enum Server {
-  LEASEHOLD {
-    @Override
-    List<String> command(String heap, List<String> arguments) {
-      return Distribution.command(heap, arguments);
-    }
-  },
+public enum Server implements Backend {
+  LEASEHOLD(Distribution.ROOT),
 
   /** Our last release, where {@code tools/former-release} has built it. No suite runs on it. */
-  FORMER {
-    @Override
-    List<String> command(String heap, List<String> arguments) {
-      return Distribution.formerCommand(heap, arguments);
-    }
-  },
+  FORMER(Distribution.FORMER),
 
   /** Release 0.2, which that script builds too. */
-  RELEASE_0_2 {
-    @Override
-    List<String> command(String heap, List<String> arguments) {
-      return Distribution.command(Distribution.RELEASE_0_2, heap, arguments);
-    }
-  },
+  RELEASE_0_2(Distribution.RELEASE_0_2),
 
   /** Debian's {@code etcd-server}; the service of that name need not run. */
-  ETCD {
-    @Override
-    List<String> command(String heap, List<String> arguments) {
-      List<String> command = new ArrayList<>(List.of(ETCD_PROGRAM));
-      command.addAll(arguments);
-      return command;
-    }
-  };
+  ETCD(null);
 
   private static final String ETCD_PROGRAM = "etcd";
 
-  /** Returns the command of one member. */
-  abstract List<String> command(String heap, List<String> arguments);
+  @SuppressWarnings("ImmutableEnumChecker") // a path is immutable
+  private final @Nullable Path build;
+
+  Server(@Nullable Path build) {
+    this.build = build;
+  }
+
+  @Override
+  public Program start(MemberProcess member, List<String> flags) {
+    List<String> command = new ArrayList<>(List.of(ETCD_PROGRAM));
+    if (build != null) {
+      command = Distribution.command(build, "384m", List.of());
+      command.addAll(command.size() - 1, member.jvmOptions());
+    }
+    return Backend.processes(command, Map.of()).start(member, flags);
+  }
 
   /** Returns the installed servers among those in {@code -Dleasehold.servers}; by default ours. */
   public static List<Server> chosen() {

@@ -1,78 +1,70 @@
 package io.leasehold.bench.cluster;
 
-import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.api.etcdserverpb.DefragmentRequest;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
-import io.leasehold.api.etcdserverpb.MoveLeaderRequest;
-import io.leasehold.api.etcdserverpb.StatusRequest;
-import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.harness.Machine;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MetricsPage;
+import io.leasehold.harness.Server;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Represents one member under test, with a connection for status requests. Main thread only. */
-public final class BenchMember implements AutoCloseable {
-  private static final long CALL_SECONDS_MAX = 2;
-  private static final long TRANSFER_SECONDS_MAX = 10;
+/** Adds to a member what benchmarks read from it. Main thread only. */
+public final class BenchMember extends MemberProcess {
   private static final long DEFRAGMENT_SECONDS_MAX = 600;
 
-  private final String name;
-  private final InetSocketAddress address;
-  private final @Nullable MemberProcess process;
   private final @Nullable BenchTarget target;
-  private final long foreignPid;
+
   private final @Nullable LoadTls tlsOfLoad;
-  private final ManagedChannel channel;
+  private final long foreignPid;
 
   /** Holds the load's TLS configurations, for HTTP/2 and HTTP/1.1, with the same certificate. */
   record LoadTls(SslContext grpc, SslContext json) {}
 
   /** Represents a member that this program started. Without TLS, the load uses plain text. */
-  BenchMember(MemberProcess process, BenchTarget target, @Nullable LoadTls tlsOfLoad) {
-    this.name = process.name();
-    this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), process.clientPort());
-    this.process = process;
+  BenchMember(BenchTarget target, Machine machine, Path home, @Nullable LoadTls tlsOfLoad) {
+    super(target.server(), machine, home);
     this.target = target;
-    this.foreignPid = 0;
     this.tlsOfLoad = tlsOfLoad;
-    this.channel = process.channel();
+    this.foreignPid = 0;
   }
 
   /** Connects to an external member at {@code host:port}. The PID is 0 if it is unknown. */
   BenchMember(String endpoint, long pid) {
-    this.name = endpoint.replaceFirst("^http://", "");
-    int colon = name.lastIndexOf(':');
-    try {
-      int port = Integer.parseInt(name.substring(colon + 1));
-      this.address = new InetSocketAddress(name.substring(0, Math.max(0, colon)), port);
-    } catch (IllegalArgumentException e) {
-      throw new BenchException("--endpoints " + endpoint + ": not HOST:PORT", e);
-    }
-    this.process = null;
+    super(Server.LEASEHOLD, machineAt(endpoint), Path.of(""));
     this.target = null;
-    this.foreignPid = pid;
     this.tlsOfLoad = null;
-    this.channel =
-        NettyChannelBuilder.forAddress(address.getHostString(), address.getPort())
-            .usePlaintext()
-            .build();
+    this.foreignPid = pid;
   }
 
-  public String name() {
-    return name;
+  private static Machine machineAt(String endpoint) {
+    String name = endpoint.replaceFirst("^http://", "");
+    if (!name.matches(".+:\\d{1,5}")) {
+      throw new BenchException("--endpoints " + endpoint + ": not HOST:PORT");
+    }
+    int colon = name.lastIndexOf(':');
+    return Machine.at(name, name.substring(0, colon), Integer.parseInt(name.substring(colon + 1)));
+  }
+
+  /** An external member is taken to run. */
+  @Override
+  public boolean isRunning() {
+    return target == null || super.isRunning();
+  }
+
+  @Override
+  public long pid() {
+    return target == null ? foreignPid : super.pid();
   }
 
   public InetSocketAddress address() {
-    return address;
+    return machine().client().address();
   }
 
   /** Returns the load's TLS configuration for gRPC; null for plain text. */
@@ -85,51 +77,20 @@ public final class BenchMember implements AutoCloseable {
     return tlsOfLoad == null ? null : tlsOfLoad.json();
   }
 
-  /** For calls that are no load. */
-  public ManagedChannel channel() {
-    return channel;
-  }
-
-  public StatusResponse status() {
-    channel.resetConnectBackoff();
-    return maintenance(CALL_SECONDS_MAX).status(StatusRequest.getDefaultInstance());
-  }
-
-  /** Returns the member's status; null if it does not respond. */
-  @Nullable StatusResponse statusOrNull() {
-    try {
-      return process != null && !process.isRunning() ? null : status();
-    } catch (StatusRuntimeException e) {
-      return null;
-    }
-  }
-
   /** Returns the size of its state on disk, after free space is reclaimed. */
   public long storedBytes() {
-    maintenance(DEFRAGMENT_SECONDS_MAX).defragment(DefragmentRequest.getDefaultInstance());
+    MaintenanceGrpc.newBlockingStub(channel())
+        .withDeadlineAfter(DEFRAGMENT_SECONDS_MAX, TimeUnit.SECONDS)
+        .defragment(DefragmentRequest.getDefaultInstance());
     return status().getDbSize();
   }
 
-  void moveLeaderTo(long memberId) {
-    maintenance(TRANSFER_SECONDS_MAX)
-        .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(memberId).build());
-  }
-
-  private MaintenanceGrpc.MaintenanceBlockingStub maintenance(long seconds) {
-    return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(seconds, TimeUnit.SECONDS);
-  }
-
-  /** Returns its PID; 0 if it is not running or the PID is unknown. */
-  public long pid() {
-    return process == null ? foreignPid : process.pid();
-  }
-
-  /** Returns its process; throws for an external member. */
+  /** Returns this member, to be stopped or started; throws for an external member. */
   public MemberProcess process() {
-    if (process == null) {
+    if (target == null) {
       throw notOurs();
     }
-    return process;
+    return this;
   }
 
   /** Returns how many snapshots it has made since it started; throws when it is not ours. */
@@ -160,16 +121,11 @@ public final class BenchMember implements AutoCloseable {
       }
       return values;
     } catch (IOException e) {
-      throw new BenchException(name + " does not say " + metrics + ": " + e, e);
+      throw new BenchException(name() + " does not say " + metrics + ": " + e, e);
     }
   }
 
   private BenchException notOurs() {
-    return new BenchException(name + " was not started by bench: leave --endpoints out");
-  }
-
-  @Override
-  public void close() {
-    channel.shutdownNow();
+    return new BenchException(name() + " was not started by bench: leave --endpoints out");
   }
 }

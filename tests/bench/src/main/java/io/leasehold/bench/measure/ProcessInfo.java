@@ -14,7 +14,6 @@ public final class ProcessInfo {
   private static final Pattern RESIDENT_KIB = Pattern.compile("VmRSS:\\s+(\\d+)");
   private static final Pattern RESIDENT_PEAK_KIB = Pattern.compile("VmHWM:\\s+(\\d+)");
   private static final Pattern JAVA_VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(.*)\"");
-  private static final long HISTOGRAM_SECONDS_MAX = 600;
 
   private ProcessInfo() {}
 
@@ -22,8 +21,7 @@ public final class ProcessInfo {
   public static double liveHeapBytes(long pid) {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     try {
-      String histogram =
-          HostPrograms.run(HISTOGRAM_SECONDS_MAX, jcmd, Long.toString(pid), "GC.class_histogram");
+      String histogram = HostPrograms.run(jcmd, Long.toString(pid), "GC.class_histogram");
       return Double.parseDouble(find(HEAP_BYTES, histogram, "NaN"));
     } catch (HarnessException e) {
       return Double.NaN;

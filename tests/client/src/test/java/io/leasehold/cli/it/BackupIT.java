@@ -11,8 +11,10 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OptionalPrograms;
@@ -20,6 +22,7 @@ import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -157,8 +160,7 @@ final class BackupIT {
 
   private static void assumeEtcd() {
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("etcd", "--version")
-            && OptionalPrograms.isInstalled("etcdutl", "version"),
+        HostPrograms.works("etcd", "--version") && HostPrograms.works("etcdutl", "version"),
         "etcd 3.5 or newer is not installed");
   }
 
@@ -231,7 +233,9 @@ final class BackupIT {
       output(member.endpoint(), "--user", "root:secret", "snapshot", "save", fromUs.toString());
       theirs.kill();
       theirs.wipe();
-      assertThat(OptionalPrograms.isInstalled("etcdutl", restore(theirs, fromUs))).isTrue();
+      assertThat(
+              ChildProcess.start(Map.of(), List.of("etcdutl"), restore(theirs, fromUs)).awaitExit())
+          .isZero();
       theirs.start();
       try (LeaseClient client =
           LeaseClient.builder(theirs.endpoint()).user("root", "secret").build()) {
@@ -266,7 +270,7 @@ final class BackupIT {
       theirs.kill();
       theirs.wipe();
       String[] words = restore(theirs, second, "--bump-revision", "1000", "--mark-compacted");
-      assertThat(OptionalPrograms.isInstalled("etcdutl", words)).isTrue();
+      assertThat(ChildProcess.start(Map.of(), List.of("etcdutl"), words).awaitExit()).isZero();
       theirs.start();
       Conditions.await("etcd has the one key", SOON, () -> count(after, "") == 1);
       assertThat(after.keys().put(Bytes.of("app/two"), Bytes.of("2"))).isGreaterThan(lastToken);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Distribution;
-import io.leasehold.harness.FreePorts;
 import io.leasehold.harness.HostPrograms;
+import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
-import io.leasehold.harness.FreePorts;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,8 +51,7 @@ final class RegisterCommandIT extends WithLeasectl {
   @Test
   void coreDnsServesTheInstancesAsTheDocsSay() throws IOException {
     OptionalPrograms.assume(
-        OptionalPrograms.isInstalled("coredns", "-version")
-            && OptionalPrograms.isInstalled("dig", "-v"),
+        HostPrograms.works("coredns", "-version") && HostPrograms.works("dig", "-v"),
         "CoreDNS (conda-forge package coredns) or dig is not installed");
     List<String> blocks =
         Pattern.compile("(?s)```\\w*\n(.*?)```")

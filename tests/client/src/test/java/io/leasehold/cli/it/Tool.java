@@ -3,17 +3,18 @@ package io.leasehold.cli.it;
 import io.leasehold.cli.Leasectl;
 import io.leasehold.cli.command.Terminal;
 import io.leasehold.cli.time.Clocks;
+import io.leasehold.harness.HostPrograms;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 /** Runs a command-line tool, either etcd's or Leasehold's. */
 public enum Tool {
@@ -26,21 +27,13 @@ public enum Tool {
       ProcessBuilder builder = new ProcessBuilder(command);
       builder.environment().put("ETCDCTL_API", "3");
       try {
-        Process process = builder.start();
-        CompletableFuture<byte[]> errors =
-            CompletableFuture.supplyAsync(() -> read(process.getErrorStream()));
-        try (OutputStream in = process.getOutputStream()) {
-          in.write(input.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-          // The tool exited without reading; its output shows why.
-        }
-        byte[] out = read(process.getInputStream());
-        return new Result(process.waitFor(), text(out), text(errors.join()));
+        Path errors = Files.createTempFile("etcdctl", ".err");
+        errors.toFile().deleteOnExit();
+        HostPrograms.Ended ended =
+            HostPrograms.attempt(input, builder.redirectError(errors.toFile()));
+        return new Result(ended.exitCode(), ended.output(), text(Files.readAllBytes(errors)));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new AssertionError(e);
       }
     }
   },
@@ -73,14 +66,6 @@ public enum Tool {
   public record Result(int code, String out, String err) {}
 
   public abstract Result run(String endpoints, String input, List<String> words);
-
-  private static byte[] read(java.io.InputStream in) {
-    try {
-      return in.readAllBytes();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
 
   private static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.UTF_8);

@@ -1,0 +1,108 @@
+package io.leasehold.jepsen.nemesis;
+
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Machine;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.jepsen.cluster.DirectedPair;
+import io.leasehold.jepsen.cluster.LinkQuality;
+import io.leasehold.jepsen.cluster.Neighbours;
+import io.leasehold.jepsen.cluster.Network;
+import io.leasehold.jepsen.cluster.RelayNetwork;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+
+/** Cuts, degrades and misdirects the links between members. */
+final class NetworkFaults {
+  private static final int BYTES_MAX = 20_000;
+
+  private NetworkFaults() {}
+
+  /** Cuts a member off from all machines, also those that get a member later. */
+  static void isolate(Fault fault) {
+    List<String> all = fault.cluster.network().machines().stream().map(Machine::name).toList();
+    cut(fault, DirectedPair.around(machines(fault.hit).get(0), all));
+  }
+
+  static void partition(Fault fault, CutShape shape) {
+    List<MemberProcess> order = new ArrayList<>(fault.cluster.members());
+    order.removeAll(fault.cluster.spares());
+    order.removeAll(fault.hit);
+    Collections.shuffle(order, fault.random);
+    // Followers exchange no messages, so a leader as the bridge would notice nothing.
+    order.addAll(shape == CutShape.BRIDGE && !order.isEmpty() ? 1 : 0, fault.hit);
+    fault.note("in the order " + order);
+    cut(fault, shape.cuts(machines(order)));
+  }
+
+  private static void cut(Fault fault, Set<DirectedPair> pairs) {
+    boolean refuses =
+        fault.random.nextInt(5) < 2 && fault.cluster.network() instanceof RelayNetwork;
+    fault.note(refuses ? "refusing connections" : "silently");
+    network(fault).cut(pairs, refuses);
+  }
+
+  static void losePackets(Fault fault) {
+    degrade(fault, LinkQuality.losing(fault.random.nextInt(10, 31)));
+  }
+
+  static void limitBandwidth(Fault fault) {
+    degrade(fault, LinkQuality.slow(fault.random.nextInt(250, 2001)));
+  }
+
+  static void delay(Fault fault) {
+    degrade(fault, LinkQuality.delayed(fault.drawMillis(5, 10), fault.drawMillis(0, 5)));
+  }
+
+  private static void degrade(Fault fault, LinkQuality link) {
+    fault.note(link.toString());
+    network(fault).degrade(Set.copyOf(machines(fault.hit)), link);
+  }
+
+  static void cutAfterBytes(Fault fault) {
+    int bytes = fault.random.nextInt(BYTES_MAX);
+    fault.note(bytes + " bytes");
+    relays(fault).cutAfter(fault.hit.get(0).machine(), bytes);
+  }
+
+  /** Restarts members while the name of each leads to the next. */
+  static void rotateNames(Fault fault) {
+    RelayNetwork relays = relays(fault);
+    fault.hit.forEach(MemberProcess::kill);
+    for (int i = 0; i < fault.hit.size(); i++) {
+      Machine next = fault.hit.get((i + 1) % fault.hit.size()).machine();
+      relays.misdirect(fault.hit.get(i).machine(), next.peerListener());
+    }
+    fault.hit.forEach(MemberProcess::start);
+  }
+
+  /** Lets the name of a member lead to each member of a second cluster in turn. */
+  static void meetNeighbours(Fault fault) {
+    Neighbours neighbours = new Neighbours();
+    fault.onHeal(neighbours::close);
+    neighbours.startBeside(fault.cluster);
+    fault.onHeal(neighbours::assertAllRun);
+    RelayNetwork relays = relays(fault);
+    for (MemberProcess theirs : neighbours.members()) {
+      relays.misdirect(fault.hit.get(0).machine(), theirs.machine().peerListener());
+      Conditions.letPass(fault.cluster.electionTimeout().multipliedBy(2));
+    }
+  }
+
+  /** Returns the network, which the fault must affect, and will heal. */
+  private static Network network(Fault fault) {
+    Network network = fault.cluster.network();
+    fault.happensIfGrows(network::hindered);
+    fault.onHeal(network::heal);
+    return network;
+  }
+
+  private static RelayNetwork relays(Fault fault) {
+    return (RelayNetwork) network(fault);
+  }
+
+  private static List<String> machines(List<MemberProcess> members) {
+    return members.stream().map(member -> member.machine().name()).toList();
+  }
+}

@@ -1,0 +1,131 @@
+package io.leasehold.sockets;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Relays the connections to one port through a gate each. Thread-safe; a connection has two
+ * threads.
+ */
+public final class TcpRelay implements Closeable {
+  private static final int BUFFER_BYTES = 128 << 10;
+
+  private final ServerSocket listener;
+  private final Thread acceptor;
+  private final Map<Gate, List<Socket>> connections = new ConcurrentHashMap<>();
+
+  /** Decides what becomes of one connection. */
+  public interface Gate {
+    /** Returns where the connection leads; throws to refuse it. */
+    HostPort target() throws IOException;
+
+    /**
+     * Returns whether bytes pass or are dropped. Blocks to hold them, and throws to break the
+     * connection.
+     *
+     * @param length -1 for the end of the stream
+     */
+    boolean passes(boolean isFromCaller, byte[] bytes, int length)
+        throws IOException, InterruptedException;
+  }
+
+  /** Listens at an address, where port 0 means any, and asks for a new gate for each connection. */
+  public TcpRelay(HostPort address, Supplier<Gate> gates) {
+    try {
+      listener = new ServerSocket(address.port(), 0, address.address().getAddress());
+    } catch (IOException e) {
+      throw new UncheckedIOException(address.toString(), e);
+    }
+    acceptor = spawn(() -> accept(gates));
+  }
+
+  public int port() {
+    return listener.getLocalPort();
+  }
+
+  /** Breaks the open connections whose gates match. */
+  public void disconnect(Predicate<Gate> which) {
+    connections.keySet().stream().filter(which).forEach(this::end);
+  }
+
+  private void accept(Supplier<Gate> gates) {
+    try {
+      while (true) {
+        Socket caller = listener.accept();
+        Socket called = new Socket();
+        Gate gate = gates.get();
+        connections.put(gate, List.of(caller, called));
+        spawn(() -> serve(gate, caller, called));
+      }
+    } catch (IOException closed) {
+      disconnect(gate -> true);
+    }
+  }
+
+  private void serve(Gate gate, Socket caller, Socket called) {
+    try {
+      called.connect(gate.target().address());
+      spawn(() -> copy(gate, false, called, caller));
+      copy(gate, true, caller, called);
+    } catch (IOException refused) {
+      end(gate);
+    }
+  }
+
+  private void copy(Gate gate, boolean isFromCaller, Socket from, Socket to) {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    try {
+      to.setTcpNoDelay(true);
+      for (int length = 0; length >= 0; ) {
+        length = from.getInputStream().read(buffer);
+        if (gate.passes(isFromCaller, buffer, length) && length > 0) {
+          to.getOutputStream().write(buffer, 0, length);
+        }
+      }
+    } catch (IOException | InterruptedException e) {
+      // One end is gone, and the other is closed below.
+    } finally {
+      end(gate);
+    }
+  }
+
+  private void end(Gate gate) {
+    connections.getOrDefault(gate, List.of()).forEach(TcpRelay::closeQuietly);
+    connections.remove(gate);
+  }
+
+  /** Breaks all connections, and frees the port. */
+  @Override
+  public void close() {
+    closeQuietly(listener);
+    try {
+      // A closed port is free only once its thread has left accept.
+      acceptor.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static Thread spawn(Runnable task) {
+    Thread thread = new Thread(task, "relay");
+    thread.setDaemon(true);
+    thread.start();
+    return thread;
+  }
+
+  private static void closeQuietly(Closeable socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      // It is closed either way.
+    }
+  }
+}
