@@ -681,6 +681,35 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <!-- Removes Leasehold jars of other versions, which would otherwise be on the class path too. -->
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-versions</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>lib/lease-*.jar</include>
+                    <include>dist/lib/lease-*.jar</include>
+                    <include>dist/lib/jraft-core-*.jar</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/lease-*-${project.version}*.jar</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
@@ -779,34 +808,6 @@
       </activation>
       <build>
         <plugins>
-          <plugin>
-            <!-- Removes Leasehold jars of other versions, which would otherwise be on the class path too. -->
-            <artifactId>maven-clean-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>other-versions</id>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>clean</goal>
-                </goals>
-                <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset>
-                      <directory>${project.build.directory}/dist/lib</directory>
-                      <includes>
-                        <include>lease-*.jar</include>
-                        <include>jraft-core-*.jar</include>
-                      </includes>
-                      <excludes>
-                        <exclude>lease-*-${project.version}.jar</exclude>
-                      </excludes>
-                    </fileset>
-                  </filesets>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>

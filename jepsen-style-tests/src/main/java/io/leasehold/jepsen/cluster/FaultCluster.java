@@ -74,7 +74,8 @@ public final class FaultCluster extends Testbed<MemberProcess> {
     nameFounders(RunTag.current() + "-" + plan.home());
     for (MemberProcess member : members()) {
       member.set(
-          "--initial-cluster", list(those(other -> other == member || regulars().contains(other))));
+          "--initial-cluster",
+          list(those(other -> other.equals(member) || regulars().contains(other))));
     }
   }
 

@@ -2,12 +2,18 @@ package io.leasehold.jepsen.life;
 
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.check.Property;
+import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.history.Reach;
 import io.leasehold.jepsen.nemesis.Effect;
 import io.leasehold.jepsen.nemesis.FaultKind;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -20,6 +26,7 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
   private static final int STALL_ELECTIONS = 7;
 
   private static final int OTHER_ELECTIONS = 3;
+  private static final int PULSE_MILLIS = 50;
 
   /** Returns a step that draws one of the faults that match. */
   Step step(String name, int weight, Predicate<FaultKind> which) {
@@ -43,28 +50,28 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
 
   private void endure(FaultKind kind) {
     expect.wholeCluster();
-    Member leader = expect.answer("who leads", () -> fleet.leaderNow().orElseThrow());
     long lease = expect.grant();
-    long term = termOf(leader);
+    Member leader = expect.answer("who leads", () -> fleet.leaderNow().orElseThrow());
     List<MemberProcess> hit = kind.victims.choose(fleet, fleet.voters(), journal.newRandom());
-    faults.begin(kind.effect, hit);
-    var unused = Probe.write(leader, "pending");
-    int elections = kind.effect == Effect.HANGING_DISK ? STALL_ELECTIONS : OTHER_ELECTIONS;
-    for (RunClock clock = new RunClock();
-        clock.nowNanos() < fleet.settings.elections(elections).toNanos();
-        journal.linger(400)) {
-      if (kind.reach.keepsLeases()) {
-        int voters = fleet.voters().size();
-        expect.renewals(lease, kind.reach == Reach.FAILOVER ? Fleet.majority(voters) : voters);
-      }
-    }
     boolean losesMember = kind.reach == Reach.HARMLESS && journal.chance(0.8);
-    if (!losesMember) {
-      expect.wholeCluster();
-    }
-    if (kind.reach.spares(leader, hit) && termOf(leader) != term) {
-      throw new BrokenPromise(
-          Property.STABLE_LEADER, "term %d ended because of %s".formatted(term, kind));
+    AtomicBoolean isTimely = new AtomicBoolean(true);
+    List<Member> awake =
+        fleet.those(member -> kind.reach != Reach.FAILOVER || !hit.contains(member));
+    RepeatingTask pulse = new RepeatingTask("pulse", round -> feelPulse(awake, isTimely));
+    try (pulse) {
+      long term = termOf(leader);
+      boolean mustStay =
+          kind.reach.spares(leader, hit) && fleet.leaderNow().equals(Optional.of(leader));
+      faults.begin(kind.effect, hit);
+      var unused = Probe.write(leader, "pending");
+      renewThroughout(kind, lease);
+      if (!losesMember) {
+        expect.wholeCluster();
+      }
+      if (mustStay && termOf(leader) != term && isTimely.get()) {
+        throw new BrokenPromise(
+            Property.STABLE_LEADER, "term %d ended because of %s".formatted(term, kind));
+      }
     }
     if (losesMember) {
       fleet.victim(fleet.voters()).kill();
@@ -72,6 +79,39 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
       expect.wholeCluster();
     }
     expect.revoke(lease);
+  }
+
+  private void renewThroughout(FaultKind kind, long lease) {
+    Duration length =
+        fleet.settings.elections(
+            kind.effect == Effect.HANGING_DISK ? STALL_ELECTIONS : OTHER_ELECTIONS);
+    int voters = fleet.voters().size();
+    RunClock clock = new RunClock();
+    while (clock.nowNanos() < length.toNanos()) {
+      if (kind.reach.keepsLeases()) {
+        expect.renewals(lease, kind.reach == Reach.FAILOVER ? Fleet.majority(voters) : voters);
+      }
+      journal.linger(400);
+    }
+  }
+
+  /**
+   * Notes when a busy machine or a garbage collection holds members up, so that no answer can be
+   * timely.
+   */
+  private void feelPulse(List<Member> members, AtomicBoolean isTimely) throws InterruptedException {
+    RunClock clock = new RunClock();
+    for (Future<?> ping : members.stream().map(Probe::ping).toList()) {
+      try {
+        ping.get();
+      } catch (ExecutionException e) {
+        // A refusal is an answer too.
+      }
+    }
+    Thread.sleep(PULSE_MILLIS);
+    if (clock.nowNanos() > fleet.electionTimeout().toNanos() / 2 && isTimely.getAndSet(false)) {
+      journal.note("  the machine is too slow to judge the leader");
+    }
   }
 
   private long termOf(Member member) {

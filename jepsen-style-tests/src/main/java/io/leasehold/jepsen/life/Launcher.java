@@ -128,7 +128,9 @@ final class Launcher implements AutoCloseable {
     classPath.add(Repository.root().resolve("jepsen-style-tests/target/classes"));
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-Xms512m",
         "-Xmx1g",
+        "-XX:MetaspaceSize=256m",
         "-XX:TieredStopAtLevel=1",
         "-XX:+UseSerialGC",
         "--enable-native-access=ALL-UNNAMED",

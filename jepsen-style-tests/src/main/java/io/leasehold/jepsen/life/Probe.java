@@ -53,6 +53,11 @@ final class Probe {
         answer -> Optional.of(answer).filter(it -> it.getTTL() > 0).orElseThrow());
   }
 
+  /** Sends a request that needs neither a disk nor a peer. */
+  static Future<?> ping(Member to) {
+    return to.send(MembersGrpc.getVersionMethod(), VersionRequest.getDefaultInstance());
+  }
+
   /** Sends a linearizable read. */
   static Future<?> read(Member to) {
     return to.send(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(bytes(KEY)).build());

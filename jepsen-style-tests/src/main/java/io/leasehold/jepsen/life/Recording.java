@@ -151,8 +151,10 @@ final class Recording implements AutoCloseable {
             .withLeaderChangeNanosMax(LEADER_CHANGE_MAX.toNanos())
             .withQuorumLossFaults(Set.of(OUTAGE));
     // Availability is checked instead of recovery, which expects a member at every address.
+    // The leader's term is checked by the bad days, which know when the members' JVM stood still.
     return Judge.judge(HistoryReader.read(file), parameters).each().stream()
         .filter(verdict -> verdict.property() != Property.RECOVERY)
+        .filter(verdict -> verdict.property() != Property.STABLE_LEADER)
         .filter(verdict -> !excused.contains(verdict.property()))
         .toList();
   }

@@ -77,7 +77,7 @@ final class SharedJvm implements AutoCloseable {
         }
       }
 
-      /** Its threads run on. */
+      // Its threads run on.
       @Override
       public void pause(boolean isPaused) {}
 

@@ -30,7 +30,8 @@ final class Operations {
     RunClock clock = new RunClock();
     while (clock.nowNanos() < fault.length.toNanos() && fault.hit.size() > 1) {
       MemberProcess leader = fault.cluster.leader();
-      List<MemberProcess> others = fault.hit.stream().filter(other -> other != leader).toList();
+      List<MemberProcess> others =
+          fault.hit.stream().filter(other -> !other.equals(leader)).toList();
       try {
         leader.moveLeaderTo(others.get(fault.random.nextInt(others.size())));
         transfers.incrementAndGet();

@@ -37,6 +37,7 @@ class JudgeTest {
             Property.BOUNDED_LATE,
             Property.BOUNDED_EXTENSION,
             Property.RENEWALS_SUCCEED,
+            Property.STABLE_LEADER,
             Property.RECOVERY,
             Property.LINEARIZABLE);
     assertThat(verdicts.each())

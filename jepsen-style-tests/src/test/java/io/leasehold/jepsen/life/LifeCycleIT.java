@@ -47,7 +47,8 @@ final class LifeCycleIT {
 
   private void assertAllOk(LifeCyclePlan plan, long firstSeed, int runs) {
     Series series = new Series(home.resolve("runs"), System.out);
-    try (LifeCycleRuns seeds = new LifeCycleRuns(plan, System.out)) {
+    LifeCycleRuns seeds = new LifeCycleRuns(plan, System.out);
+    try (seeds) {
       series.run(1, begun -> begun < runs, begun -> seeds.of(firstSeed + begun));
     }
     assertThat(series.failures()).as(series.summary()).isEmpty();

@@ -5,14 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.RunClock;
-import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.Entry.FencedWrite;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.sockets.HostPort;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
@@ -28,19 +27,9 @@ class WorkloadContextTest {
   private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
 
   /** Unreachable members. */
-  private static FaultCluster nobody() {
-    return (FaultCluster)
-        Proxy.newProxyInstance(
-            WorkloadContextTest.class.getClassLoader(),
-            new Class<?>[] {FaultCluster.class},
-            (proxy, method, arguments) ->
-                switch (method.getName()) {
-                  case "members" -> List.of("n1", "n2", "n3");
-                  case "clientEndpoint" -> new HostPort("127.0.0.1", 1);
-                  case "tlsOfClients" -> null;
-                  case "secure" -> arguments[0];
-                  default -> throw new UnsupportedOperationException(method.getName());
-                });
+  private static Map<String, HostPort> nobody() {
+    HostPort nowhere = new HostPort("127.0.0.1", 1);
+    return Map.of("n1", nowhere, "n2", nowhere, "n3", nowhere);
   }
 
   static List<String> workloads() {

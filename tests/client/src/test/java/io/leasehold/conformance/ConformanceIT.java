@@ -343,7 +343,7 @@ final class ConformanceIT {
             "hung-" + untested.size(),
             () -> {
               MemberProcess member = untested.get(0).network.lastAsked();
-              untested.removeIf(pair -> pair.network.lastAsked() == member);
+              untested.removeIf(pair -> member.equals(pair.network.lastAsked()));
               frozen.add(member);
               member.freeze();
             });

@@ -89,7 +89,10 @@ final class AddressesIT {
       // With another member down, the majority needs the moved member, so requests go to and from
       // it.
       MemberProcess killed =
-          cluster.members().stream().filter(member -> member != moved).findFirst().orElseThrow();
+          cluster.members().stream()
+              .filter(member -> !member.equals(moved))
+              .findFirst()
+              .orElseThrow();
       killed.kill();
       cluster.awaitReady();
       for (MemberProcess member : cluster.running()) {

@@ -34,7 +34,7 @@ final class MemberRequests {
   /** Returns a running member, not always the same, and none that is not to be asked. */
   private MemberProcess any(MemberProcess notAsked) {
     List<MemberProcess> running =
-        cluster.running().stream().filter(member -> member != notAsked).toList();
+        cluster.running().stream().filter(member -> !member.equals(notAsked)).toList();
     return running.get(asked++ % running.size());
   }
 

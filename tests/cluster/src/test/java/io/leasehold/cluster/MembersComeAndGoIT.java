@@ -92,7 +92,7 @@ final class MembersComeAndGoIT {
       LoopbackCluster cluster, MemberProcess spared, MemberProcess leaving) {
     MemberProcess leader = cluster.leader(spared);
     leader.kill();
-    if (leader == leaving) {
+    if (leader.equals(leaving)) {
       leader.start();
     } else {
       cluster.startAgain(leader);

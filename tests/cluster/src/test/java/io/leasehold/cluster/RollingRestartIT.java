@@ -40,7 +40,7 @@ final class RollingRestartIT {
       leaderLast.remove(leader);
       leaderLast.add(leader);
       for (MemberProcess member : leaderLast) {
-        boolean leads = cluster.leader() == member;
+        boolean leads = cluster.leader().equals(member);
         load.resetFigures();
         assertThat(member.stop()).as(member.lastLines()).isZero();
         if (leads) {

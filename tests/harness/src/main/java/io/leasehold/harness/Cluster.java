@@ -68,7 +68,7 @@ public class Cluster<M extends MemberProcess> implements AutoCloseable {
   }
 
   public List<M> othersThan(MemberProcess member) {
-    return those(other -> other != member);
+    return those(other -> !other.equals(member));
   }
 
   public String endpoints() {

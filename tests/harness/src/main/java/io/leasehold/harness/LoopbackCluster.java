@@ -118,7 +118,7 @@ public final class LoopbackCluster extends Cluster<MemberProcess> {
   /** Returns a running member that does not lead. */
   public MemberProcess follower() {
     MemberProcess leader = leader();
-    return running().stream().filter(member -> member != leader).findFirst().orElseThrow();
+    return running().stream().filter(member -> !member.equals(leader)).findFirst().orElseThrow();
   }
 
   /** Returns one member of each role, since the two roles serve requests in different ways. */
