@@ -13,19 +13,22 @@ final class StableLeader implements Checker {
   public Verdict check(Evidence evidence, RunParameters parameters) {
     Findings findings = new Findings(Property.STABLE_LEADER);
     MemberState led = null;
+    long judgedNanos = 0;
     for (MemberState state : evidence.history().memberStates()) {
       if (state.leader() && (led == null || state.term() >= led.term())) {
-        if (led != null
-            && state.term() > led.term()
-            && !hasReason(led, state, evidence.history(), parameters)) {
-          findings.violated(
-              "%s gave up term %d without need".formatted(led.node(), led.term()), led, state);
+        if (led != null && !hasReason(led, state, evidence.history(), parameters)) {
+          judgedNanos += state.atNanos() - led.atNanos();
+          if (state.term() > led.term()) {
+            findings.violated(
+                "%s gave up term %d without need".formatted(led.node(), led.term()), led, state);
+          }
         }
         led = state;
       }
     }
-    return led == null
-        ? Verdict.notApplicable(Property.STABLE_LEADER, "no leader was seen")
+    findings.figure("seconds judged", judgedNanos / 1e9);
+    return judgedNanos == 0
+        ? findings.notApplicableUnlessViolated("the leader always had a reason to give way")
         : findings.verdict();
   }
 

@@ -185,7 +185,7 @@ public final class RelayNetwork implements Network {
   }
 
   private void changed() {
-    relays.values().forEach(relay -> relay.disconnect(gate -> ((Connection) gate).isBroken()));
+    relays.values().forEach(relay -> relay.disconnect(filter -> ((Connection) filter).isBroken()));
     notifyAll();
   }
 
@@ -195,7 +195,7 @@ public final class RelayNetwork implements Network {
   }
 
   /** Guarded by the network. */
-  private final class Connection implements TcpRelay.Gate {
+  private final class Connection implements TcpRelay.Filter {
     private final Machine to;
     private String from;
 
@@ -213,7 +213,7 @@ public final class RelayNetwork implements Network {
         if (from.equals(CLIENT)) {
           return to.clientListener();
         }
-        hindered += misdirected.containsKey(to.name()) ? 1 : 0;
+
         return misdirected.getOrDefault(to.name(), to.peerListener());
       }
     }
@@ -257,8 +257,9 @@ public final class RelayNetwork implements Network {
         cut(DirectedPair.around(to.name(), machines.stream().map(Machine::name).toList()), true);
       }
       int delayMillis = delaysMillis.getOrDefault(from, delaysMillis.getOrDefault(to.name(), 0));
-      hindered += delayMillis > 0 || isAmong(silent) || isAmong(refused) ? 1 : 0;
-      return Math.max(delayMillis, usualDelayMillis);
+      boolean isMisdirected = misdirected.containsKey(to.name());
+      hindered += delayMillis > 0 || isMisdirected || isAmong(silent) || isAmong(refused) ? 1 : 0;
+      return delayMillis + usualDelayMillis;
     }
 
     boolean isAmong(Set<DirectedPair> pairs) {

@@ -26,7 +26,10 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
   private static final int STALL_ELECTIONS = 7;
 
   private static final int OTHER_ELECTIONS = 3;
-  private static final int PULSE_MILLIS = 50;
+  private static final int PING_MILLIS = 50;
+
+  /** About what a client with a TTL of 5 s can spare. */
+  private static final Duration RENEWAL_MAX = Duration.ofSeconds(3);
 
   /** Returns a step that draws one of the faults that match. */
   Step step(String name, int weight, Predicate<FaultKind> which) {
@@ -57,14 +60,25 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
     AtomicBoolean isTimely = new AtomicBoolean(true);
     List<Member> awake =
         fleet.those(member -> kind.reach != Reach.FAILOVER || !hit.contains(member));
-    RepeatingTask pulse = new RepeatingTask("pulse", round -> feelPulse(awake, isTimely));
-    try (pulse) {
+    RepeatingTask pings = new RepeatingTask("pings", round -> ping(awake, isTimely));
+    try (pings) {
       long term = termOf(leader);
       boolean mustStay =
           kind.reach.spares(leader, hit) && fleet.leaderNow().equals(Optional.of(leader));
       faults.begin(kind.effect, hit);
       var unused = Probe.write(leader, "pending");
-      renewThroughout(kind, lease);
+      Duration slowest = renewThroughout(kind, lease);
+      if (mustStay
+          && isTimely.get()
+          && !fleet.settings.checkpointsSoon()
+          && slowest.compareTo(RENEWAL_MAX) > 0) {
+        throw new BrokenPromise(
+            Property.RENEWALS_SUCCEED,
+            "a renewal took %d ms because of %s".formatted(slowest.toMillis(), kind));
+      }
+      if (kind.reach == Reach.FAILOVER || kind.reach == Reach.UNBOUNDED) {
+        expect.service();
+      }
       if (!losesMember) {
         expect.wholeCluster();
       }
@@ -81,25 +95,30 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
     expect.revoke(lease);
   }
 
-  private void renewThroughout(FaultKind kind, long lease) {
+  /** Returns how long the slowest renewal took. */
+  private Duration renewThroughout(FaultKind kind, long lease) {
     Duration length =
         fleet.settings.elections(
             kind.effect == Effect.HANGING_DISK ? STALL_ELECTIONS : OTHER_ELECTIONS);
     int voters = fleet.voters().size();
     RunClock clock = new RunClock();
+    long slowestNanos = 0;
     while (clock.nowNanos() < length.toNanos()) {
+      long fromNanos = clock.nowNanos();
       if (kind.reach.keepsLeases()) {
         expect.renewals(lease, kind.reach == Reach.FAILOVER ? Fleet.majority(voters) : voters);
       }
+      slowestNanos = Math.max(slowestNanos, clock.nowNanos() - fromNanos);
       journal.linger(400);
     }
+    return Duration.ofNanos(slowestNanos);
   }
 
   /**
    * Notes when a busy machine or a garbage collection holds members up, so that no answer can be
    * timely.
    */
-  private void feelPulse(List<Member> members, AtomicBoolean isTimely) throws InterruptedException {
+  private void ping(List<Member> members, AtomicBoolean isTimely) throws InterruptedException {
     RunClock clock = new RunClock();
     for (Future<?> ping : members.stream().map(Probe::ping).toList()) {
       try {
@@ -108,7 +127,7 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
         // A refusal is an answer too.
       }
     }
-    Thread.sleep(PULSE_MILLIS);
+    Thread.sleep(PING_MILLIS);
     if (clock.nowNanos() > fleet.electionTimeout().toNanos() / 2 && isTimely.getAndSet(false)) {
       journal.note("  the machine is too slow to judge the leader");
     }

@@ -6,6 +6,7 @@ import io.leasehold.jepsen.cluster.Syncs;
 import io.leasehold.jepsen.nemesis.Effect;
 import io.leasehold.jepsen.nemesis.Fault;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -61,6 +62,16 @@ final class Faults {
     int millis = journal.any(DELAYS_MILLIS);
     journal.note("  " + millis + " ms between members");
     fleet.network.delay(millis);
+  }
+
+  void partition() {
+    if (journal.chance(0.5)) {
+      begin(Effect.BRIDGE);
+      return;
+    }
+    List<Member> order = journal.shuffled(fleet.members());
+    Collections.swap(order, 0, order.indexOf(fleet.victim(order)));
+    begin(Effect.HALVES, order.subList(0, order.size() / 2));
   }
 
   void restartAll() {

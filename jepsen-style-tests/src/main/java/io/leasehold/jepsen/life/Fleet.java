@@ -238,7 +238,7 @@ final class Fleet extends Testbed<Member> {
 
   /** Returns whether all members run, and no fault is active. */
   boolean isWhole() {
-    return isHealed() && down().isEmpty();
+    return isHealed() && members().stream().allMatch(Member::isRunning);
   }
 
   /**

@@ -92,7 +92,7 @@ final class LifeCycleRun {
         new Step("restart-all", 2, always, faults::restartAll),
         new Step("pause", 2, always, () -> faults.begin(Effect.PAUSE)),
         new Step("isolate", 4, several, () -> faults.begin(Effect.CUT_OFF)),
-        new Step("partition", 3, several, () -> faults.begin(Effect.HALVES, Effect.BRIDGE)),
+        new Step("partition", 3, several, faults::partition),
         new Step(
             "one-way-partition",
             4,

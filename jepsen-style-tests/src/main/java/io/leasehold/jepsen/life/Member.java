@@ -42,6 +42,6 @@ final class Member extends MemberProcess {
 
   /** Returns whether it runs, with a disk that works. */
   boolean isResponsive() {
-    return isRunning() && !isFrozen() && !Syncs.of(this).hangs();
+    return isRunning() && !isFrozen() && !Syncs.of(this).hangs() && !Syncs.of(this).refuses();
   }
 }

@@ -80,7 +80,7 @@ final class DiskFaults {
   }
 
   static void wipe(Fault fault) {
-    startEmpty(onlyLoser(fault));
+    startEmpty(victimOnceAllServe(fault));
   }
 
   /**
@@ -88,7 +88,7 @@ final class DiskFaults {
    * may surface late.
    */
   static void flip(Fault fault, String folder) {
-    MemberProcess member = onlyLoser(fault);
+    MemberProcess member = victimOnceAllServe(fault);
     member.kill();
     fault.onHeal(member::start);
     try (Stream<Path> files = Files.walk(member.dataDirectory().resolve(folder))) {
@@ -121,7 +121,7 @@ final class DiskFaults {
   }
 
   /** With another member down, the loss of data would lose acknowledged writes. */
-  private static MemberProcess onlyLoser(Fault fault) {
+  private static MemberProcess victimOnceAllServe(Fault fault) {
     fault.cluster.awaitReady();
     return fault.hit.get(0);
   }

@@ -42,6 +42,7 @@ public enum Effect {
   LATE_LINKS(NetworkFaults::delay, Capability.DELAYS),
   CUT_AFTER_BYTES(NetworkFaults::cutAfterBytes, Capability.RELAYS),
   STALE_NAMES(NetworkFaults::rotateNames, Capability.RELAYS),
+  LATE_NAME(NetworkFaults::withholdName, Capability.RELAYS),
   NEIGHBOUR(NetworkFaults::meetNeighbours, Capability.RELAYS, Capability.SYNCS);
 
   private static final Set<Effect> STARTING_MEMBERS =
@@ -57,7 +58,8 @@ public enum Effect {
           FULL_DISK,
           POWER_CUT,
           FAILING_DISK,
-          STALE_NAMES);
+          STALE_NAMES,
+          LATE_NAME);
 
   private final Consumer<Fault> injection;
   private final Set<Capability> requires;

@@ -60,6 +60,7 @@ public enum FaultKind {
   LATE_LINKS_ALL(Effect.LATE_LINKS, Victims.ALL, Reach.HARMLESS),
   CUT_OFF_AFTER_BYTES(Effect.CUT_AFTER_BYTES, Victims.ONE, Reach.FAILOVER),
   STALE_NAMES(Effect.STALE_NAMES, Victims.MAJORITY, Reach.OUTAGE),
+  LATE_NAME(Effect.LATE_NAME, Victims.ONE, Reach.FAILOVER),
   NEIGHBOUR(Effect.NEIGHBOUR, Victims.ONE, Reach.UNBOUNDED);
 
   public final Effect effect;

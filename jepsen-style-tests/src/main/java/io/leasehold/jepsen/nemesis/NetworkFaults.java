@@ -8,14 +8,17 @@ import io.leasehold.jepsen.cluster.LinkQuality;
 import io.leasehold.jepsen.cluster.Neighbours;
 import io.leasehold.jepsen.cluster.Network;
 import io.leasehold.jepsen.cluster.RelayNetwork;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Cuts, degrades and misdirects the links between members. */
 final class NetworkFaults {
   private static final int BYTES_MAX = 20_000;
+  private static final Duration START_MAX = Duration.ofSeconds(30);
 
   private NetworkFaults() {}
 
@@ -33,7 +36,11 @@ final class NetworkFaults {
     // Followers exchange no messages, so a leader as the bridge would notice nothing.
     order.addAll(shape == CutShape.BRIDGE && !order.isEmpty() ? 1 : 0, fault.hit);
     fault.note("in the order " + order);
-    cut(fault, shape.cuts(machines(order)));
+    cut(
+        fault,
+        shape == CutShape.HALF
+            ? DirectedPair.apart(machines(order), fault.hit.size())
+            : shape.cuts(machines(order)));
   }
 
   private static void cut(Fault fault, Set<DirectedPair> pairs) {
@@ -74,7 +81,28 @@ final class NetworkFaults {
       Machine next = fault.hit.get((i + 1) % fault.hit.size()).machine();
       relays.misdirect(fault.hit.get(i).machine(), next.peerListener());
     }
+    startAndLinger(fault);
+  }
+
+  /** Restarts a member whose name leads nowhere yet. */
+  static void withholdName(Fault fault) {
+    fault.hit.forEach(MemberProcess::kill);
+    String late = machines(fault.hit).get(0);
+    List<String> order =
+        Stream.concat(Stream.of(late), machines(List.copyOf(fault.cluster.members())).stream())
+            .distinct()
+            .toList();
+    relays(fault).cut(CutShape.DEAF.cuts(order), true);
+    startAndLinger(fault);
+  }
+
+  /**
+   * Lets the fault last from when its victims listen, since a start can take longer than the fault.
+   */
+  private static void startAndLinger(Fault fault) {
     fault.hit.forEach(MemberProcess::start);
+    fault.hit.forEach(member -> Conditions.until(START_MAX, () -> member.status().hasHeader()));
+    Conditions.letPass(fault.length);
   }
 
   /** Lets the name of a member lead to each member of a second cluster in turn. */

@@ -21,7 +21,8 @@ final class ProcessFaults {
    * its quota.
    */
   private static final String THROTTLE =
-      "while kill -s STOP $0; do sleep 0.05; kill -s CONT $0; sleep 0.05; done";
+      "trap 'kill -s CONT $0; exit' HUP INT TERM; "
+          + "while kill -s STOP $0; do sleep 0.05; kill -s CONT $0; sleep 0.05; done";
 
   private ProcessFaults() {}
 

@@ -41,7 +41,7 @@ record FaultGroup(String name, List<FaultKind> kinds) {
     NAMED.put("suspend", List.of(SUSPEND_ONE, SUSPEND_LEADER));
     NAMED.put(CLOCK_RATE, List.of(KILL_LEADER, PAUSE_LEADER, LEADER_TRANSFERS));
     NAMED.put("slow-disk", containing("SLOW_DISK"));
-    NAMED.put("bad-days", containing("SLOW_DISK|HANGING|CPU|LATE_LINKS|BYTES|NAMES|NEIGHBOUR"));
+    NAMED.put("bad-days", containing("SLOW_DISK|HANGING|CPU|LATE_LINKS|BYTES|NAME|NEIGHBOUR"));
     NAMED.put("failing-disk", List.of(FAILING_DISK_ONE, FAILING_DISK_LEADER));
     NAMED.put("slow-network", containing("_LINKS_"));
     List<FaultKind> mixed =

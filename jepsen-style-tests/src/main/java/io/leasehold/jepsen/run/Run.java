@@ -136,11 +136,7 @@ final class Run {
   }
 
   static RunPlan storedPlan(Path file) throws IOException {
-    // Plans of release 0.3 do not classify their faults.
-    String text =
-        Files.readString(file)
-            .replaceFirst("\"minorityFaultsOnly\" ?: ?\\w+", "\"reachByFault\": {}");
-    return Json.read(text, RunPlan.class);
+    return Json.read(Files.readString(file), RunPlan.class);
   }
 
   private static RunResult judge(RunPlan plan, Path directory, RunReport report)

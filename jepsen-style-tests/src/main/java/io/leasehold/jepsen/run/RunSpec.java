@@ -61,14 +61,15 @@ record RunSpec(
   }
 
   /**
-   * Returns a copy with other faults and a backend that supports them. A container backend is kept.
+   * Returns a copy with other faults and a backend that supports them. Containers are kept, and
+   * relays that the user chose.
    */
   @Override
   public RunSpec withFaults(String other) {
-    return with()
-        .faults(other)
-        .backend(backend == FaultBackend.CONTAINERS ? backend : backendFor(other))
-        .build();
+    boolean isKept =
+        backend == FaultBackend.CONTAINERS
+            || (backend == FaultBackend.RELAY && backendFor(faults) != backend);
+    return with().faults(other).backend(isKept ? backend : backendFor(other)).build();
   }
 
   /** Returns the process backend that supports these faults. */

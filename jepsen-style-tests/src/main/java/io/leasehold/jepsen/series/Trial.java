@@ -11,6 +11,6 @@ public interface Trial {
 
   Verdicts execute(Path directory) throws IOException;
 
-  /** Tells the user more about a run that was not OK. Its directory stays. */
+  /** Prints the details of a run that was not OK. Its directory stays. */
   void explain(Path directory, Verdicts verdicts) throws IOException;
 }

@@ -3,8 +3,10 @@ package io.leasehold.jepsen.check;
 import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.jepsen.history.Json;
 import io.leasehold.jepsen.history.Reach;
 import io.leasehold.jepsen.history.Request;
+import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,5 +92,18 @@ class RenewalAvailabilityTest {
       history.renewed(1, 6, at, at + 10);
     }
     return history;
+  }
+
+  @Test
+  void storedParametersOfRelease03StillFindALoss() throws IOException {
+    String stored =
+        Json.write(RunParameters.defaults())
+            .replace("\"reachByFault\":{}", "\"minorityFaultsOnly\":true");
+    Verdict verdict =
+        renewing(30_000)
+            .fault("KILL_LEADER", "n1", 0, 29_000)
+            .gone(1, 30_500, 30_510)
+            .judgedBy(checker, Json.read(stored, RunParameters.class));
+    assertThat(verdict.ruling()).isEqualTo(Ruling.VIOLATED);
   }
 }

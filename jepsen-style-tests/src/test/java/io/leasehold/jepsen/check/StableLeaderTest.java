@@ -18,9 +18,9 @@ final class StableLeaderTest {
     "HARMLESS, n1, 31, VIOLATED",
     "NO_WRITES, 'n1,n2', 31, VIOLATED",
     "FAILOVER, n3, 31, VIOLATED",
-    "FAILOVER, n1, 31, OK",
+    "FAILOVER, n1, 31, NOT_APPLICABLE",
     "FAILOVER, n1, 5, VIOLATED",
-    "UNBOUNDED, n3, 31, OK"
+    "UNBOUNDED, n3, 31, NOT_APPLICABLE"
   })
   void termEndsOnlyForARecentFaultOfItsLeader(Reach reach, String hit, long healed, Ruling ruling) {
     History history =

@@ -39,7 +39,7 @@ final class NemesisIT {
     "PROCESS, CLOCK|SUSPEND|_DISK_",
     "PROCESS, DISK_FULL|POWER",
     "NETNS, PARTITION|LINKS",
-    "RELAY, PARTITION|LATE|BYTES|NAMES|NEIGHBOUR"
+    "RELAY, PARTITION|LATE|BYTES|NAME|NEIGHBOUR"
   })
   void eachFaultHappensAndIsHealedWhileALeaseIsKept(FaultBackend backend, String names) {
     List<Step> steps =

@@ -104,7 +104,9 @@ class RunPlanTest {
   }
 
   @Test
-  void aSeriesOfRunsInContainersStaysThere() {
+  void aSeriesOfRunsInContainersOrBehindRelaysStaysThere() {
+    assertThat(SPEC.withBackend(FaultBackend.RELAY).withFaults("partition").backend())
+        .isEqualTo(FaultBackend.RELAY);
     assertThat(inContainers("kill").withFaults("partition").backend())
         .isEqualTo(FaultBackend.CONTAINERS);
     assertThat(arguments("--backend", "containers").spec().backend())
