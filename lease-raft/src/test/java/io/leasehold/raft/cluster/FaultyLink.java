@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /** Stands between one member's peer port and the other members, and injects faults. Any thread. */
 public final class FaultyLink implements AutoCloseable {
-  private final TcpRelay relay = new TcpRelay(new HostPort("127.0.0.1", 0), Gate::new);
+  private final TcpRelay relay = new TcpRelay(new HostPort("127.0.0.1", 0), Filter::new);
   private volatile int targetPort;
   private boolean stalled;
   private long bytesLeft = Long.MAX_VALUE;
@@ -26,7 +26,7 @@ public final class FaultyLink implements AutoCloseable {
 
   /** Closes all connections; new ones are served. */
   public void cut() {
-    relay.disconnect(gate -> true);
+    relay.disconnect(filter -> true);
   }
 
   /** Closes all connections and every new one, until healed. */
@@ -72,7 +72,7 @@ public final class FaultyLink implements AutoCloseable {
     heal();
   }
 
-  private final class Gate implements TcpRelay.Gate {
+  private final class Filter implements TcpRelay.Filter {
     @Override
     public HostPort target() throws IOException {
       if (isRefusing()) {

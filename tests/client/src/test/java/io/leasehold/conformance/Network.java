@@ -32,7 +32,7 @@ final class Network implements Closeable {
       ports.add(
           new TcpRelay(
               new HostPort("127.0.0.1", 0),
-              () -> gateTo(members.get(turn.getAndIncrement() % members.size()))));
+              () -> filterTo(members.get(turn.getAndIncrement() % members.size()))));
     }
   }
 
@@ -51,12 +51,12 @@ final class Network implements Closeable {
   }
 
   void heal() {
-    ports.forEach(port -> port.disconnect(gate -> true));
+    ports.forEach(port -> port.disconnect(filter -> true));
     cut = null;
   }
 
-  private TcpRelay.Gate gateTo(MemberProcess member) {
-    return new TcpRelay.Gate() {
+  private TcpRelay.Filter filterTo(MemberProcess member) {
+    return new TcpRelay.Filter() {
       @Override
       public HostPort target() {
         return member.machine().client();

@@ -58,9 +58,9 @@ final class LauncherIT {
     assertThat(
             run("leasectl", "--endpoints=127.0.0.1:" + basePort, "lease", "grant", "10").output())
         .contains("granted with TTL(10s)");
-    assertThat(leasehold("status").output())
+    assertThat(awaitThreeReady())
         .containsPattern("n1 +127.0.0.1:" + basePort)
-        .contains("leader", "follower", "ready");
+        .contains("leader", "follower");
     assertRefused(leasehold("up", "--no-build"), "already running");
 
     String kill = succeed("kill", "leader");
@@ -119,14 +119,15 @@ final class LauncherIT {
     succeed("up", "--tls", "--no-build");
   }
 
-  /** On a busy machine a leader may be in doubt for a moment, and says so. */
-  private void awaitThreeReady() {
-    Conditions.await(
+  /** Returns the status that shows them. */
+  private String awaitThreeReady() {
+    return Conditions.awaitValue(
         "three members are ready",
         Duration.ofSeconds(30),
-        () ->
-            leasehold("status").output().lines().filter(line -> line.endsWith("ready")).count()
-                == 3);
+        () -> {
+          String status = leasehold("status").output();
+          return status.lines().filter(line -> line.endsWith("ready")).count() == 3 ? status : null;
+        });
   }
 
   private void assertAppHasItsKeysAlone(String endpoint, String trusted, Path tls)

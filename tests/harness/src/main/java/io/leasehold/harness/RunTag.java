@@ -20,20 +20,22 @@ public final class RunTag {
   private static final Path PROCESSES = Path.of("/proc");
   private static final Duration EXIT_MAX = Duration.ofSeconds(10);
 
+  /** Each JVM derives start times from the boot time, which moves when the clock is corrected. */
+  private static final long START_ERROR_MILLIS = 10_000;
+
   private RunTag() {}
 
   /** Returns the mark of this run. */
   public static String current() {
-    return mark(ProcessHandle.current());
+    return currentPid() + "@" + startMillis(ProcessHandle.current());
   }
 
   public static long currentPid() {
     return ProcessHandle.current().pid();
   }
 
-  private static String mark(ProcessHandle process) {
-    long started = process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
-    return process.pid() + "@" + started;
+  private static long startMillis(ProcessHandle process) {
+    return process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
   }
 
   /** Kills the members of runs that are over. */
@@ -73,7 +75,10 @@ public final class RunTag {
     int at = mark.indexOf('@');
     return at > 0
         && ProcessHandle.of(Long.parseLong(mark.substring(0, at)))
-            .map(process -> !mark(process).equals(mark))
+            .map(
+                process ->
+                    Math.abs(startMillis(process) - Long.parseLong(mark.substring(at + 1)))
+                        > START_ERROR_MILLIS)
             .orElse(true);
   }
 

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Relays the connections to one port through a gate each. Thread-safe; a connection has two
+ * Relays the connections to one port through a filter each. Thread-safe; a connection has two
  * threads.
  */
 public final class TcpRelay implements Closeable {
@@ -20,10 +20,10 @@ public final class TcpRelay implements Closeable {
 
   private final ServerSocket listener;
   private final Thread acceptor;
-  private final Map<Gate, List<Socket>> connections = new ConcurrentHashMap<>();
+  private final Map<Filter, List<Socket>> connections = new ConcurrentHashMap<>();
 
   /** Decides what becomes of one connection. */
-  public interface Gate {
+  public interface Filter {
     /** Returns where the connection leads; throws to refuse it. */
     HostPort target() throws IOException;
 
@@ -37,69 +37,71 @@ public final class TcpRelay implements Closeable {
         throws IOException, InterruptedException;
   }
 
-  /** Listens at an address, where port 0 means any, and asks for a new gate for each connection. */
-  public TcpRelay(HostPort address, Supplier<Gate> gates) {
+  /**
+   * Listens at an address, where port 0 means any, and asks for a new filter for each connection.
+   */
+  public TcpRelay(HostPort address, Supplier<Filter> filters) {
     try {
       listener = new ServerSocket(address.port(), 0, address.address().getAddress());
     } catch (IOException e) {
       throw new UncheckedIOException(address.toString(), e);
     }
-    acceptor = spawn(() -> accept(gates));
+    acceptor = spawn(() -> accept(filters));
   }
 
   public int port() {
     return listener.getLocalPort();
   }
 
-  /** Breaks the open connections whose gates match. */
-  public void disconnect(Predicate<Gate> which) {
+  /** Breaks the open connections whose filters match. */
+  public void disconnect(Predicate<Filter> which) {
     connections.keySet().stream().filter(which).forEach(this::end);
   }
 
-  private void accept(Supplier<Gate> gates) {
+  private void accept(Supplier<Filter> filters) {
     try {
       while (true) {
         Socket caller = listener.accept();
         Socket called = new Socket();
-        Gate gate = gates.get();
-        connections.put(gate, List.of(caller, called));
-        spawn(() -> serve(gate, caller, called));
+        Filter filter = filters.get();
+        connections.put(filter, List.of(caller, called));
+        spawn(() -> serve(filter, caller, called));
       }
     } catch (IOException closed) {
-      disconnect(gate -> true);
+      disconnect(filter -> true);
     }
   }
 
-  private void serve(Gate gate, Socket caller, Socket called) {
+  private void serve(Filter filter, Socket caller, Socket called) {
     try {
-      called.connect(gate.target().address());
-      spawn(() -> copy(gate, false, called, caller));
-      copy(gate, true, caller, called);
+      called.connect(filter.target().address());
+      spawn(() -> copy(filter, false, called, caller));
+      copy(filter, true, caller, called);
     } catch (IOException refused) {
-      end(gate);
+      end(filter);
     }
   }
 
-  private void copy(Gate gate, boolean isFromCaller, Socket from, Socket to) {
+  private void copy(Filter filter, boolean isFromCaller, Socket from, Socket to) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
       to.setTcpNoDelay(true);
       for (int length = 0; length >= 0; ) {
         length = from.getInputStream().read(buffer);
-        if (gate.passes(isFromCaller, buffer, length) && length > 0) {
+        if (filter.passes(isFromCaller, buffer, length) && length > 0) {
           to.getOutputStream().write(buffer, 0, length);
         }
       }
     } catch (IOException | InterruptedException e) {
       // One end is gone, and the other is closed below.
     } finally {
-      end(gate);
+      end(filter);
     }
   }
 
-  private void end(Gate gate) {
-    connections.getOrDefault(gate, List.of()).forEach(TcpRelay::closeQuietly);
-    connections.remove(gate);
+  private void end(Filter filter) {
+    connections.getOrDefault(filter, List.of()).forEach(TcpRelay::closeQuietly);
+    connections.remove(filter);
   }
 
   /** Breaks all connections, and frees the port. */

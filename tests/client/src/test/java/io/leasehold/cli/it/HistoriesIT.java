@@ -51,6 +51,12 @@ final class HistoriesIT {
   /** On a busy machine, a new JVM can spend the default on loading classes. */
   private static final String PATIENT = "--command-timeout=20s";
 
+  /**
+   * An observer rightly gives up after its timeout, so that must cover the time that a member may
+   * take to start.
+   */
+  private static final String THROUGH_A_RESTART = "--command-timeout=60s";
+
   @TempDir Path home;
 
   private LoopbackCluster cluster(String name) {
@@ -117,9 +123,11 @@ final class HistoriesIT {
       try (KeyCache cache = client.cache("app/", entries -> {});
           LeaderView view = client.observe("app", leader -> {});
           ChildProcess watch =
-              LeasectlProcess.start(cluster.endpoints(), PATIENT, "watch", "app/old", "--rev=21");
+              LeasectlProcess.start(
+                  cluster.endpoints(), THROUGH_A_RESTART, "watch", "app/old", "--rev=21");
           ChildProcess listen =
-              LeasectlProcess.start(cluster.endpoints(), PATIENT, "elect", "--listen", "app")) {
+              LeasectlProcess.start(
+                  cluster.endpoints(), THROUGH_A_RESTART, "elect", "--listen", "app")) {
         watch.awaitOutput("former");
         listen.awaitOutput("former");
         MemberProcess member = cluster.member(0);
