@@ -56,7 +56,7 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
     long lease = expect.grant();
     Member leader = expect.answer("who leads", () -> fleet.leaderNow().orElseThrow());
     List<MemberProcess> hit = kind.victims.choose(fleet, fleet.voters(), journal.newRandom());
-    boolean losesMember = kind.reach == Reach.HARMLESS && journal.chance(0.8);
+    boolean losesLeader = kind.reach == Reach.HARMLESS && journal.chance(0.8);
     AtomicBoolean isTimely = new AtomicBoolean(true);
     List<Member> awake =
         fleet.those(member -> kind.reach != Reach.FAILOVER || !hit.contains(member));
@@ -79,7 +79,7 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
       if (kind.reach == Reach.FAILOVER || kind.reach == Reach.UNBOUNDED) {
         expect.service();
       }
-      if (!losesMember) {
+      if (!losesLeader) {
         expect.wholeCluster();
       }
       if (mustStay && termOf(leader) != term && isTimely.get()) {
@@ -87,8 +87,8 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
             Property.STABLE_LEADER, "term %d ended because of %s".formatted(term, kind));
       }
     }
-    if (losesMember) {
-      fleet.victim(fleet.voters()).kill();
+    if (losesLeader) {
+      fleet.leaderNow().orElse(leader).kill();
       expect.service();
       expect.wholeCluster();
     }

@@ -27,7 +27,7 @@ final class DiskFaults {
   private DiskFaults() {}
 
   static void slowDown(Fault fault) {
-    int millis = fault.drawMillis(20, 50);
+    int millis = fault.drawMillis(30, 50);
     fault.note(millis + " ms a sync");
     hinder(fault, syncs -> syncs.delay(Duration.ofMillis(millis)));
   }

@@ -105,16 +105,17 @@ final class NetworkFaults {
     Conditions.letPass(fault.length);
   }
 
-  /** Lets the name of a member lead to each member of a second cluster in turn. */
+  /** Lets the name of a member lead to the added member of a second cluster, then to a founder. */
   static void meetNeighbours(Fault fault) {
     Neighbours neighbours = new Neighbours();
     fault.onHeal(neighbours::close);
     neighbours.startBeside(fault.cluster);
     fault.onHeal(neighbours::assertAllRun);
     RelayNetwork relays = relays(fault);
-    for (MemberProcess theirs : neighbours.members()) {
+    List<MemberProcess> all = neighbours.members();
+    for (MemberProcess theirs : List.of(all.get(all.size() - 1), all.get(0))) {
       relays.misdirect(fault.hit.get(0).machine(), theirs.machine().peerListener());
-      Conditions.letPass(fault.cluster.electionTimeout().multipliedBy(2));
+      Conditions.letPass(fault.cluster.electionTimeout().multipliedBy(4));
     }
   }
 

@@ -54,7 +54,7 @@ final class BugHunt {
     String reason = spec.backend().reasonMissing(plan.cluster(directory));
     if (reason != null) {
       skipped++;
-      note(bug, spec.seconds(), spec.seed(), "skipped: " + reason, "");
+      note(bug, bug.faults(), spec.seconds(), spec.seed(), "skipped: " + reason, "");
       return;
     }
     out.println(bug.name() + ": " + bug.what());
@@ -65,7 +65,7 @@ final class BugHunt {
       judge(bug, spec, result);
     } catch (HarnessException | StaleBugException e) {
       out.println(e.getMessage());
-      note(bug, spec.seconds(), spec.seed(), "not caught: no verdict", "");
+      note(bug, bug.faults(), spec.seconds(), spec.seed(), "not caught: no verdict", "");
     }
   }
 
@@ -78,10 +78,8 @@ final class BugHunt {
       throws IOException {
     out.println(bug.name() + ": " + bug.what());
     List<Path> classes = List.of(BuggyClasses.compile(bug, directory.resolve("bug")));
-    Set<String> only =
-        takesAllSteps || bug.faults().equals("all")
-            ? Set.of()
-            : Set.of(bug.faults().split(", ", -1));
+    String steps = takesAllSteps ? "all" : bug.faults();
+    Set<String> only = steps.equals("all") ? Set.of() : Set.of(steps.split(", ", -1));
     Duration bound = Duration.ofSeconds(LifeCyclePlan.BOUND_SECONDS);
     LifeCyclePlan plan = LifeCyclePlan.fast(LifeCyclePlan.STEPS, bound, only, classes);
     Series series = new Series(directory, out);
@@ -101,12 +99,12 @@ final class BugHunt {
           begun -> seeds.of(seed + begun));
     }
     if (catcher.get().isEmpty()) {
-      note(bug, seconds, seed, "not caught", "");
+      note(bug, steps, seconds, seed, "not caught", "");
       return;
     }
     caught++;
     String took = String.format(Locale.ROOT, "%.1f", clock.nowNanos() / 1e9);
-    note(bug, seconds, seed, "**" + catcher.get().orElseThrow() + "**", took);
+    note(bug, steps, seconds, seed, "**" + catcher.get().orElseThrow() + "**", took);
     Directories.delete(directory);
   }
 
@@ -122,7 +120,7 @@ final class BugHunt {
             .findFirst();
     if (first.isEmpty()) {
       result.print(out);
-      note(bug, spec.seconds(), spec.seed(), "not caught", "");
+      note(bug, bug.faults(), spec.seconds(), spec.seed(), "not caught", "");
       return;
     }
     caught++;
@@ -133,6 +131,7 @@ final class BugHunt {
     out.println("  " + first.get().reason());
     note(
         bug,
+        bug.faults(),
         spec.seconds(),
         spec.seed(),
         by.toString(),
@@ -144,7 +143,7 @@ final class BugHunt {
     return verdict.figure(Verdict.FIRST_VIOLATION);
   }
 
-  private void note(Bug bug, int secondsMax, long seed, String by, String seconds) {
+  private void note(Bug bug, String faults, int secondsMax, long seed, String by, String seconds) {
     rows.add(
         String.format(
             Locale.ROOT,
@@ -152,7 +151,7 @@ final class BugHunt {
             bug.name(),
             bug.breaks(),
             bug.workload(),
-            bug.faults(),
+            faults,
             secondsMax,
             seed,
             by,
