@@ -9,7 +9,8 @@ import { Slots } from "./time.js";
  * @typedef {Record<string, string>} Headers
  * @typedef {{key: string, value?: string, create_revision: string}} Entry
  * @typedef {{reason?: string, by?: string, within_millis?: string}} PendingHandOver
- * @typedef {{state?: string, token?: string, ttl?: string, attempt?: string, hand_over?: PendingHandOver}} LockStatus
+ * @typedef {{state?: string, token?: string, ttl?: string, attempt?: string, hand_over?: PendingHandOver,
+ *   warning?: string}} LockStatus
  * @typedef {LockStatus & Partial<{
  *   result: Message, error: string | {grpc_code?: number, message?: string}, code: number, header: {revision: string},
  *   responses: {status?: LockStatus, error?: string}[], not_found: string[], undecided: string[], TTL: string,

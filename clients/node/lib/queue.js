@@ -190,7 +190,8 @@ export class Entry {
    * @param {import("./http.js").LockStatus} status
    * @param {string} history
    */
-  told({ state = "", token = "0", ttl, hand_over = {} }, history) {
+  told({ state = "", token = "0", ttl, hand_over = {}, warning }, history) {
+    if (warning) process.emitWarning(`a candidate waits, and ${warning}`, "LeaseholdWarning");
     if (state === "HAND_OVER") {
       this.handOver = hand_over;
       this.lease.changed.notify();

@@ -15,6 +15,7 @@ from ._cluster import SILENCE_SECONDS, Cluster, encode
 from ._errors import Error, LockLost, NotAcquired, Refused, Unavailable
 from ._http import Json
 from ._leases import Lease, Leases, State, millis, whole_seconds
+from ._members import log
 from ._tasks import Signal, clock, spawn, within
 
 Mode = Literal["EXCLUSIVE", "READ", "WRITE", "PERMIT", "CANDIDATE"]
@@ -137,6 +138,8 @@ class _Entry:
     def told(self, status: Json, history: str) -> None:
         """Take an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise."""
         state = status.get("state", "")
+        if status.get("warning"):
+            log.warning("a candidate waits, and %s", status["warning"])
         if state == "HAND_OVER":
             request = status.get("hand_over", {})
             seconds = int(request.get("within_millis", 0)) / 1000

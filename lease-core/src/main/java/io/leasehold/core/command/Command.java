@@ -85,6 +85,9 @@ public sealed interface Command {
   record HandOver(
       ByteArray name, long leaseId, long token, long toToken, String reason, long withinMillis)
       implements Command {
+    /** The values that one request may write again. It must be equal on all members. */
+    public static final int VALUE_BYTES_MAX = 1 << 20;
+
     public HandOver {
       if (token < 0 || toToken < 0 || (token == 0 && (toToken == 0 || withinMillis != 0))) {
         throw new IllegalArgumentException(

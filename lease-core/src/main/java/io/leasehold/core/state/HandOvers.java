@@ -23,9 +23,6 @@ final class HandOvers {
   /** The keys of a queue that a request considers. It must be equal on all members. */
   static final int QUEUE_MAX = 1000;
 
-  /** The values that one request may write again. It must be equal on all members. */
-  private static final int VALUE_BYTES_MAX = 1 << 20;
-
   private final KeySpace keys;
   private final LeaseTable leases;
   private final LockNotes notes;
@@ -119,7 +116,7 @@ final class HandOvers {
     long bytes = 0;
     for (VersionedKeyValue waiter : waiters) {
       bytes += requireNonNull(keys.queues().get(waiter.key(), keys.revision())).value().length();
-      if (bytes > VALUE_BYTES_MAX) {
+      if (bytes > Command.HandOver.VALUE_BYTES_MAX) {
         return refused(HandOverResult.TOO_MANY_AHEAD);
       }
     }

@@ -1,12 +1,18 @@
 package io.leasehold.core.state;
 
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
-import java.util.List;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
 
 /**
  * Keeps the priorities and hand-over requests of locks. Replicated. The apply thread writes; any
@@ -16,8 +22,13 @@ public final class LockNotes {
   private final StateStore store;
   private final LeaseTable leases;
   private final Map<Long, Map<ByteArray, LockNote>> byLease = new ConcurrentHashMap<>();
+  private final Set<LockNote> byDeadline =
+      new ConcurrentSkipListSet<>(
+          Comparator.comparingLong(LockNotes::deadlineOf)
+              .thenComparingLong(LockNote::leaseId)
+              .thenComparing(LockNote::key));
   private long hash;
-  private long requestsSeen;
+  private Set<LockNote> asked = new LinkedHashSet<>();
 
   LockNotes(StateStore store, LeaseTable leases) {
     this.store = store;
@@ -34,19 +45,31 @@ public final class LockNotes {
     return of(own.leaseId(), own.key());
   }
 
-  /** Returns the notes of all holders that are asked to hand over. */
-  public List<LockNote> asked() {
-    return byLease.values().stream()
-        .flatMap(notes -> notes.values().stream())
-        .filter(note -> note.request() != null)
-        .toList();
+  /**
+   * Returns the notes that have a deadline, the earliest first. The caller removes those it is done
+   * with.
+   */
+  public Iterator<LockNote> deadlines() {
+    return byDeadline.iterator();
   }
 
-  /**
-   * Returns a number that grows whenever {@link #asked} may have gained a request. Apply thread.
-   */
-  public long requestsSeen() {
-    return requestsSeen;
+  /** Passes on the notes that have gained a request since the last call. Apply thread. */
+  public void takeAsked(Consumer<LockNote> action) {
+    if (!asked.isEmpty()) {
+      asked.forEach(action);
+      asked = new LinkedHashSet<>();
+    }
+  }
+
+  private static long deadlineOf(LockNote note) {
+    HandOverRecord request = note.request();
+    return request == null ? Long.MAX_VALUE : request.deadlineMillis();
+  }
+
+  private void forget(LockNote former) {
+    hash -= RecordHash.of(former);
+    asked.remove(former);
+    byDeadline.remove(former);
   }
 
   long hash() {
@@ -56,6 +79,8 @@ public final class LockNotes {
   /** Reloads the notes, after the leases. */
   void reload() {
     byLease.clear();
+    byDeadline.clear();
+    asked.clear();
     hash = 0;
     store.forEachLockNote(this::remember);
   }
@@ -70,8 +95,16 @@ public final class LockNotes {
         byLease
             .computeIfAbsent(note.leaseId(), id -> new ConcurrentHashMap<>())
             .put(note.key(), note);
-    hash += RecordHash.of(note) - (former == null ? 0 : RecordHash.of(former));
-    requestsSeen += note.request() == null ? 0 : 1;
+    if (former != null) {
+      forget(former);
+    }
+    hash += RecordHash.of(note);
+    if (note.request() != null) {
+      asked.add(note);
+    }
+    if (deadlineOf(note) != Long.MAX_VALUE) {
+      byDeadline.add(note);
+    }
     Lease lease = leases.get(note.leaseId());
     if (lease != null && note.key().isEmpty()) {
       lease.stopRenewals();
@@ -82,7 +115,7 @@ public final class LockNotes {
     Map<ByteArray, LockNote> notes = byLease.get(leaseId);
     LockNote former = notes == null ? null : notes.remove(key);
     if (notes != null && former != null) {
-      hash -= RecordHash.of(former);
+      forget(former);
       store.deleteLockNote(former);
       if (notes.isEmpty()) {
         byLease.remove(leaseId);

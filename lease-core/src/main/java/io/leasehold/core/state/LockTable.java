@@ -79,7 +79,7 @@ public final class LockTable {
     return firstToken != 0 && token >= firstToken;
   }
 
-  /** Returns whether a key was deleted by a release, as far as that is remembered. */
+  /** Returns whether a key was deleted by a release, as far as that is remembered. Any thread. */
   public boolean wasReleased(ByteArray key, long token) {
     return releases.of(key).token() == token;
   }

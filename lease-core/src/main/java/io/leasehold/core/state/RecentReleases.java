@@ -12,7 +12,8 @@ import java.util.Map;
 
 /**
  * Remembers the latest releases of locks, so that a repeated release is no loss, and an acquire
- * that arrives after its own release takes nothing (rule S3). Replicated. Apply thread.
+ * that arrives after its own release takes nothing (rule S3). Replicated. The apply thread writes;
+ * any thread may read.
  */
 final class RecentReleases {
   /** Keys that are remembered. It must be equal on all members. */
@@ -38,7 +39,7 @@ final class RecentReleases {
     }
   }
 
-  void reload() {
+  synchronized void reload() {
     records.clear();
     sequence = 0;
     hash = 0;
@@ -53,7 +54,7 @@ final class RecentReleases {
   }
 
   /** Returns the record of a key; one with a token and an attempt of 0 if there is none. */
-  ReleaseRecord of(ByteArray key) {
+  synchronized ReleaseRecord of(ByteArray key) {
     long keyHash = ByteBuffer.wrap(digest.digest(key.array())).getLong();
     ReleaseRecord known = records.get(keyHash);
     return known != null ? known : new ReleaseRecord(keyHash, 0, 0, 0);
@@ -73,7 +74,7 @@ final class RecentReleases {
   }
 
   /** Replaces what {@link #of} returned. */
-  void replace(ReleaseRecord former, long token, long attempt) {
+  synchronized void replace(ReleaseRecord former, long token, long attempt) {
     if (former.sequence() != 0) {
       forget(former);
     } else if (records.size() == KEYS_MAX) {

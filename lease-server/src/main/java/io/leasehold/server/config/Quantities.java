@@ -1,5 +1,6 @@
 package io.leasehold.server.config;
 
+import io.leasehold.core.text.GoDuration;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
@@ -9,8 +10,6 @@ import java.util.regex.Pattern;
 
 /** Parses the numbers, sizes and durations in option values, such as 512MB or 1m30s. */
 final class Quantities {
-  private static final Pattern TIME_PART =
-      Pattern.compile("(\\d{1,18}(?:\\.\\d{0,9})?|\\.\\d{1,9})\\s*(ns|us|\u00b5s|ms|s|m|h)\\s*");
 
   /** YAML and Helm write large numbers with an exponent. */
   private static final Pattern DECIMAL =
@@ -56,28 +55,8 @@ final class Quantities {
 
   /** Reads a time in milliseconds, rounded up, from Go's syntax: 500ms, 1.5s or 1m30s. */
   static OptionalLong millis(String text) {
-    String lower = text.toLowerCase(Locale.ROOT);
-    Matcher part = TIME_PART.matcher(lower);
-    BigDecimal millis = BigDecimal.ZERO;
-    int end = 0;
-    while (end < lower.length() && part.region(end, lower.length()).lookingAt()) {
-      millis = millis.add(new BigDecimal(part.group(1)).multiply(unitMillis(part.group(2))));
-      end = part.end();
-    }
-    return end > 0 && end == lower.length()
-        ? OptionalLong.of(millis.min(MILLIS_MAX).setScale(0, RoundingMode.UP).longValue())
-        : OptionalLong.empty();
-  }
-
-  private static BigDecimal unitMillis(String unit) {
-    return new BigDecimal(
-        switch (unit) {
-          case "ns" -> "0.000001";
-          case "ms" -> "1";
-          case "s" -> "1000";
-          case "m" -> "60000";
-          case "h" -> "3600000";
-          default -> "0.001";
-        });
+    return GoDuration.millis(text).stream()
+        .mapToLong(millis -> millis.min(MILLIS_MAX).setScale(0, RoundingMode.UP).longValue())
+        .findFirst();
   }
 }

@@ -9,12 +9,15 @@ import io.leasehold.core.command.Outcome.LockState;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes one attempt of an acquire through the log and the queue to its answer. Any thread.
@@ -23,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * attempt, or its time limit. A waiter that steps back gets a new claim.
  */
 final class Acquisition {
+  private static final Logger LOG = LoggerFactory.getLogger(Acquisition.class);
+
   private final LockContext context;
   private final Caller caller;
   private final Command.Acquire command;
@@ -41,6 +46,7 @@ final class Acquisition {
   private volatile @Nullable Waiting waiting;
   private volatile @Nullable Future<?> timeLimit;
   private volatile boolean isAbandoned;
+  private volatile boolean hasWarned;
 
   Acquisition(
       LockContext context,
@@ -57,7 +63,12 @@ final class Acquisition {
     this.priority =
         request.getPriority() == 0
             ? null
-            : new PriorityClaim(context, caller, command, request.getPriorityAfterMillis());
+            : new PriorityClaim(
+                context,
+                caller,
+                command,
+                request.getPriorityAfterMillis(),
+                this::priorityPostponed);
     this.answer = answer;
     this.stream = stream;
   }
@@ -136,6 +147,23 @@ final class Acquisition {
       if (stream != null) {
         stream.track(claim);
       }
+    }
+  }
+
+  private void priorityPostponed(String cause) {
+    Waiting claim = waiting;
+    if (claim == null || hasWarned) {
+      return;
+    }
+    hasWarned = true;
+    String warning = "its priority does not count while " + cause;
+    LOG.warn("{} waits, and {}", AuditLog.nameOf(KeyBounds.single(key)), warning);
+    if (stream != null) {
+      context
+          .claims()
+          .ifOpen(
+              claim,
+              () -> answer.send(status(claim.lock, LockState.QUEUED).setWarning(warning), 0));
     }
   }
 

@@ -108,6 +108,11 @@ final class HandOverCall {
     } else if (!named.isEmpty() && named.get(0).key().equals(asked.key())) {
       return refuse(to + " is the holder already");
     }
+    int bytes = named.isEmpty() ? 0 : bytesBetween(view, asked, named.get(0));
+    if (bytes > 0 && !context.proposer().hasSpaceFor(bytes)) {
+      call.fail(EtcdError.NO_SPACE.status());
+      return false;
+    }
     Command command =
         new Command.HandOver(
             KeyMessages.bytes(request.getName()),
@@ -128,12 +133,36 @@ final class HandOverCall {
     return true;
   }
 
-  private boolean consider(VersionedKeyValue one) {
+  /** Returns the size of the waiters that step back, up to what one request may write. */
+  private int bytesBetween(KeyView view, VersionedKeyValue first, VersionedKeyValue next) {
+    int[] bytes = {0};
+    view.forEach(
+        queue,
+        view.revision(),
+        one -> {
+          if (one.createRevision() > first.createRevision()
+              && one.createRevision() < next.createRevision()
+              && !isOfNestedName(one)) {
+            bytes[0] += one.key().length() + one.value().length();
+          }
+          return bytes[0] < Command.HandOver.VALUE_BYTES_MAX;
+        });
+    return bytes[0];
+  }
+
+  private boolean isOfNestedName(VersionedKeyValue one) {
     byte[] key = one.key().array();
     for (int at = queue.first().length(); at < key.length; at++) {
       if (key[at] == '/') {
-        return true; // of a nested name
+        return true;
       }
+    }
+    return false;
+  }
+
+  private boolean consider(VersionedKeyValue one) {
+    if (isOfNestedName(one)) {
+      return true;
     }
     if (holder == null || one.createRevision() < holder.createRevision()) {
       holder = one;

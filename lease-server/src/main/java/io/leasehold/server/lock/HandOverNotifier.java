@@ -11,6 +11,8 @@ import io.leasehold.raft.Replica;
 import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
+import java.util.Iterator;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,9 +41,6 @@ public final class HandOverNotifier {
   private final WallClock clock;
   private final ScheduledExecutorService timer;
 
-  /** Apply thread. */
-  private long requestsSeen;
-
   @GuardedBy("this")
   private @Nullable Future<?> next;
 
@@ -66,17 +65,15 @@ public final class HandOverNotifier {
 
   /** Passes on new requests, after an entry was applied or a snapshot installed. Apply thread. */
   public void stateChanged() {
-    if (requestsSeen == notes.requestsSeen()) {
-      return;
+    notes.takeAsked(this::pass);
+  }
+
+  private void pass(LockNote note) {
+    HandOverRecord request = Objects.requireNonNull(note.request());
+    claims.ask(note.key(), request);
+    if (request.withinMillis() != 0) {
+      checkAfter(0);
     }
-    requestsSeen = notes.requestsSeen();
-    for (LockNote note : notes.asked()) {
-      HandOverRecord request = note.request();
-      if (request != null) {
-        claims.ask(note.key(), request);
-      }
-    }
-    checkAfter(0);
   }
 
   private synchronized void checkAfter(long millis) {
@@ -93,18 +90,19 @@ public final class HandOverNotifier {
   private synchronized void checkDeadlines() {
     long now = clock.millis();
     long sleepMillis = Long.MAX_VALUE;
-    for (LockNote note : notes.asked()) {
-      HandOverRecord request = note.request();
+    for (Iterator<LockNote> earliestFirst = notes.deadlines(); earliestFirst.hasNext(); ) {
+      LockNote note = earliestFirst.next();
+      HandOverRecord request = Objects.requireNonNull(note.request());
       Lease lease = replica.state().leases().get(note.leaseId());
-      if (request == null
-          || request.withinMillis() == 0
-          || lease == null
-          || lease.areRenewalsStopped()) {
+      if (lease != null && lease.areRenewalsStopped()) {
+        earliestFirst.remove();
         continue;
       }
       long leftMillis = request.deadlineMillis() - now;
       sleepMillis = Math.min(sleepMillis, leftMillis > 0 ? leftMillis : RETRY_MILLIS);
-      if (leftMillis <= 0 && replica.log().leadership().isLeader()) {
+      if (leftMillis > 0) {
+        break;
+      } else if (replica.log().leadership().isLeader()) {
         router.propose(
             ClientIdentity.MEMBER,
             new Command.StopRenewals(note.leaseId(), note.key(), request.token()),

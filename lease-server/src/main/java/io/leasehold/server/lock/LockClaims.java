@@ -246,6 +246,13 @@ public final class LockClaims implements KeyListener {
     }
   }
 
+  /** Runs an action before a claim is decided, or not at all. */
+  synchronized void ifOpen(Claim claim, Runnable action) {
+    if (contains(claim)) {
+      action.run();
+    }
+  }
+
   synchronized boolean contains(Claim claim) {
     return claim.order != 0;
   }

@@ -6,6 +6,7 @@ import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.User;
+import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
@@ -107,6 +108,12 @@ public final class LockProposer {
     }
     answer.fail(LockStatus.newBuilder().setAttempt(request.getAttempt()), refusal);
     return null;
+  }
+
+  /** Returns whether waiters may step back, which writes their keys and values again. */
+  boolean hasSpaceFor(int bytes) {
+    return state.alarms().stream().noneMatch(one -> one.alarm() == Alarm.NO_SPACE)
+        && quota.takes(bytes);
   }
 
   /** Returns why no request of this size is served; null if it is. */

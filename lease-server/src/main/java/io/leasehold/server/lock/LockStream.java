@@ -411,7 +411,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
     /** Returns false if the user has too many watchers. */
     boolean countAsWatcher() {
-      if (!guard.limitsWatchers()) {
+      if (!guard.countsAsWatcher(key)) {
         return true;
       }
       isCounted = guard.addWatcher();

@@ -7,6 +7,7 @@ import io.leasehold.server.auth.Caller;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +45,19 @@ final class PriorityClaim {
 
   private volatile boolean isDue;
 
+  /** Receives why the priority does not count yet. */
+  private final Consumer<String> postponed;
+
   /**
    * @param afterMillis 0 for the default
    */
-  PriorityClaim(LockContext context, Caller caller, Command.Acquire acquire, long afterMillis) {
+  PriorityClaim(
+      LockContext context,
+      Caller caller,
+      Command.Acquire acquire,
+      long afterMillis,
+      Consumer<String> postponed) {
+    this.postponed = postponed;
     this.context = context;
     this.caller = caller;
     this.acquire = acquire;
@@ -102,14 +112,23 @@ final class PriorityClaim {
       phase = Phase.ASKING;
       command = Command.HandOver.byPriority(acquire.rule().name(), token);
     }
+    if (!context.proposer().hasSpaceFor(0)) {
+      postponed.accept("the cluster has no space");
+      answered(false);
+      return;
+    }
     context
         .proposer()
         .propose(
-            caller,
-            command,
-            Outcome.HandOverDecided.class,
-            decided -> answered(true),
-            why -> answered(false));
+            caller, command, Outcome.HandOverDecided.class, this::decided, why -> answered(false));
+  }
+
+  private void decided(Outcome.HandOverDecided decision) {
+    if (decision.result() == Outcome.HandOverResult.TOO_MANY_AHEAD) {
+      postponed.accept(
+          "it is not among the first 1,000 of the queue, or more than 1 MiB of values is ahead");
+    }
+    answered(true);
   }
 
   private synchronized void answered(boolean isDecided) {

@@ -14,6 +14,8 @@ import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.PendingCall;
+import io.leasehold.server.keys.KeyMessages;
+import io.leasehold.server.keys.KeyRequestPermissions;
 import io.leasehold.server.watch.WatchAccess;
 import java.util.List;
 import java.util.Optional;
@@ -97,8 +99,16 @@ final class StreamGuard {
     }
   }
 
-  boolean limitsWatchers() {
-    return permissions.access().isOn();
+  /**
+   * A lock that the user may acquire does not count: following it again needs no more than that
+   * did.
+   */
+  boolean countsAsWatcher(ByteArray key) {
+    AccessChecker access = permissions.access();
+    return access.isOn()
+        && (LockMessages.leaseOf(key) == 0
+            || access.refusal(caller, KeyRequestPermissions.readAndWrite(KeyMessages.field(key)))
+                != null);
   }
 
   /** Counts a followed key until {@link #watcherEnded}; returns false if it is one too many. */

@@ -49,6 +49,7 @@ final class UserLimitsTest {
   void start() throws Exception {
     users.add("ann", Permission.Type.READWRITE, "a/");
     users.add("bob", Permission.Type.READWRITE, "b/");
+    users.add("reader", Permission.Type.READ, "a/");
     users.enable();
     ann = users.as("ann", "n1");
     bob = users.as("bob", "n1");
@@ -135,7 +136,8 @@ final class UserLimitsTest {
   }
 
   @Test
-  void aFollowedLockCountsAsAWatcherUntilItIsGone() throws Exception {
+  void aFollowedLockCountsAsAWatcherOnlyForAUserWhoMayNotAcquireIt() throws Exception {
+    Channel reader = users.as("reader", "n1");
     limit(Limit.Kind.USER_WATCHERS, "", 1);
     LocksGrpc.LocksBlockingStub locks = LocksGrpc.newBlockingStub(ann);
     FollowRequest.Builder follow = FollowRequest.newBuilder().setStream(1);
@@ -144,7 +146,7 @@ final class UserLimitsTest {
           locks.acquire(AcquireRequest.newBuilder().setName(bytes(name)).setTtl(60).build());
       follow.addLocksBuilder().setKey(held.getKey()).setToken(held.getToken());
     }
-    Iterator<LockResponses> stream = locks.follow(follow.build());
+    Iterator<LockResponses> stream = LocksGrpc.newBlockingStub(reader).follow(follow.build());
     assertThat(stream.next().getResponses(0).getError()).contains("user-watchers");
     assertThat(cluster.metric("n1", "leasehold_lock_claims")).isOne();
 
@@ -154,7 +156,18 @@ final class UserLimitsTest {
             .setToken(follow.getLocks(0).getToken())
             .build());
     await().until(() -> cluster.metric("n1", "leasehold_lock_claims") == 0);
-    assertThat(WatchClient.open(ann).created(WatchClient.folder("a/", 0)).getCanceled()).isFalse();
+    for (Channel user : List.of(reader, ann)) {
+      assertThat(WatchClient.open(user).created(WatchClient.folder("a/", 0)).getCanceled())
+          .isFalse();
+    }
+    assertThat(
+            locks
+                .follow(follow.removeLocks(0).build())
+                .next()
+                .getResponses(0)
+                .getStatus()
+                .getState())
+        .isEqualTo(LockStatus.State.FOLLOWED);
   }
 
   private Iterator<LeaderResponse> observe() {

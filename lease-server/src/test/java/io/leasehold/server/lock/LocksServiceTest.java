@@ -5,8 +5,11 @@ import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.api.etcdserverpb.AlarmRequest;
+import io.leasehold.api.etcdserverpb.AlarmType;
 import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
+import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.FollowRequest;
@@ -363,5 +366,41 @@ class LocksServiceTest {
     locks("n1").release(release(held));
     chosen.expect(State.HELD);
     assertThat(chosen.expect(State.HAND_OVER).getHandOver().getReason()).contains("priority 2");
+  }
+
+  @Test
+  void noWaiterStepsBackWithoutSpace() {
+    Stream stream = new Stream("n1");
+    stream.acquire(own(1), State.HELD);
+    stream.acquire(own(2), State.QUEUED);
+    long token = stream.acquire(own(3), State.QUEUED).getToken();
+    MaintenanceGrpc.newBlockingStub(cluster.channel("n1"))
+        .alarm(
+            AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                .setAlarm(AlarmType.NOSPACE)
+                .setMemberID(1)
+                .build());
+
+    assertThatThrownBy(() -> locks("n1").handOver(handOver().setTo("3").build()))
+        .hasMessageContaining("space exceeded");
+    stream.acquire(
+        own(3).setAttempt(2).setToken(token).setPriority(1).setPriorityAfterMillis(1),
+        State.QUEUED);
+    stream.expect(State.SUPERSEDED);
+    assertThat(stream.expect(State.QUEUED).getWarning()).contains("no space");
+    assertThat(locks("n1").handOver(handOver().setTo("2").build()).getHeader().getRevision())
+        .isEqualTo(token);
+  }
+
+  @Test
+  void aPriorityBehindTooManyWaitersIsReported() {
+    Stream stream = new Stream("n1");
+    stream.acquire(own(1), State.HELD);
+    for (int lease = 2; lease <= 1000; lease++) {
+      stream.acquire(own(lease), State.QUEUED);
+    }
+    stream.acquire(own(1001).setPriority(1).setPriorityAfterMillis(1), State.QUEUED);
+    assertThat(stream.expect(State.QUEUED).getWarning()).contains("first 1,000");
   }
 }

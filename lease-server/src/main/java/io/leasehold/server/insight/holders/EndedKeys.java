@@ -73,7 +73,11 @@ final class EndedKeys {
                     end.cause(),
                     end.by(),
                     end.millis(),
-                    overdue.contains(end.leased().leaseId())))
+                    overdue.contains(end.leased().leaseId()),
+                    end.leased().token() != 0
+                        && state
+                            .locks()
+                            .wasReleased(end.leased().key().key(), end.leased().token())))
         .toList();
   }
 

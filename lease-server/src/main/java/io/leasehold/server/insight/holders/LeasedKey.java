@@ -42,10 +42,17 @@ public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isV
    * @param leased {@link #UNKNOWN} where a restore may have ended anything
    * @param by who revoked the lease, or took the key
    * @param wasOverdue whether its renewals had been stopped at the deadline of a hand-over
+   * @param wasReleased whether a release, which names the token, has deleted the key
    */
-  record End(LeasedKey leased, EndCause cause, ClientIdentity by, long millis, boolean wasOverdue) {
+  record End(
+      LeasedKey leased,
+      EndCause cause,
+      ClientIdentity by,
+      long millis,
+      boolean wasOverdue,
+      boolean wasReleased) {
     End(LeasedKey leased, EndCause cause, ClientIdentity by, long millis) {
-      this(leased, cause, by, millis, false);
+      this(leased, cause, by, millis, false, false);
     }
 
     /**
@@ -59,9 +66,10 @@ public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isV
         return false;
       }
       String renewer = contact == null ? "" : contact.record().getAddress();
+      boolean isSameHost = by.host().equals(leased.holder().host());
       return renewer.isEmpty()
-          ? by.host().equals(leased.holder().host())
-          : renewer.equals(by.address());
+          ? isSameHost
+          : renewer.equals(by.address()) || (wasReleased && isSameHost);
     }
 
     boolean isRestore() {

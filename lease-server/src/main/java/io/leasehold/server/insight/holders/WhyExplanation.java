@@ -238,6 +238,11 @@ record WhyExplanation(
         found.isLease() || found.kind() == HoldKind.SERVICE
             ? " deleted its key at "
             : found.kind() == HoldKind.ELECTION ? " resigned at " : " released it at ";
+    if (end.wasReleased() && !found.isLease()) {
+      return (isOwn ? name + released + at : name + "'s key was released at " + at + by)
+          + "."
+          + successor(end);
+    }
     String what =
         switch (end.cause()) {
           case EXPIRED ->
