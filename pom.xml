@@ -44,6 +44,7 @@
     <module>libs/tls</module>
 
     <module>clients/java</module>
+    <module>clients/java-core</module>
     <module>clients/leasectl</module>
     <module>clients/launcher</module>
     <module>clients/testkit</module>
@@ -213,6 +214,11 @@
       <dependency>
         <groupId>io.leasehold</groupId>
         <artifactId>lease-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.leasehold</groupId>
+        <artifactId>lease-client-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

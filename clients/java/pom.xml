@@ -16,19 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>
-      <artifactId>lease-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-tls</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
+      <artifactId>lease-client-core</artifactId>
     </dependency>
     <!-- The one dependency that users see. -->
     <dependency>
@@ -41,28 +29,17 @@
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
+    <!-- For the jars of sources and Javadoc. The classes come from lease-client-core. -->
+    <sourceDirectory>../java-core/src/main/java</sourceDirectory>
     <plugins>
       <plugin>
-        <groupId>de.thetaphi</groupId>
-        <artifactId>forbiddenapis</artifactId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <skipMain>true</skipMain>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
@@ -87,7 +64,7 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <!-- Otherwise a second build shades the shaded jar, and keeps that as original-*.jar, which leasectl uses. -->
+          <!-- Otherwise a second build shades the shaded jar. -->
           <forceCreation>true</forceCreation>
         </configuration>
       </plugin>
@@ -120,6 +97,11 @@
                 </excludes>
               </artifactSet>
               <relocations>
+                <!-- Its signatures name gRPC, so it must not hide that of lease-client-core on a class path with both. -->
+                <relocation>
+                  <pattern>io.leasehold.client.internal.grpc</pattern>
+                  <shadedPattern>io.leasehold.client.shaded.transport</shadedPattern>
+                </relocation>
                 <relocation>
                   <pattern>io.grpc</pattern>
                   <shadedPattern>io.leasehold.client.shaded.grpc</shadedPattern>

@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>
-      <artifactId>lease-client</artifactId>
+      <artifactId>lease-client-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.leasehold</groupId>

@@ -45,9 +45,7 @@ require_platform() {
 # Prints the jars that leasectl needs, one a line.
 cli_jars() {
   if [ -z "$is_installed" ]; then
-    # The client without its own copy of gRPC, as in an installation.
-    printf '%s\n' "$root"/clients/java/target/original-"$(basename "$cli_own_jars"/lease-client-*.jar)"
-    printf '%s\n' "$cli_own_jars"/*.jar | grep -v '/lease-client-[^/]*$'
+    printf '%s\n' "$cli_own_jars"/*.jar
   else
     while IFS= read -r _jar; do
       printf '%s\n' "$root/$_jar"

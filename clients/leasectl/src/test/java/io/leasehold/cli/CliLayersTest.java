@@ -26,6 +26,7 @@ final class CliLayersTest {
             "io.leasehold.cli.flag..",
             "io.leasehold.cli.lock..",
             "io.leasehold.cli.time..",
+            "io.leasehold.core.text",
             "java..",
             "org.jspecify..")
         .because("a guard, a flag and a clock are the same whatever the cluster is")
@@ -57,12 +58,14 @@ final class CliLayersTest {
   }
 
   @Test
-  void cliUsesOnlyThePublicClientApi() {
+  void onlyTheWirePackageUsesInternalsOfTheClient() {
     noClasses()
+        .that()
+        .resideOutsideOfPackage("io.leasehold.cli.wire..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("io.leasehold.client.internal..")
-        .because("in its jar nothing else can be named")
+        .because("commands take locks as any application does")
         .check(PRODUCT);
   }
 }

@@ -1,7 +1,6 @@
 package io.leasehold.launch.rpc;
 
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import io.leasehold.cli.time.Clocks;
 import io.leasehold.cli.wire.FailoverClient;
 import io.leasehold.cli.wire.WireSettings;
 import io.leasehold.launch.ClusterApi;
@@ -34,9 +33,10 @@ final class Members implements AutoCloseable {
   Members(ClusterApi.Cluster cluster) {
     this.cluster = cluster;
     SSLContext tls = cluster.tls().map(LocalSecurity::clientTls).orElse(null);
-    // Each call names its member, so there are no endpoints to fail over between.
-    WireSettings settings = new WireSettings(List.of(), tls, CALL_MAX, CALL_MAX, null);
-    connections = new FailoverClient(settings, Clocks.system());
+    // Each call names its member, so the default endpoint is never used.
+    WireSettings settings =
+        new WireSettings(List.of("127.0.0.1:2379"), tls, CALL_MAX, CALL_MAX, null);
+    connections = new FailoverClient(settings);
     clients =
         cluster.members().stream()
             .map(

@@ -165,7 +165,7 @@ final class ElectCommand {
             .setRangeEnd(oldest.getRangeEnd())
             .setStartRevision(answer.getHeader().getRevision() + 1)
             .build();
-    try (ResumingWatch changes = new ResumingWatch(call.wire(), call.clocks(), request)) {
+    try (ResumingWatch changes = new ResumingWatch(call.wire(), request)) {
       while (true) {
         if (answer.getKvsCount() > 0 && !answer.getKvs(0).equals(told)) {
           told = answer.getKvs(0);

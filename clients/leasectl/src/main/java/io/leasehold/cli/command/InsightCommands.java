@@ -4,7 +4,6 @@ import io.leasehold.api.v1.EndingSoonRequest;
 import io.leasehold.api.v1.EndingSoonResponse;
 import io.leasehold.api.v1.EventPosition;
 import io.leasehold.api.v1.EventsRequest;
-import io.leasehold.api.v1.EventsResponse;
 import io.leasehold.api.v1.ExamineRequest;
 import io.leasehold.api.v1.ExamineResponse;
 import io.leasehold.api.v1.HoldKind;
@@ -202,11 +201,12 @@ final class InsightCommands {
             .setAfter(EventPosition.getDefaultInstance())
             .setUntilNow(!call.flags().isSet("follow"))
             .build();
-    try (EventFollower follower = new EventFollower(call.wire(), call.clocks(), request)) {
-      for (EventsResponse next = follower.next(); next != null; next = follower.next()) {
-        call.print(isJson(call) ? InsightPrinter.json(next) : printer(call).events(next));
-      }
-    }
+    new EventFollower(
+            call.wire(),
+            request,
+            next ->
+                call.print(isJson(call) ? InsightPrinter.json(next) : printer(call).events(next)))
+        .run(call.clocks());
   }
 
   private static int doctor(Invocation call) throws InterruptedException {
@@ -214,7 +214,6 @@ final class InsightCommands {
     ExamineResponse.Builder examined =
         call.ask(InsightGrpc.getExamineMethod(), ExamineRequest.getDefaultInstance()).toBuilder();
     call.wire()
-        .history()
         .strangers(call.settings().endpoints())
         .forEach(
             (endpoint, problem) ->

@@ -109,7 +109,7 @@ public final class Invocation implements AutoCloseable {
   /** Returns the client that sends requests to the members. */
   FailoverClient wire() {
     if (wire == null) {
-      wire = new FailoverClient(settings(), clocks);
+      wire = new FailoverClient(settings());
     }
     return wire;
   }

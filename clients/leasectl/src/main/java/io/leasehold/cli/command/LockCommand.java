@@ -13,6 +13,7 @@ import io.leasehold.cli.lock.Signals.Signal;
 import io.leasehold.cli.output.InsightPrinter;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.DistributedLock;
+import io.leasehold.client.HandOverRequest;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.Session;
@@ -40,6 +41,7 @@ final class LockCommand {
   private final AtomicReference<@Nullable Signal> signalled = new AtomicReference<>();
 
   private volatile @Nullable GuardedCommand running;
+  private volatile @Nullable HandOverRequest noted;
 
   private LockCommand(Invocation call, String name, List<String> words) {
     this.call = call;
@@ -135,10 +137,11 @@ final class LockCommand {
         call.printer()
             .found(
                 call.ask(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(key).build())));
-    // Only the user knows when the work that this lock guards has ended.
-    onHandOver(lock, "interrupt leasectl to release the lock", () -> {});
+
     try {
       while (lock.isHeld()) {
+        // Only the user knows when the work that this lock guards has ended.
+        noteHandOver(lock, "interrupt leasectl to release the lock");
         call.clocks().pause(CHECK);
       }
     } catch (InterruptedException e) {
@@ -147,25 +150,32 @@ final class LockCommand {
     throw new CommandException(ExitCode.LOST, "session expired: the lock " + name + " was lost");
   }
 
-  private void onHandOver(DistributedLock lock, String consequence, Runnable action) {
-    var unused =
-        lock.handOverRequested()
-            .thenAccept(
-                request -> {
-                  String asked =
-                      "Note: %s asked to hand over %s%s%s; %s."
-                          .formatted(
-                              request.by(),
-                              name,
-                              request
-                                  .within()
-                                  .map(time -> " within " + Words.duration(time.toMillis()))
-                                  .orElse(""),
-                              request.reason().isEmpty() ? "" : " (" + request.reason() + ")",
-                              consequence);
-                  call.note(InsightPrinter.plain(asked));
-                  action.run();
-                });
+  /** Prints a request to hand over that is new, since a later one may set a deadline. */
+  private void noteHandOver(DistributedLock lock, String consequence) {
+    if (lock.isHandOverRequested()) {
+      note(lock.handOverRequested().join(), consequence);
+    }
+  }
+
+  private synchronized void note(HandOverRequest request, String consequence) {
+    if (request.equals(noted)) {
+      return;
+    }
+    noted = request;
+    String deadline =
+        request.within().map(time -> " within " + Words.duration(time.toMillis())).orElse("");
+    String reason = request.reason().isEmpty() ? "" : " (" + request.reason() + ")";
+    call.note(
+        InsightPrinter.plain(
+            "Note: %s asked to hand over %s%s%s; %s."
+                .formatted(request.by(), name, deadline, reason, consequence)));
+  }
+
+  private Duration remaining(DistributedLock lock) {
+    if (noted != null) {
+      noteHandOver(lock, "the command has had its TERM");
+    }
+    return lock.remaining();
   }
 
   private int runUnder(Session session, DistributedLock lock) throws InterruptedException {
@@ -185,14 +195,20 @@ final class LockCommand {
     Ending ending;
     try {
       GuardedCommand command =
-          GuardedCommand.start(words, environment, lock::remaining, ttl, call.clocks());
+          GuardedCommand.start(words, environment, () -> remaining(lock), ttl, call.clocks());
       running = command;
       Signal early = signalled.get();
       if (early != null) {
         boolean unused = Thread.interrupted();
         command.pass(early);
       }
-      onHandOver(lock, "sending TERM to the command", () -> command.pass(Signal.TERM));
+      var unused =
+          lock.handOverRequested()
+              .thenAccept(
+                  request -> {
+                    note(request, "sending TERM to the command");
+                    command.pass(Signal.TERM);
+                  });
       ending = command.await();
     } catch (IOException e) {
       throw new CommandException(ExitCode.CANNOT_RUN, String.valueOf(e.getMessage()));

@@ -124,7 +124,7 @@ final class MemberCommands {
     }
     call.print(format.apply(answers));
     Map<String, String> strangers =
-        call.wire().history().strangers(answers.stream().map(EndpointAnswer::endpoint).toList());
+        call.wire().strangers(answers.stream().map(EndpointAnswer::endpoint).toList());
     strangers.forEach(
         (endpoint, problem) ->
             call.terminal().err().printf("Error: endpoint %s: %s%n", endpoint, problem));
@@ -198,7 +198,6 @@ final class MemberCommands {
     }
     Map<String, String> strangers =
         call.wire()
-            .history()
             .strangers(
                 all.stream()
                     .filter(EndpointHealth::isHealthy)

@@ -106,7 +106,6 @@ final class SnapshotCommands {
       }
     }
     call.wire()
-        .history()
         .strangers(answering)
         .forEach(
             (endpoint, problem) -> {

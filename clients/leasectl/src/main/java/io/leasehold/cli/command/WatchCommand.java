@@ -111,7 +111,7 @@ final class WatchCommand {
   private static void follow(Invocation call, WatchCreateRequest request, List<String> command)
       throws InterruptedException {
     Printer printer = call.printer();
-    try (ResumingWatch stream = new ResumingWatch(call.wire(), call.clocks(), request)) {
+    try (ResumingWatch stream = new ResumingWatch(call.wire(), request)) {
       while (true) {
         WatchResponse answer = stream.next();
         if (answer.getCanceled() || answer.getCompactRevision() != 0) {

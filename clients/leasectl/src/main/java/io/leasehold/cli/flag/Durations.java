@@ -1,17 +1,15 @@
 package io.leasehold.cli.flag;
 
+import io.leasehold.core.text.GoDuration;
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Parses and formats durations in Go's syntax. */
 public final class Durations {
-  private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d+)?)(ns|us|µs|ms|s|m|h)");
+
   private static final long NANOS_PER_MICRO = 1_000;
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
-  private static final int DIGITS_MAX = 12;
 
   private Durations() {}
 
@@ -24,17 +22,11 @@ public final class Durations {
     if (text.equals("0")) {
       return Duration.ZERO;
     }
-    Matcher part = PART.matcher(text);
-    double nanos = 0;
-    int end = 0;
-    while (part.find() && part.start() == end && part.group(1).length() <= DIGITS_MAX) {
-      nanos += Double.parseDouble(part.group(1)) * unitNanos(part.group(2));
-      end = part.end();
-    }
-    if (end == 0 || end != text.length() || nanos > Long.MAX_VALUE) {
-      throw new IllegalArgumentException("invalid duration \"" + text + "\"");
-    }
-    return Duration.ofNanos((long) nanos);
+    return GoDuration.millis(text)
+        .map(millis -> millis.movePointRight(6).toBigInteger())
+        .filter(nanos -> nanos.bitLength() < Long.SIZE)
+        .map(nanos -> Duration.ofNanos(nanos.longValue()))
+        .orElseThrow(() -> new IllegalArgumentException("invalid duration \"" + text + "\""));
   }
 
   /** Reads a number of seconds, or else a duration as above. */
@@ -42,17 +34,6 @@ public final class Durations {
     return !text.isEmpty() && text.chars().allMatch(Character::isDigit)
         ? Duration.ofSeconds(Long.parseLong(text))
         : parse(text);
-  }
-
-  private static long unitNanos(String unit) {
-    return switch (unit) {
-      case "ns" -> 1;
-      case "ms" -> NANOS_PER_MILLI;
-      case "s" -> NANOS_PER_SECOND;
-      case "m" -> 60 * NANOS_PER_SECOND;
-      case "h" -> 3600 * NANOS_PER_SECOND;
-      default -> NANOS_PER_MICRO;
-    };
   }
 
   /** Writes a duration as Go does: {@code 1.5ms}, {@code 1m30s}. */
@@ -71,7 +52,7 @@ public final class Durations {
       return decimal(nanos, NANOS_PER_MILLI) + "ms";
     }
     long minutes = duration.toMinutes();
-    String seconds = decimal(nanos - minutes * unitNanos("m"), NANOS_PER_SECOND) + "s";
+    String seconds = decimal(duration.minusMinutes(minutes).toNanos(), NANOS_PER_SECOND) + "s";
     if (minutes == 0) {
       return seconds;
     }

@@ -1,82 +1,89 @@
 package io.leasehold.cli.wire;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import io.leasehold.api.v1.EventPosition;
 import io.leasehold.api.v1.EventsRequest;
 import io.leasehold.api.v1.EventsResponse;
 import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.cli.time.Clocks;
+import io.leasehold.client.internal.grpc.Endpoint;
+import io.leasehold.client.internal.grpc.Endpoints;
+import io.leasehold.client.internal.grpc.Headers;
+import io.leasehold.client.internal.time.Backoff;
+import io.leasehold.client.internal.time.SystemJitterSource;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
  * Follows a cluster's events, and resumes at another member after the last received event if the
  * stream breaks. One thread.
  */
-public final class EventFollower implements AutoCloseable {
-  private static final Duration PAUSE = Duration.ofMillis(500);
-
+public final class EventFollower {
   private final FailoverClient wire;
-  private final Clocks clocks;
+  private final Consumer<EventsResponse> listener;
   private EventsRequest request;
-  private boolean isFirst = true;
-  private @Nullable PulledStream<EventsRequest, EventsResponse> incoming;
+  private boolean hasBegun;
 
-  public EventFollower(FailoverClient wire, Clocks clocks, EventsRequest request) {
+  public EventFollower(
+      FailoverClient wire, EventsRequest request, Consumer<EventsResponse> listener) {
     this.wire = wire;
-    this.clocks = clocks;
     this.request = request;
+    this.listener = listener;
   }
 
   /**
-   * Waits for the next events.
+   * Passes on all events. Returns only if past events alone were requested.
    *
-   * @return null at the end, if only past events were requested
    * @throws WireException if the request was refused, or no endpoint answered at the start
    */
-  public @Nullable EventsResponse next() throws InterruptedException {
+  public void run(Clocks clocks) throws InterruptedException {
+    Endpoints endpoints = wire.transport.endpoints();
     for (int attempts = 1; ; attempts++) {
-      PulledStream<EventsRequest, EventsResponse> from = incoming;
-      if (from == null) {
-        from = new PulledStream<>(wire, InsightGrpc.getEventsMethod(), request);
-        incoming = from;
-        from.call.halfClose();
-      }
-      var received = from.next();
-      EventsResponse answer = received.response();
-      if (answer != null) {
-        isFirst = false;
-        if (answer.getEventsCount() > 0) {
-          EventPosition last = answer.getEvents(answer.getEventsCount() - 1).getPosition();
-          request = request.toBuilder().setAfter(last).build();
-        }
-        return answer;
-      }
-      incoming = null;
-      if (received.status().isOk() && request.getUntilNow()) {
-        return null;
+      long history = wire.transport.histories().moves();
+      Endpoint endpoint = endpoints.current();
+      Status end = read(endpoint);
+      if (end.isOk() && request.getUntilNow()) {
+        return;
       }
       boolean isRefused =
-          switch (received.status().getCode()) {
+          switch (end.getCode()) {
             case UNIMPLEMENTED, PERMISSION_DENIED, INVALID_ARGUMENT, UNAUTHENTICATED -> true;
-            default -> isFirst && attempts >= wire.settings().endpoints().size();
+            default -> !hasBegun && attempts >= endpoints.size();
           };
       if (isRefused) {
-        throw from.failure(received.status());
+        throw wire.exception("", endpoint.address(), end);
       }
-      long history = wire.history().moves();
-      wire.leave(from.endpoint);
-      if (history != wire.history().moves()) {
+      endpoints.leave(endpoint);
+      clocks.pause(Duration.ofNanos(Backoff.STREAM.pauseNanos(attempts, new SystemJitterSource())));
+      if (history != wire.transport.histories().moves()) {
         // A position means nothing in another history.
         request = request.toBuilder().setAfter(EventPosition.getDefaultInstance()).build();
       }
-      clocks.pause(PAUSE);
     }
   }
 
-  @Override
-  public void close() {
-    if (incoming != null) {
-      incoming.call.cancel("no longer needed", null);
+  private Status read(Endpoint endpoint) {
+    try {
+      InsightGrpc.newBlockingStub(endpoint.channel())
+          .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(Headers.requireLeader()))
+          .events(request)
+          .forEachRemaining(this::received);
+      return Status.OK;
+    } catch (StatusRuntimeException e) {
+      return e.getStatus();
     }
+  }
+
+  private void received(EventsResponse response) {
+    hasBegun = true;
+    if (response.getEventsCount() > 0) {
+      request =
+          request.toBuilder()
+              .setAfter(response.getEvents(response.getEventsCount() - 1).getPosition())
+              .build();
+    }
+    listener.accept(response);
   }
 }

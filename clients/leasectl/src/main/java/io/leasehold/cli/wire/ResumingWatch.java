@@ -2,39 +2,26 @@ package io.leasehold.cli.wire;
 
 import io.grpc.Status;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
-import io.leasehold.api.etcdserverpb.WatchGrpc;
-import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
-import io.leasehold.api.mvccpb.Event;
-import io.leasehold.cli.time.Clocks;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import io.leasehold.client.internal.grpc.ResumedWatch;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 
-/**
- * Resumes a watch at another member, from the next revision, when its stream breaks. Fetches one
- * message at a time. One thread.
- */
-public final class ResumingWatch implements AutoCloseable {
+/** Reads a {@link ResumedWatch} one response at a time, as etcdctl sees them. One thread reads. */
+public final class ResumingWatch implements ResumedWatch.Sink, AutoCloseable {
   /** The reason with which a watch is cancelled when the command moves to another history. */
   public static final String HISTORY_CHANGED =
       "the cluster was restored from a backup or re-created";
 
-  private static final Duration PAUSE = Duration.ofMillis(200);
-
+  private final BlockingQueue<Supplier<WatchResponse>> responses = new LinkedBlockingQueue<>();
   private final FailoverClient wire;
-  private final Clocks clocks;
-  private final WatchCreateRequest request;
-  private final long history;
-  private long nextRevision;
-  private boolean isFirst = true;
-  private @Nullable PulledStream<WatchRequest, WatchResponse> incoming;
+  private final ResumedWatch watch;
+  private boolean wasCreated;
 
-  public ResumingWatch(FailoverClient wire, Clocks clocks, WatchCreateRequest request) {
+  public ResumingWatch(FailoverClient wire, WatchCreateRequest request) {
     this.wire = wire;
-    this.clocks = clocks;
-    this.request = request;
-    this.history = wire.history().moves();
-    this.nextRevision = request.getStartRevision();
+    watch = new ResumedWatch(wire.transport, request, wire.transport.histories().moves(), this);
   }
 
   /**
@@ -43,72 +30,58 @@ public final class ResumingWatch implements AutoCloseable {
    * @throws WireException if the watch was rejected, or no member was reachable at the start
    */
   public WatchResponse next() throws InterruptedException {
-    for (int failures = 0; ; ) {
-      if (history != wire.history().moves()) {
-        return WatchResponse.newBuilder()
-            .setCanceled(true)
-            .setCancelReason(HISTORY_CHANGED)
-            .build();
-      }
-      PulledStream<WatchRequest, WatchResponse> from = incoming == null ? open() : incoming;
-      var received = from.next();
-      WatchResponse answer = received.response();
-      if (answer == null) {
-        failures++;
-        broken(from, received.status(), failures);
-        continue;
-      }
-      failures = 0;
-      isFirst = false;
-      if (answer.getCreated() && !answer.getCanceled()) {
-        if (nextRevision == 0) {
-          // Pins the start revision, so that a new stream resumes from it.
-          nextRevision = answer.getHeader().getRevision() + 1;
-        }
-        if (answer.getEventsCount() == 0) {
-          continue;
-        }
-      }
-      for (Event event : answer.getEventsList()) {
-        nextRevision = event.getKv().getModRevision() + 1;
-      }
-      return answer;
-    }
-  }
-
-  private PulledStream<WatchRequest, WatchResponse> open() throws InterruptedException {
-    WatchRequest create =
-        WatchRequest.newBuilder()
-            .setCreateRequest(request.toBuilder().setStartRevision(nextRevision))
-            .build();
-    incoming = new PulledStream<>(wire, WatchGrpc.getWatchMethod(), create);
-    return incoming;
-  }
-
-  private void broken(PulledStream<WatchRequest, WatchResponse> from, Status status, int failures)
-      throws InterruptedException {
-    incoming = null;
-    boolean isTransient =
-        switch (status.getCode()) {
-          case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, INTERNAL, UNKNOWN, OK -> true;
-          default -> false;
-        };
-    boolean wereAllAsked = failures % wire.settings().endpoints().size() == 0;
-    Duration waited = PAUSE.multipliedBy(failures);
-    boolean isOver = isFirst && waited.compareTo(wire.settings().commandTimeout()) > 0;
-    if (!isTransient || isOver) {
-      throw from.failure(status);
-    }
-    wire.leave(from.endpoint);
-    if (wereAllAsked) {
-      clocks.pause(PAUSE);
-    }
+    return responses.take().get();
   }
 
   @Override
-  public void close() {
-    if (incoming != null) {
-      incoming.call.cancel("no longer needed", null);
+  public void created() {
+    wasCreated = true;
+  }
+
+  @Override
+  public void received(WatchResponse response, Runnable next) {
+    responses.add(
+        () -> {
+          next.run();
+          return response;
+        });
+  }
+
+  @Override
+  public void skipped(long lostFrom, long continuesAt, boolean isNewHistory) {
+    cancel(isNewHistory ? HISTORY_CHANGED : "", isNewHistory ? 0 : continuesAt);
+  }
+
+  @Override
+  public boolean failed(ResumedWatch.Problem problem, String address, Status status) {
+    if (problem == ResumedWatch.Problem.UNANSWERED && wasCreated) {
+      return true;
     }
+    if (problem == ResumedWatch.Problem.CANCELED) {
+      cancel(String.valueOf(status.getDescription()), 0);
+    } else {
+      responses.add(
+          () -> {
+            throw wire.exception("", address, status);
+          });
+    }
+    return false;
+  }
+
+  private void cancel(String reason, long compactRevision) {
+    responses.add(
+        WatchResponse.newBuilder()
+                .setCanceled(true)
+                .setCancelReason(reason)
+                .setCompactRevision(compactRevision)
+            ::build);
+  }
+
+  @Override
+  public void closed() {}
+
+  @Override
+  public void close() {
+    watch.close();
   }
 }

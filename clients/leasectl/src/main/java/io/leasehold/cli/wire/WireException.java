@@ -1,6 +1,7 @@
 package io.leasehold.cli.wire;
 
 import io.grpc.Status;
+import io.leasehold.client.internal.grpc.Failures;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
@@ -32,27 +33,8 @@ public final class WireException extends RuntimeException {
       // gRPC describes its own timers.
       return "timed out";
     }
-    String description = status.getDescription();
-    Throwable cause = status.getCause();
-    // gRPC reports only "io exception" and omits the cause.
-    if (cause != null && status.getCode() == Status.Code.UNAVAILABLE) {
-      Throwable root = cause;
-      while (root.getCause() != null) {
-        root = root.getCause();
-      }
-      description = message(root);
-    }
-    return description == null
-        ? status.getCode().name()
-        : description.lines().findFirst().orElse(description);
-  }
-
-  private static String message(Throwable root) {
-    if (root instanceof UnknownHostException) {
-      // It says nothing but the name.
-      return "unknown host";
-    }
-    return root.getMessage() == null ? root.toString() : root.getMessage();
+    String text = Failures.text(status);
+    return text.equals(Failures.UNKNOWN_HOST) ? "unknown host" : text;
   }
 
   public Status.Code code() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class FlagsTest {
@@ -79,6 +80,8 @@ final class FlagsTest {
           assertThat(Durations.text(duration)).isEqualTo(text);
           assertThat(Durations.parse(text)).isEqualTo(duration);
         });
+    assertThat(Stream.of("10S", ".5s", "1m 30s").map(Durations::parse).map(Duration::toMillis))
+        .containsExactly(10_000L, 500L, 90_000L);
     for (String wrong : List.of("", "5", "s", "-1s", "5s x", "1e9s", "99999999999h")) {
       assertThatThrownBy(() -> Durations.parse(wrong))
           .as(wrong)

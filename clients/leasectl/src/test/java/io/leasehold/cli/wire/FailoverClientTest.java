@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.RangeRequest;
-import io.leasehold.cli.time.Clocks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,36 +12,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class FailoverClientTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-  /** Every pause lasts the whole timeout, as on an overloaded machine. */
-  private static final class Oversleeping implements Clocks {
-    private long nanos;
-
-    @Override
-    public long nanoTime() {
-      return nanos;
-    }
-
-    @Override
-    public long wallMillis() {
-      return 0;
-    }
-
-    @Override
-    public void pause(Duration most) {
-      nanos += TIMEOUT.toNanos();
-    }
-  }
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   @Test
-  void retryWithoutTimeLeftReportsWhyTheAttemptBeforeItFailed() throws IOException {
+  void aTimeoutReportsWhyTheAttemptsFailed() throws IOException {
     String endpoint;
     try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       endpoint = "127.0.0.1:" + closed.getLocalPort();
     }
     WireSettings settings = new WireSettings(List.of(endpoint), null, TIMEOUT, TIMEOUT, null);
-    try (FailoverClient client = new FailoverClient(settings, new Oversleeping())) {
+    try (FailoverClient client = new FailoverClient(settings)) {
       assertThatThrownBy(
               () ->
                   client.call(

@@ -30,6 +30,9 @@ public final class PartitionMap {
   /** Follows {@code NAME/} in the name of a partition's lock, and precedes its number. */
   public static final String LOCKS = "partitions/";
 
+  /** Follows {@code NAME/} in the key of an instance that has left, and still holds locks. */
+  public static final String LEAVING = "leaving/";
+
   private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,4}");
 
   /**
@@ -53,6 +56,7 @@ public final class PartitionMap {
       int number, @Nullable Entry holder, @Nullable Instance owner, @Nullable Instance target) {}
 
   private final List<Instance> instances = new ArrayList<>();
+  private final List<Instance> leaving = new ArrayList<>();
   private final List<Instance> refused = new ArrayList<>();
   private final List<Partition> partitions = new ArrayList<>();
 
@@ -67,6 +71,10 @@ public final class PartitionMap {
       int slash = suffix.lastIndexOf('/');
       if (suffix.startsWith(LOCKS) && slash > LOCKS.length()) {
         holders.putIfAbsent(number(suffix.substring(LOCKS.length(), slash)), entry);
+      } else if (suffix.startsWith(LEAVING)) {
+        String name = suffix.substring(LEAVING.length()).replaceFirst("@[0-9a-f]+$", "");
+        InstanceValue.parse(entry.value())
+            .ifPresent(value -> leaving.add(new Instance(name, entry.leaseId(), value)));
       } else if (suffix.startsWith(INSTANCES) && slash < INSTANCES.length() && seen.add(suffix)) {
         InstanceValue.parse(entry.value())
             .ifPresent(
@@ -163,6 +171,11 @@ public final class PartitionMap {
   /** Returns the instances that expect another number. They get no partitions. */
   public List<Instance> refused() {
     return List.copyOf(refused);
+  }
+
+  /** Returns the instances that have left, and whose consumers have not all returned. */
+  public List<Instance> leaving() {
+    return List.copyOf(leaving);
   }
 
   /** Returns all partitions, in the order of their numbers. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.leasehold.bench.clients.HeldLocksBench;
 import io.leasehold.bench.clients.KeptLeasesBench;
 import io.leasehold.bench.clients.LocksBench;
+import io.leasehold.bench.clients.PartitionsBench;
 import io.leasehold.bench.cluster.BenchCluster;
 import io.leasehold.bench.cluster.BenchCluster.SecurityMode;
 import io.leasehold.bench.cluster.BenchException;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Option;
     subcommands = {
       LocksBench.class,
       HeldLocksBench.class,
+      PartitionsBench.class,
       KeptLeasesBench.class,
       HelpCommand.class
     })

@@ -11,11 +11,14 @@ import io.leasehold.client.Hold;
 import io.leasehold.client.KeyCache;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.Leader;
+import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaderView;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LeaseholdException;
+import io.leasehold.client.Operation;
 import io.leasehold.client.Operation.Read;
+import io.leasehold.client.Priority;
 import io.leasehold.client.Session;
 import io.leasehold.client.WatchEvent;
 import io.leasehold.client.Watcher;
@@ -202,6 +205,38 @@ final class HistoriesIT {
         Conditions.await("the successor confirms the lock", SOON, hold::confirmHeld);
         assertThat(client.keys().put(Bytes.of("k"), Bytes.of("v"))).isGreaterThan(BUMPED);
       }
+    }
+  }
+
+  @Test
+  void aWaiterKeepsItsPriorityThroughARestore() throws Exception {
+    try (LoopbackCluster cluster = cluster("cluster");
+        LeaseClient client = LeaseClient.connect(cluster.endpoints());
+        Hold holder = client.tryHold("e", SOON, TTL).orElseThrow();
+        LeaderElection better =
+            client.campaign(
+                "e", "better", TTL, Priority.of(1).after(Duration.ofMillis(50)), event -> {})) {
+      Conditions.await("it waits", SOON, () -> count(client, "e/") == 2);
+      restoreInto(cluster, save(cluster));
+      Read newest = Read.of(KeyRange.prefix(Bytes.of("e/"))).order(Operation.Order.NEWEST_FIRST);
+      Conditions.await(
+          "it waits again",
+          SOON,
+          () -> client.keys().read(newest).entries().get(0).createRevision() > BUMPED);
+      var worse = client.tryHoldAsync("e", TTL, TTL);
+      Conditions.await("another waits", SOON, () -> count(client, "e/") == 3);
+      var unused =
+          client
+              .handOver("e")
+              .to(Long.toHexString(client.keys().read(newest).entries().get(0).leaseId()))
+              .request();
+      assertThat(holder.release()).isTrue();
+
+      try (Hold next = worse.get().orElseThrow()) {
+        assertThat(next.handOverRequested().get(SOON.toSeconds(), TimeUnit.SECONDS).reason())
+            .contains("priority 1");
+      }
+      assertThat(better.awaitLeadership(SOON)).isTrue();
     }
   }
 }

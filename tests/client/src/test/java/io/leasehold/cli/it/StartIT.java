@@ -22,9 +22,7 @@ final class StartIT {
   private Path checkout() throws Exception {
     Path script = Files.copy(Distribution.ROOT.resolve("leasectl"), home.resolve("leasectl"));
     Files.createSymbolicLink(home.resolve("deploy"), Distribution.ROOT.resolve("deploy"));
-    Files.createSymbolicLink(
-        Files.createDirectory(home.resolve("clients")).resolve("java"),
-        Distribution.ROOT.resolve("clients/java"));
+
     Path target = Files.createDirectories(home.resolve("clients/leasectl/target"));
     Files.createSymbolicLink(
         target.resolve("dist"), Distribution.ROOT.resolve("clients/leasectl/target/dist"));

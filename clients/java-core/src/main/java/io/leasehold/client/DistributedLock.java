@@ -1,0 +1,348 @@
+package io.leasehold.client;
+
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.lock.Acquisition;
+import io.leasehold.client.internal.lock.HeldKey;
+import io.leasehold.client.internal.lock.LeaseSource;
+import io.leasehold.client.internal.lock.LockSpec;
+import io.leasehold.client.internal.lock.PendingLock;
+import io.leasehold.client.internal.lock.WaitQueue;
+import io.leasehold.client.internal.lock.WaitTimeout;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides a lock that one thread in the whole cluster holds, as long as its session's lease is
+ * alive.
+ *
+ * <p>Fair: waiters acquire it in request order. Reentrant per thread, without a further request.
+ * Threads of one session wait for each other in this process. Queries apply to the calling thread:
+ * any thread but the holder sees the lock as not held.
+ *
+ * <p><b>A lock is not a mutex.</b> Its holder may be paused for longer than the TTL; another client
+ * then holds the lock while the old holder's last write is still in flight. {@link #isHeld()}
+ * reports the loss as soon as this process resumes, {@link #runWhileHeld} interrupts the work
+ * before the loss, and the {@link #fencingToken()} lets a resource reject late writes.
+ */
+public final class DistributedLock implements Lock {
+  private final Session session;
+  private final ClientContext core;
+  private final LockTable table;
+  private final WaitQueue queue;
+
+  /** Orders the threads of this process, and guards the fields below. */
+  private final ReentrantLock local = new ReentrantLock(true);
+
+  /** Written by the thread that has {@link #local}, read by any. */
+  private volatile @Nullable HeldKey held;
+
+  DistributedLock(Session session, LockTable table, WaitQueue queue) {
+    this.session = session;
+    this.core = session.core();
+    this.table = table;
+    this.queue = queue;
+  }
+
+  /**
+   * Takes the lock, however long that takes; an interrupt does not end the wait.
+   *
+   * @throws LeaseLostException when the session's lease is lost
+   * @throws LeaseholdException if the cluster is unreachable or does not respond; the lock is not
+   *     taken, and the attempt blocks no other waiter
+   */
+  @Override
+  @SuppressWarnings("LockNotBeforeTry") // released by unlock, or by acquireOrFree
+  public void lock() {
+    local.lock();
+    boolean unused =
+        acquireOrFree(
+            session::currentLease,
+            WaitTimeout.endless(core.clock()),
+            PendingLock::awaitUninterruptibly);
+  }
+
+  /**
+   * Takes the lock, however long that takes.
+   *
+   * @throws LeaseLostException when the session's lease is lost
+   */
+  @Override
+  public void lockInterruptibly() throws InterruptedException {
+    local.lockInterruptibly();
+    boolean unused =
+        acquireOrFree(session::currentLease, WaitTimeout.endless(core.clock()), PendingLock::await);
+  }
+
+  /**
+   * Takes the lock if it is free now. Unless this thread holds it, sends a request and waits up to
+   * the request timeout; returns false if there is no response.
+   *
+   * @throws LeaseLostException when the session's lease is lost
+   */
+  @Override
+  public boolean tryLock() {
+    return local.tryLock()
+        && acquireOrFree(
+            session::currentLease,
+            WaitTimeout.of(core.clock(), Duration.ZERO),
+            PendingLock::awaitUninterruptibly);
+  }
+
+  /**
+   * Takes the lock within a timeout; zero behaves like {@link #tryLock()}. Returns false on
+   * timeout, even if the cluster does not respond; a request still in flight is undone in the
+   * background.
+   *
+   * @throws LeaseLostException when the session's lease is lost
+   */
+  public boolean tryLock(Duration most) throws InterruptedException {
+    return tryLock(session::currentLease, most);
+  }
+
+  private boolean tryLock(Supplier<LeaseSource> leases, Duration most) throws InterruptedException {
+    WaitTimeout timeout = WaitTimeout.of(core.clock(), most);
+    return local.tryLock(timeout.leftNanos(), TimeUnit.NANOSECONDS)
+        && acquireOrFree(leases, timeout, PendingLock::await);
+  }
+
+  @Override
+  public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+    // Long.MAX_VALUE is a time in every unit.
+    return tryLock(Duration.ofNanos(unit.toNanos(time)));
+  }
+
+  /**
+   * Takes the lock within a timeout, as {@link #tryLock(Duration)} does, but keeps trying while the
+   * cluster does not respond or the session replaces a lost lease. For sessions that live as long
+   * as their application.
+   *
+   * @param most zero: takes the lock if it is free now, and waits briefly for a session that has no
+   *     lease yet
+   * @throws LeaseLostException if this thread has the lock already and has lost it, or the session
+   *     will have no lease
+   */
+  public boolean tryLockThroughOutages(Duration most) throws InterruptedException {
+    return tryLock(session::anyLease, most);
+  }
+
+  /** Waits for an acquisition, and throws {@code X} on an interrupt. */
+  private interface Waiter<X extends Exception> {
+    Optional<HeldKey> await(PendingLock pending) throws X;
+  }
+
+  /** Requires {@link #local}, and keeps it if and only if this returns true. */
+  private <X extends Exception> boolean acquireOrFree(
+      Supplier<LeaseSource> leases, WaitTimeout timeout, Waiter<X> waiter) throws X {
+    boolean isHeld = false;
+    try {
+      HeldKey key = held;
+      if (key == null) {
+        PendingLock pending =
+            Acquisition.start(core, LockSpec.of(core, queue, 0), leases.get(), timeout);
+        held = waiter.await(pending).orElse(null);
+      } else if (!key.isHeld()) {
+        throw key.lost();
+      }
+      isHeld = held != null;
+      return isHeld;
+    } finally {
+      if (isHeld) {
+        table.retain(this);
+      } else {
+        local.unlock();
+      }
+    }
+  }
+
+  /**
+   * Releases the lock. If the cluster is unreachable, or does not respond before the lease is lost,
+   * the release is retried in the background until the lease ends. Never fails because the lock was
+   * lost before; that is logged as a warning, and {@link #release} returns it.
+   *
+   * @throws IllegalMonitorStateException if this thread does not have the lock
+   */
+  @Override
+  public void unlock() {
+    boolean unused = release(true);
+  }
+
+  /**
+   * Releases the lock, as {@link #unlock} does.
+   *
+   * @return whether the lock was certainly held until now; false if it was lost before, so that
+   *     another holder may have had it while this thread still worked
+   * @throws IllegalMonitorStateException if this thread does not have the lock
+   */
+  public boolean release() {
+    return release(false);
+  }
+
+  private boolean release(boolean isToWarn) {
+    if (!local.isHeldByCurrentThread()) {
+      throw new IllegalMonitorStateException("the lock is not held by this thread");
+    }
+    try {
+      HeldKey key = held;
+      if (key == null) {
+        return false;
+      }
+      if (local.getHoldCount() > 1) {
+        return key.isHeld();
+      }
+      held = null;
+      table.forget(this);
+      return key.release(isToWarn);
+    } finally {
+      local.unlock();
+    }
+  }
+
+  /** Not supported: a condition would have to be waited for in the whole cluster. */
+  @Override
+  public java.util.concurrent.locks.Condition newCondition() {
+    throw new UnsupportedOperationException("a distributed lock has no conditions");
+  }
+
+  /** Returns whether this thread holds the lock, as far as this process knows. */
+  public boolean isHeld() {
+    HeldKey key = heldHere();
+    return key != null && key.isHeld();
+  }
+
+  /** The same as {@link #isHeld}, by the name that it has in {@link ReentrantLock}. */
+  public boolean isHeldByCurrentThread() {
+    return isHeld();
+  }
+
+  /**
+   * Returns whether any thread of this session holds the lock: for displays, and for lock
+   * management. To work for the thread that has it, take its {@link Hold}.
+   */
+  public boolean isHeldInSession() {
+    HeldKey key = held;
+    return key != null && key.isHeld();
+  }
+
+  /**
+   * Asks the cluster whether this thread holds the lock, and does not rely on a clock.
+   *
+   * <p>For virtual machines that may be paused or migrated, which stops all their clocks. It costs
+   * a round trip, and the result is valid as of the response. Only the {@link #fencingToken()}
+   * protects against writes after a later pause.
+   *
+   * @throws LeaseholdException if the cluster is unreachable
+   */
+  public boolean confirmHeld() {
+    HeldKey key = heldHere();
+    return key != null && key.confirm();
+  }
+
+  /**
+   * Returns how many times this thread has taken the lock without releasing it, even if the lock
+   * has been lost.
+   */
+  public int holdCount() {
+    return local.getHoldCount();
+  }
+
+  /** Returns how long this thread is guaranteed to hold the lock if no renewal succeeds. */
+  public Duration remaining() {
+    HeldKey key = heldHere();
+    return key == null ? Duration.ZERO : key.remaining();
+  }
+
+  /**
+   * Returns a number that is larger for every later holder. Send it with each write; the resource
+   * should reject writes with a smaller token than it has seen. For threads that work for the
+   * holder, hand them the {@link Hold} of {@link #runWhileHeld(HeldWork)}.
+   *
+   * @throws IllegalMonitorStateException if this thread does not have the lock
+   */
+  public long fencingToken() {
+    return ownKey().fencingToken();
+  }
+
+  /**
+   * Limits how much longer this thread holds the lock, regardless of renewals. After that the lock
+   * is lost and can be taken again. Call it again to extend the limit.
+   *
+   * @throws IllegalMonitorStateException if this thread does not have the lock
+   * @throws LeaseLostException if the lock was lost
+   */
+  public void atMost(Duration most) {
+    ownKey().limit(most);
+  }
+
+  /**
+   * As {@link Hold#handOverRequested}.
+   *
+   * @throws IllegalMonitorStateException if this thread does not have the lock
+   */
+  public CompletableFuture<HandOverRequest> handOverRequested() {
+    HeldKey key = ownKey();
+    return key.core().told(key.handOvers().request());
+  }
+
+  /** Returns whether the lock is held in this session, and its holder was asked to hand over. */
+  public boolean isHandOverRequested() {
+    HeldKey key = held;
+    return key != null && key.handOvers().request().isDone();
+  }
+
+  private HeldKey ownKey() {
+    HeldKey key = held;
+    if (key == null) {
+      throw new IllegalMonitorStateException("the lock is not held");
+    }
+    if (!local.isHeldByCurrentThread()) {
+      throw new IllegalMonitorStateException("another thread has the lock");
+    }
+    return key;
+  }
+
+  /**
+   * Returns this thread's lock key, for use with the token in a condition. Empty if this thread
+   * does not have the lock.
+   */
+  public Optional<Bytes> key() {
+    return Optional.ofNullable(heldHere()).map(HeldKey::key);
+  }
+
+  /** Returns the key that this thread holds; null if another thread or no thread has the lock. */
+  private @Nullable HeldKey heldHere() {
+    return local.isHeldByCurrentThread() ? held : null;
+  }
+
+  /**
+   * Takes the lock, runs some work, and releases the lock. The thread is interrupted as soon as the
+   * lease is at risk, a third of its TTL before it is lost; the work should end then.
+   *
+   * @throws LeaseLostException if the lock was lost or at risk before the work was done. Only the
+   *     work itself knows how far it got, whatever it returned or threw
+   */
+  public <T> T runWhileHeld(Callable<T> work) throws Exception {
+    return runWhileHeld(hold -> work.call());
+  }
+
+  /**
+   * Takes the lock, runs some work, and releases the lock, as above. The work receives the lock as
+   * a {@link Hold}, which it may pass to other threads.
+   */
+  public <T> T runWhileHeld(HeldWork<T> work) throws Exception {
+    lockInterruptibly();
+    try {
+      HeldKey key = ownKey();
+      return Hold.of(key, key::release).runWhileHeld(work);
+    } finally {
+      // A loss that affected the work has already been thrown.
+      boolean unused = release();
+    }
+  }
+}

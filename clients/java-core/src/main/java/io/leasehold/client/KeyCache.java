@@ -1,0 +1,55 @@
+package io.leasehold.client;
+
+import io.leasehold.client.internal.ClientContext;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the keys of a prefix in memory and keeps them up to date. Reads need no request, and
+ * return the last known state while the cluster is unreachable. Any thread.
+ */
+public final class KeyCache implements AutoCloseable {
+  private final KeyCacheListener listener;
+  private final WatchedPrefix view;
+  private @Nullable List<KeyEntry> told;
+
+  private KeyCache(ClientContext core, Bytes prefix, KeyCacheListener listener) {
+    this.listener = listener;
+    this.view = new WatchedPrefix(core, prefix, this::changed, core.callbacks());
+  }
+
+  static KeyCache start(ClientContext core, Bytes prefix, KeyCacheListener listener) {
+    KeyCache cache = new KeyCache(core, prefix, listener);
+    core.callbacks().execute(cache::changed);
+    return cache;
+  }
+
+  private synchronized void changed() {
+    if (view == null) {
+      // A change during construction is handled when construction completes.
+      return;
+    }
+    List<KeyEntry> now = entries();
+    if (!now.equals(told)) {
+      told = now;
+      listener.on(now);
+    }
+  }
+
+  /** Returns the last known keys, in order. */
+  public List<KeyEntry> entries() {
+    return List.copyOf(view.list());
+  }
+
+  /** Returns the last known state of a key. */
+  public Optional<KeyEntry> get(Bytes key) {
+    return view.get(key);
+  }
+
+  /** Follows no longer. */
+  @Override
+  public void close() {
+    view.close();
+  }
+}

@@ -1,0 +1,333 @@
+package io.leasehold.client;
+
+import io.leasehold.client.ElectionEvent.AtRisk;
+import io.leasehold.client.ElectionEvent.Deposed;
+import io.leasehold.client.ElectionEvent.Elected;
+import io.leasehold.client.ElectionEvent.Recovered;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.EventQueue;
+import io.leasehold.client.internal.Waits;
+import io.leasehold.client.internal.lock.Acquisition;
+import io.leasehold.client.internal.lock.HeldKey;
+import io.leasehold.client.internal.lock.LockSpec;
+import io.leasehold.client.internal.lock.OwnedLease;
+import io.leasehold.client.internal.lock.PendingLock;
+import io.leasehold.client.internal.lock.WaitQueue;
+import io.leasehold.client.internal.lock.WaitQueue.Mode;
+import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.retry.Retry;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Campaigns for leadership, holds it as long as its lease lives, and campaigns again after losing
+ * it. Uses one thread, for the listener.
+ *
+ * <p>{@link #isLeader} answers from this process's clock. Like a lock, leadership alone does not
+ * keep a paused leader's last write from arriving late: send the fencing token with it.
+ */
+public final class LeaderElection implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
+
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(15);
+
+  private final ClientContext core;
+  private final LockSpec candidate;
+  private final Session session;
+  private final Retry retry;
+  private final ElectionListener listener;
+  private final EventQueue<Runnable> events;
+
+  /** Notified when this candidate becomes leader or stops campaigning. */
+  private final ChangeSignal turns = new ChangeSignal();
+
+  /** Completes when this is closed, and neither waits nor leads. */
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  /** Ends the current pause, wait or leadership, for a close. */
+  private volatile Runnable interruption = () -> {};
+
+  private volatile @Nullable Term leading;
+
+  /** Set while the listener runs. */
+  private volatile @Nullable Thread listenerThread;
+
+  private volatile boolean isClosed;
+
+  /** Holds one period of leadership; {@code over} completes with the reason for its end. */
+  private record Term(HeldKey key, Hold hold, CompletableFuture<String> over) {}
+
+  /** Starts to campaign; {@code executor} runs the listener. */
+  LeaderElection(
+      ClientContext core,
+      LockSpec candidate,
+      Duration ttl,
+      ElectionListener listener,
+      Executor executor) {
+    this.core = core;
+    this.candidate = candidate;
+    this.listener = listener;
+    events = new EventQueue<>(executor, Runnable::run);
+    retry = new Retry(core, "the candidate for " + candidate.queue().own());
+    session = Session.start(core, ttl);
+    var unused = stopped.thenRun(turns::signal).thenCompose(signalled -> session.end());
+    var unusedEnd = session.ended().thenRun(this::stop);
+    stand();
+  }
+
+  static LeaderElection start(
+      ClientContext core,
+      String name,
+      Bytes value,
+      Duration ttl,
+      Priority priority,
+      ElectionListener listener) {
+    LockSpec candidate =
+        new LockSpec(
+            WaitQueue.of(name, Mode.CANDIDATE, 1),
+            0,
+            value,
+            priority.level(),
+            priority.afterMillis());
+    ExecutorService executor =
+        Executors.newSingleThreadExecutor(
+            task -> {
+              Thread thread = new Thread(task, "leasehold-election-events-" + name);
+              thread.setDaemon(true);
+              return thread;
+            });
+    LeaderElection election = new LeaderElection(core, candidate, ttl, listener, executor);
+    var unused = election.stopped.thenRun(executor::shutdown);
+    return election;
+  }
+
+  private void stand() {
+    if (isClosed || core.isClosed()) {
+      stopped.complete(null);
+      return;
+    }
+    PendingLock pending =
+        Acquisition.start(core, candidate, session.anyLease(), WaitTimeout.endless(core.clock()));
+    onClose(pending::stop);
+    var unused =
+        pending
+            .future()
+            .whenComplete(
+                (key, failure) -> {
+                  if (failure == null) {
+                    retry.succeeded();
+                    key.ifPresentOrElse(this::lead, this::stand);
+                  } else {
+                    CompletableFuture<Void> pause = new CompletableFuture<>();
+                    onClose(() -> pause.complete(null));
+                    retry.failed(failure, () -> pause.complete(null));
+                    var unusedPause = pause.thenRun(this::stand);
+                  }
+                });
+  }
+
+  private void onClose(Runnable action) {
+    interruption = action;
+    if (isClosed || core.isClosed()) {
+      action.run();
+    }
+  }
+
+  private void lead(HeldKey key) {
+    CompletableFuture<String> over = new CompletableFuture<>();
+    Hold hold =
+        Hold.of(
+            key,
+            isToWarn -> {
+              boolean wasHeld = key.isHeld();
+              over.complete("resigned");
+              key.giveUp();
+              return wasHeld;
+            });
+    CompletableFuture<Void> listening = new CompletableFuture<>();
+    key.addWork(listening, thread -> thread.equals(listenerThread));
+    leading = new Term(key, hold, over);
+    turns.signal();
+    tell(new Elected(key.fencingToken()));
+    LeaseListener risks =
+        event -> {
+          if (event instanceof LeaseEvent.AtRisk atRisk) {
+            tell(new AtRisk(atRisk.left()));
+          } else if (event instanceof LeaseEvent.Recovered) {
+            tell(new Recovered());
+          }
+        };
+    key.lease().addListener(risks);
+    var unusedRequest =
+        key.handOvers()
+            .request()
+            .thenAccept(
+                request -> {
+                  if (!key.handOvers().isHeeded()) {
+                    over.complete(
+                        "asked to hand over"
+                            + (request.reason().isEmpty() ? "" : ": " + request.reason()));
+                  }
+                });
+    var unusedLoss = key.ended().thenRun(() -> over.complete("closed"));
+    onClose(() -> over.complete("closed"));
+    // On another thread, so that the work of the thread that resigns is interrupted and awaited
+    // too.
+    var unused =
+        over.thenAcceptAsync(
+            reason -> {
+              key.lease().removeListener(risks);
+              depose(key, reason, listening);
+            },
+            core.waiting());
+  }
+
+  /**
+   * Deletes the key when the listener has returned from {@link Deposed} and guarded work has ended,
+   * so that no other candidate leads meanwhile. Waits no longer than the lease would live without
+   * renewals.
+   */
+  private void depose(HeldKey key, String reason, CompletableFuture<Void> listening) {
+    String loss =
+        key.reason() == LossReason.HISTORY_CHANGED
+            ? "the leadership is not held in the cluster's new history"
+            : "the lease was lost: " + key.lease().explain(key.reason());
+    Deposed deposed = new Deposed(key.isLost() ? loss : reason);
+    leading = null;
+    key.giveUp();
+    tell(deposed);
+    events.tell(() -> listening.complete(null));
+    OwnedLease lease = key.lease();
+    var unused =
+        core.within(WaitTimeout.nanos(lease.kept().remaining()), lease.work().whenIdle())
+            .thenCompose(
+                isIdle -> {
+                  if (!isIdle && !lease.isLost()) {
+                    LOG.warn(
+                        "the work of {} has not ended with its leadership",
+                        candidate.queue().own());
+                  }
+                  return key.remove();
+                })
+            .thenRun(this::stand);
+  }
+
+  private void tell(ElectionEvent event) {
+    events.tell(
+        () -> {
+          listenerThread = Thread.currentThread();
+          try {
+            listener.on(event);
+          } finally {
+            listenerThread = null;
+          }
+        });
+  }
+
+  /** Returns whether this candidate leads, as far as this process knows. */
+  public boolean isLeader() {
+    Term term = leading;
+    return term != null && term.key.isHeld();
+  }
+
+  /**
+   * Asks the cluster whether this candidate leads, and does not rely on a clock.
+   *
+   * <p>For virtual machines that may be paused or migrated, which stops all their clocks. It costs
+   * a round trip, and the result is valid as of the response. Only the {@link #fencingToken()}
+   * protects against writes after a later pause.
+   *
+   * @throws LeaseholdException if the cluster is unreachable
+   */
+  public boolean confirmLeader() {
+    Term term = leading;
+    return term != null && term.key.confirm();
+  }
+
+  /**
+   * Returns a number that is larger for every later leader.
+   *
+   * @throws IllegalStateException if this candidate does not lead
+   */
+  public long fencingToken() {
+    Term term = leading;
+    if (term == null) {
+      throw new IllegalStateException("this candidate does not lead");
+    }
+    return term.key.fencingToken();
+  }
+
+  /**
+   * Returns the current leadership, if this candidate has it. Each period of leadership has its own
+   * hold and token. Work that {@link Hold#runWhileHeld(HeldWork)} runs under it is interrupted when
+   * the leadership is at risk, lost or given up, and another candidate leads when that work has
+   * ended. Closing it is equivalent to {@link #resign}.
+   */
+  public Optional<Hold> leadership() {
+    return Optional.ofNullable(leading).map(Term::hold).filter(Hold::isHeld);
+  }
+
+  /**
+   * Waits until this candidate leads and its leadership is not at risk, so that work may begin.
+   *
+   * @return whether it does; false on timeout, or if this or its client was closed
+   */
+  public boolean awaitLeadership(Duration most) throws InterruptedException {
+    turns.await(
+        () -> isSafeLeader() || isClosed || core.isClosed(), WaitTimeout.of(core.clock(), most));
+    return isSafeLeader();
+  }
+
+  private boolean isSafeLeader() {
+    Term term = leading;
+    return term != null && term.key.state() == LeaseState.ALIVE;
+  }
+
+  /**
+   * Resigns leadership, if this candidate has it, and rejoins the end of the queue. Returns at
+   * once. Another candidate leads when the listener has returned from {@link Deposed}, or when the
+   * lease would have ended without renewals.
+   */
+  public void resign() {
+    Term term = leading;
+    if (term != null) {
+      term.over.complete("resigned");
+    }
+  }
+
+  /**
+   * Resigns leadership and stops campaigning. Returns when the listener has returned from {@link
+   * Deposed} and the cluster has deleted the key, and after 15 s at the latest. Never fails.
+   *
+   * <p>The listener, and work under the leadership, may call it. Nothing waits then for the caller,
+   * which has to stop its own work before the call.
+   *
+   * <p>An already interrupted thread still waits. A new interrupt ends the wait, and the rest
+   * happens in the background.
+   */
+  @Override
+  public void close() {
+    session.lease().ifPresent(lease -> lease.work().leaveOutCaller());
+    stop();
+    if (Waits.await(stopped, CLOSE_MAX)) {
+      session.close();
+    } else if (!Thread.currentThread().isInterrupted()) {
+      LOG.warn("candidate for {} does not end", candidate.queue().own());
+    }
+  }
+
+  /** As {@link #close}, without a wait. */
+  void stop() {
+    isClosed = true;
+    retry.close();
+    interruption.run();
+    turns.signal();
+  }
+}

@@ -1,0 +1,53 @@
+package io.leasehold.client;
+
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.lock.WaitQueue;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * Tracks the leader of an election. Reads from memory, so it may be stale until a member reports a
+ * change.
+ */
+public final class LeaderView implements AutoCloseable {
+  private final Bytes prefix;
+  private final LeaderListener listener;
+  private final WatchedPrefix view;
+  private Optional<Leader> told = Optional.empty();
+
+  private LeaderView(ClientContext core, Bytes prefix, LeaderListener listener) {
+    this.prefix = prefix;
+    this.listener = listener;
+    this.view = new WatchedPrefix(core, prefix, this::changed, core.callbacks());
+  }
+
+  static LeaderView start(ClientContext core, String name, LeaderListener listener) {
+    LeaderView view = new LeaderView(core, Bytes.of(name).plus(Bytes.of("/")), listener);
+    core.callbacks().execute(view::changed);
+    return view;
+  }
+
+  private synchronized void changed() {
+    Optional<Leader> now = leader();
+    if (!now.equals(told)) {
+      told = now;
+      listener.on(now);
+    }
+  }
+
+  /** Returns the last known leader. */
+  public Optional<Leader> leader() {
+    return view == null
+        ? Optional.empty()
+        : view.list().stream()
+            .filter(entry -> WaitQueue.isDirectlyUnder(prefix, entry.key()))
+            .min(Comparator.comparingLong(KeyEntry::createRevision))
+            .map(entry -> new Leader(entry.value().text(), entry.createRevision()));
+  }
+
+  /** Follows no longer. */
+  @Override
+  public void close() {
+    view.close();
+  }
+}

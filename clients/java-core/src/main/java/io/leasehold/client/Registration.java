@@ -1,0 +1,244 @@
+package io.leasehold.client;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.client.Operation.Put;
+import io.leasehold.client.OperationResult.Found;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.ObservedRange;
+import io.leasehold.client.internal.retry.Retry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps a key, such as a service instance's entry, registered under a lease until this is closed.
+ *
+ * <p>Rewrites the key if it is deleted. If another client overwrites it, such as an instance with
+ * the same ID, this stays unregistered until the key is deleted. Otherwise the two would overwrite
+ * each other forever.
+ */
+public final class Registration implements AutoCloseable {
+
+  private final ClientContext core;
+  private final Bytes key;
+  private final Session session;
+  private final Retry retry;
+  private final ObservedRange observed;
+
+  /** The key is watched once it was written. */
+  @GuardedBy("this")
+  private boolean isWatched;
+
+  @GuardedBy("this")
+  private Bytes value;
+
+  /** The lease under which the key is known to exist; 0 for none. */
+  private volatile long registeredLease;
+
+  /** The revision of the latest known write of the key. */
+  @GuardedBy("this")
+  private long knownRevision;
+
+  /** The history of {@link #knownRevision}. */
+  @GuardedBy("this")
+  private long knownHistory;
+
+  /** Whether a write is in flight; the next one waits for it. */
+  @GuardedBy("this")
+  private boolean isWriting;
+
+  /** Whether another write became necessary while one was in flight. */
+  @GuardedBy("this")
+  private boolean isToWriteAgain;
+
+  private volatile boolean isClosed;
+
+  private Registration(
+      ClientContext core,
+      Bytes key,
+      Bytes value,
+      Session session,
+      long leaseId,
+      long history,
+      long revision) {
+    this.core = core;
+    this.key = key;
+    this.value = value;
+    this.session = session;
+    this.observed = new ObservedRange(core, KeyRange.of(key), new KeyListener(), Runnable::run);
+    this.retry = new Retry(core, "to write " + key);
+    this.registeredLease = leaseId;
+    this.knownHistory = history;
+    this.knownRevision = revision;
+    if (revision != 0) {
+      follow(history, revision);
+    }
+    session.addDirect(this::heard);
+    if (session.leaseId() != leaseId) {
+      // The lease was replaced or granted before this listener was added.
+      write();
+    }
+  }
+
+  private synchronized void follow(long history, long revision) {
+    if (!isWatched) {
+      isWatched = true;
+      observed.watchAfter(history, revision);
+    }
+  }
+
+  /** Starts unregistered, and writes the key as soon as the cluster can be reached. */
+  static Registration startSoon(ClientContext core, Bytes key, Bytes value, Duration ttl) {
+    return new Registration(core, key, value, Session.start(core, ttl), 0, 0, 0);
+  }
+
+  static Registration start(ClientContext core, Bytes key, Bytes value, Duration ttl) {
+    Session session = Session.open(core, ttl, OnLoss.GRANT_ANEW);
+    long leaseId = session.leaseId();
+    try {
+      long history = core.histories().moves();
+      long revision = core.keys().commit(write(key, value, leaseId)).revision();
+      return new Registration(core, key, value, session, leaseId, history, revision);
+    } catch (LeaseholdException e) {
+      session.close();
+      throw e;
+    }
+  }
+
+  private static Txn write(Bytes key, Bytes value, long leaseId) {
+    return Txn.when().then(new Put(key, value, leaseId)).repeatable();
+  }
+
+  /** Runs on the owner thread. */
+  private void heard(LeaseEvent event) {
+    if (event instanceof LeaseEvent.Granted) {
+      write();
+    }
+  }
+
+  /** Reacts to what other clients, or a restore, do to the key. */
+  private final class KeyListener implements ObservedRange.Listener {
+    @Override
+    public void reloaded(long history, Found all) {
+      if (all.entries().isEmpty() || isNewHistory(history)) {
+        gone();
+      } else {
+        written(history, all.entries().get(0));
+      }
+    }
+
+    @Override
+    public void changed(long history, List<KeyChange> changes) {
+      KeyChange last = changes.get(changes.size() - 1);
+      if (last.isDeletion()) {
+        gone();
+      } else {
+        written(history, last.entry());
+      }
+    }
+
+    private void written(long history, KeyEntry entry) {
+      if (entry.leaseId() != session.leaseId()) {
+        // Writes under this session's older leases precede the known revision; another client's
+        // follow it.
+        known(0, history, entry.modRevision());
+      }
+    }
+  }
+
+  private synchronized boolean isNewHistory(long history) {
+    return history != knownHistory;
+  }
+
+  private void gone() {
+    if (session.state() != LeaseState.LOST) {
+      registeredLease = 0;
+      write();
+    }
+  }
+
+  private synchronized void known(long leaseId, long history, long revision) {
+    if (history > knownHistory || (history == knownHistory && revision > knownRevision)) {
+      knownHistory = history;
+      knownRevision = revision;
+      registeredLease = leaseId;
+    }
+  }
+
+  /** Writes the key after any write in flight, so that the newest value is written last. */
+  private void write() {
+    Bytes now;
+    synchronized (this) {
+      if (isClosed) {
+        return;
+      }
+      if (isWriting) {
+        isToWriteAgain = true;
+        return;
+      }
+      isWriting = true;
+      now = value;
+    }
+    long leaseId = session.leaseId();
+    long history = core.histories().moves();
+    var unused =
+        core.keys()
+            .committed(write(key, now, leaseId))
+            .whenComplete(
+                (result, failure) -> {
+                  boolean isStale = isStaleAfterWrite();
+                  if (failure == null) {
+                    retry.succeeded();
+                    known(leaseId, history, result.revision());
+                    follow(history, result.revision());
+                  }
+                  if (isStale) {
+                    write();
+                  } else if (failure != null
+                      && (session.state() != LeaseState.LOST || session.leaseId() != leaseId)) {
+                    retry.failed(failure, this::write);
+                  }
+                });
+  }
+
+  private synchronized boolean isStaleAfterWrite() {
+    boolean isStale = isToWriteAgain;
+    isWriting = false;
+    isToWriteAgain = false;
+    return isStale;
+  }
+
+  /**
+   * Changes the value. Returns at once: it is written as soon as the cluster can be reached. If
+   * another client has written the key, the value is written when the key is free again.
+   */
+  public void update(String text) {
+    boolean isToWrite;
+    synchronized (this) {
+      value = Bytes.of(text);
+      isToWrite = isWriting || isRegistered();
+    }
+    if (isToWrite) {
+      write();
+    }
+  }
+
+  /** Returns whether the instance is registered, as far as this process knows. */
+  public boolean isRegistered() {
+    return registeredLease == session.leaseId() && session.state() != LeaseState.LOST;
+  }
+
+  /** Returns why the registration is not certain at the moment, or nothing if it is. */
+  public Optional<LossReason> lossReason() {
+    return session.lossReason();
+  }
+
+  /** Takes the registration back at once. */
+  @Override
+  public void close() {
+    isClosed = true;
+    retry.close();
+    observed.close();
+    session.close();
+  }
+}

@@ -1,0 +1,59 @@
+package io.leasehold.client;
+
+import io.leasehold.client.internal.ClientContext;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the instances of a service. Reads from memory, and returns the last known state while the
+ * cluster is unreachable.
+ */
+public final class ServiceView implements AutoCloseable {
+  private final String service;
+  private final Bytes prefix;
+  private final ServiceListener listener;
+  private final WatchedPrefix view;
+  private @Nullable List<ServiceInstance> told;
+
+  private ServiceView(ClientContext core, String service, Bytes prefix, ServiceListener listener) {
+    this.service = service;
+    this.prefix = prefix;
+    this.listener = listener;
+    this.view = new WatchedPrefix(core, prefix, this::changed, core.callbacks());
+  }
+
+  static ServiceView start(
+      ClientContext core, String service, Bytes prefix, ServiceListener listener) {
+    ServiceView view = new ServiceView(core, service, prefix, listener);
+    core.callbacks().execute(view::changed);
+    return view;
+  }
+
+  private synchronized void changed() {
+    if (view == null) {
+      // A change during construction is handled when construction completes.
+      return;
+    }
+    List<ServiceInstance> now = instances();
+    if (!now.equals(told)) {
+      told = now;
+      listener.on(now);
+    }
+  }
+
+  /** Returns the last known instances, ordered by ID. */
+  public List<ServiceInstance> instances() {
+    int begin = prefix.size();
+    return view.list().stream()
+        .map(
+            entry ->
+                new ServiceInstance(service, entry.key().from(begin).text(), entry.value().text()))
+        .toList();
+  }
+
+  /** Follows no longer. */
+  @Override
+  public void close() {
+    view.close();
+  }
+}

@@ -1,0 +1,418 @@
+package io.leasehold.client;
+
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.EventQueue;
+import io.leasehold.client.internal.OpenSessions;
+import io.leasehold.client.internal.lock.LeaseSource;
+import io.leasehold.client.internal.lock.OwnedLease;
+import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.retry.Retry;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a lease alive while open, and provides the locks and semaphores built on it. Closing the
+ * session revokes the lease, so that its locks and keys are free at once. Any thread.
+ */
+public final class Session implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Session.class);
+
+  private final ClientContext core;
+  private final OnLoss onLoss;
+
+  /** Monitor that is notified when there is a new lease, or there will be none. */
+  private final ChangeSignal grants = new ChangeSignal();
+
+  private final List<LeaseListener> listeners = new CopyOnWriteArrayList<>();
+  private final Set<CompletableFuture<OwnedLease>> leaseWaiters =
+      Collections.synchronizedSet(new LinkedHashSet<>());
+
+  private final LockTable locks = new LockTable(this);
+
+  private final AtomicLong holds = new AtomicLong();
+  private final Retry retry;
+  private final ClusterSessions clusterSessions = new ClusterSessions(this);
+  private final OpenSessions.Open open = new InClient();
+
+  /** Completes when this is closed and its lease is revoked. */
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  private volatile Duration ttl;
+
+  /** Null until the first is granted. */
+  private volatile @Nullable OwnedLease lease;
+
+  private volatile boolean isClosed;
+
+  private Session(ClientContext core, Duration ttl, OnLoss onLoss) {
+    this.core = core;
+    this.ttl = ttl;
+    this.onLoss = onLoss;
+    this.retry = new Retry(core, "a lease to a session that has none");
+  }
+
+  private Session(ClientContext core, GrantedLease first, OnLoss onLoss) {
+    this(core, first.ttl(), onLoss);
+    boolean unused = keep(first);
+  }
+
+  /** This, as the client knows it. */
+  private final class InClient implements OpenSessions.Open {
+    @Override
+    public CompletableFuture<Void> end() {
+      return Session.this.end();
+    }
+
+    @Override
+    public boolean isWorking() {
+      return lease().filter(OwnedLease::isWorking).isPresent();
+    }
+
+    @Override
+    public Optional<CompletableFuture<Long>> leaseAt(ClientContext cluster, long leaseId) {
+      return leaseId == leaseId()
+          ? Optional.of(clusterSessions.leaseAt(cluster))
+          : Optional.empty();
+    }
+  }
+
+  /**
+   * Starts a session in the lost state, and obtains a lease as soon as the cluster is reachable.
+   */
+  static Session start(ClientContext core, Duration ttl) {
+    OwnedLease.requireTtl(ttl);
+    Session session = new Session(core, ttl, OnLoss.GRANT_ANEW).endingWithClient();
+    session.grantAnew();
+    return session;
+  }
+
+  static Session open(ClientContext core, Duration ttl, OnLoss onLoss) {
+    return new Session(core, core.leases().grant(ttl), onLoss).endingWithClient();
+  }
+
+  /** Opens a session like this one in another cluster, with a lease that was granted there. */
+  Session inCluster(ClientContext cluster, GrantedLease first) {
+    return new Session(cluster, first, onLoss).endingWithClient();
+  }
+
+  /** Ensures that this closes with the client, even if the client has just begun to close. */
+  private Session endingWithClient() {
+
+    core.sessions().add(open);
+    if (core.isClosed()) {
+      var unused = end();
+    }
+    return this;
+  }
+
+  /** Runs on the owner thread, or on the thread that closes the session. */
+  private void heard(LeaseEvent event) {
+    listeners.forEach(listener -> listener.on(event));
+    if (event instanceof LeaseEvent.Lost lost
+        && lost.reason() != LossReason.CLOSED
+        && isGrantedAnew()) {
+      grantAnew();
+    }
+  }
+
+  /** Notifies the users' listeners of an event in another cluster. */
+  void notifyUsers(LeaseEvent event) {
+    for (LeaseListener listener : listeners) {
+      if (listener instanceof Added) {
+        listener.on(event);
+      }
+    }
+  }
+
+  private void grantAnew() {
+    if (isClosed) {
+      return;
+    }
+    var unused =
+        core.leases()
+            .granted(ttl)
+            .whenComplete(
+                (granted, failure) -> {
+                  if (failure != null) {
+                    retry.failed(failure, this::grantAnew);
+                  } else {
+                    retry.succeeded();
+                    core.owner().execute(() -> begin(granted));
+                  }
+                });
+  }
+
+  private void begin(GrantedLease granted) {
+    if (keep(granted)) {
+      LOG.info("a session that had no lease has {}", Long.toHexString(granted.id()));
+      heard(new LeaseEvent.Granted(granted.id()));
+      leaseChanged();
+    } else {
+      var unused = core.leases().revoked(granted.id());
+    }
+  }
+
+  private synchronized boolean keep(GrantedLease granted) {
+    if (!isClosed) {
+      ttl = granted.ttl();
+      lease = OwnedLease.ofSession(core, granted, this::heard);
+    }
+    return !isClosed;
+  }
+
+  private void leaseChanged() {
+    grants.signal();
+    List.copyOf(leaseWaiters).forEach(this::offerLease);
+  }
+
+  /** Returns the source for a lock that depends on the current lease. */
+  LeaseSource currentLease() {
+    OwnedLease now = lease;
+    if (now == null) {
+      throw new LeaseLostException("the session has no lease yet", LossReason.UNREACHABLE);
+    }
+    return LeaseSource.only(now);
+  }
+
+  /** Returns the source for a lock that waits while a lost lease is replaced. */
+  LeaseSource anyLease() {
+    return LeaseSource.any(this::nextLease);
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // each is itself alone
+  private CompletableFuture<OwnedLease> nextLease() {
+    CompletableFuture<OwnedLease> waiter = new CompletableFuture<>();
+    leaseWaiters.add(waiter);
+    var unused = waiter.whenComplete((next, failure) -> leaseWaiters.remove(waiter));
+    offerLease(waiter);
+    return waiter;
+  }
+
+  private void offerLease(CompletableFuture<OwnedLease> waiter) {
+    OwnedLease now = lease;
+    if (now != null && !now.isLost()) {
+      waiter.complete(now);
+    } else if (getsNoLease()) {
+      waiter.completeExceptionally(noLease());
+    }
+  }
+
+  private boolean getsNoLease() {
+    return isClosed || core.isClosed() || !isGrantedAnew();
+  }
+
+  private LeaseLostException noLease() {
+    return new LeaseLostException(
+        "the session has no lease, and gets none", lossReason().orElse(LossReason.CLOSED));
+  }
+
+  /**
+   * Waits until there is a lease, as after a loss with {@link OnLoss#GRANT_ANEW}, or at the
+   * beginning of {@link LeaseClient#startSession}.
+   *
+   * @return whether there is one; false on timeout
+   * @throws LeaseLostException if there will be none: this or its client was closed, or the session
+   *     stays lost
+   */
+  public boolean awaitLease(Duration most) throws InterruptedException {
+    grants.await(
+        () -> state() != LeaseState.LOST || getsNoLease(), WaitTimeout.of(core.clock(), most));
+    boolean hasLease = state() != LeaseState.LOST;
+    if (!hasLease && getsNoLease()) {
+      throw noLease();
+    }
+    return hasLease;
+  }
+
+  ClientContext core() {
+    return core;
+  }
+
+  /** Returns the newest lease; empty before the first. */
+  Optional<OwnedLease> lease() {
+    return Optional.ofNullable(lease);
+  }
+
+  private Optional<KeptLease> kept() {
+    return lease().map(OwnedLease::kept);
+  }
+
+  LockTable locks() {
+    return locks;
+  }
+
+  /** Returns a number that is the session's once. */
+  long nextHold() {
+    return holds.incrementAndGet();
+  }
+
+  /** Adds a listener that must not block: it would delay all events of the client. */
+  void addDirect(LeaseListener listener) {
+    listeners.add(listener);
+  }
+
+  CompletableFuture<Void> ended() {
+    return ended;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Returns whether a lease that is lost is replaced. */
+  boolean isGrantedAnew() {
+    return onLoss == OnLoss.GRANT_ANEW;
+  }
+
+  /** Returns whether this is closed or has lost its lease, ignoring leases in other clusters. */
+  boolean isLost() {
+    return isClosed || lease().map(OwnedLease::isLost).orElse(true);
+  }
+
+  /** Returns the ID of the session's lease, the newest if it had several. */
+  public long leaseId() {
+    return lease().map(OwnedLease::id).orElse(0L);
+  }
+
+  /** Returns for how long the lease lives after each renewal, as the cluster decided. */
+  public Duration ttl() {
+    return ttl;
+  }
+
+  /**
+   * Returns the lease's current state, as the client knows it. With several clusters, returns the
+   * worst state of their leases.
+   */
+  public LeaseState state() {
+    return isClosed
+        ? LeaseState.LOST
+        : clusterSessions.worst(kept().map(KeptLease::state).orElse(LeaseState.LOST));
+  }
+
+  /** Returns how long the lease is guaranteed to last if no renewal succeeds. */
+  public Duration remaining() {
+    return isClosed
+        ? Duration.ZERO
+        : clusterSessions.shortest(kept().map(KeptLease::remaining).orElse(Duration.ZERO));
+  }
+
+  /** Returns why the lease was lost; empty if it is not lost. */
+  public Optional<LossReason> lossReason() {
+    return kept()
+        .map(KeptLease::lossReason)
+        .orElse(Optional.of(LossReason.UNREACHABLE))
+        .or(clusterSessions::lossReason);
+  }
+
+  /** Adds a listener for all future events of the session's leases. */
+  public void addListener(LeaseListener listener) {
+    listeners.add(new Added(listener, new EventQueue<>(core.leaseEvents(), listener::on)));
+  }
+
+  /**
+   * Removes a listener; events already queued for it are still delivered.
+   *
+   * @return whether it was registered
+   */
+  public boolean removeListener(LeaseListener listener) {
+    for (LeaseListener one : listeners) {
+      if (one instanceof Added added && added.listener.equals(listener)) {
+        return listeners.remove(one);
+      }
+    }
+    return false;
+  }
+
+  /** A user's listener, and the way to it. */
+  private record Added(LeaseListener listener, EventQueue<LeaseEvent> events)
+      implements LeaseListener {
+    @Override
+    public void on(LeaseEvent event) {
+      // Drops renewal events for a slow listener, so that they cannot evict a loss from its queue.
+      if (!(event instanceof LeaseEvent.Renewed) || !events.isBehind()) {
+        events.tell(event);
+      }
+    }
+  }
+
+  /**
+   * Returns a future that completes when the current lease is lost, with the reason; that is {@link
+   * LossReason#CLOSED} when the session is closed. Call this once and keep the future.
+   */
+  public CompletableFuture<LossReason> lost() {
+    CompletableFuture<LossReason> own =
+        lease()
+            .map(OwnedLease::whenLost)
+            .orElse(CompletableFuture.completedFuture(LossReason.UNREACHABLE));
+    return core.told(clusterSessions.orLost(own));
+  }
+
+  /**
+   * Returns the named lock. It excludes all other users of that name, in any session, including
+   * {@code etcdctl lock}. An election of the same name uses the same keys and also excludes it; a
+   * lock whose name extends this one after a slash does not.
+   */
+  public DistributedLock lock(String name) {
+    return clusterSessions.of(name).locks.get(name);
+  }
+
+  /**
+   * Returns the named read-write lock. The name must not be used for anything else. Exclusion
+   * applies within this session as well as between sessions.
+   */
+  public DistributedReadWriteLock readWriteLock(String name) {
+    return new DistributedReadWriteLock(clusterSessions.of(name), name);
+  }
+
+  /**
+   * Returns the named semaphore. The name must not be used for anything else.
+   *
+   * @param permits the maximum number of concurrent holders; the same for all clients
+   */
+  public DistributedSemaphore semaphore(String name, int permits) {
+    return new DistributedSemaphore(clusterSessions.of(name), name, permits);
+  }
+
+  /**
+   * Stops the renewals and revokes the lease, once work that was run by {@code runWhileHeld} has
+   * ended on its interrupt. Waits for that for a second at most; then closing continues in the
+   * background, and the lease ends when its TTL is over at the latest. Never fails; preserves the
+   * thread's interrupt flag.
+   */
+  @Override
+  public void close() {
+    if (!OpenSessions.await(end()) && !open.isWorking()) {
+      LOG.warn("the lease of a session is not revoked yet; it ends by itself at the latest");
+    }
+  }
+
+  /** Starts closing the session; the result completes when the lease is revoked, or cannot be. */
+  CompletableFuture<Void> end() {
+    synchronized (this) {
+      if (isClosed) {
+        return ended;
+      }
+      isClosed = true;
+    }
+    retry.close();
+    CompletableFuture<Void> elsewhere = clusterSessions.end();
+    CompletableFuture<Void> revoked =
+        lease().map(OwnedLease::end).orElse(CompletableFuture.completedFuture(null));
+    leaseChanged();
+    var unused =
+        revoked
+            .thenRun(() -> core.sessions().remove(open))
+            .runAfterBoth(elsewhere, () -> ended.complete(null));
+    return ended;
+  }
+}

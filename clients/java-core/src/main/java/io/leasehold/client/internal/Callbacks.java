@@ -1,0 +1,76 @@
+package io.leasehold.client.internal;
+
+import io.leasehold.client.internal.time.MonotonicClock;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs user callbacks on the user's executor or on the client's threads. Those threads also run
+ * tasks that the executor rejects, as when it is full or closed. Any thread.
+ *
+ * <p>Lease events have dedicated threads, so that no busy listener or future delays the notice that
+ * a lease is at risk or lost.
+ */
+public final class Callbacks implements ClientContext.Workers {
+  private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
+
+  private final @Nullable Executor given;
+  private final CallbackThreads own;
+  private final CallbackThreads waiting;
+  private final CallbackThreads ownForLeases;
+  private final @Nullable FallbackExecutor givenForLeases;
+
+  /** {@code name} is the prefix of the client's thread names. */
+  public Callbacks(
+      @Nullable Executor given, String name, ClientContext.Owner owner, MonotonicClock clock) {
+    this.given = given;
+    this.waiting = CallbackThreads.unbounded(name + "-waiting");
+    this.own = new CallbackThreads(name + "-callback");
+    this.ownForLeases = new CallbackThreads(name + "-lease-events");
+    this.givenForLeases =
+        given == null ? null : new FallbackExecutor(given, ownForLeases, owner, clock);
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (given == null) {
+      own.execute(task);
+      return;
+    }
+    Once once = new Once(task);
+    try {
+      given.execute(once);
+    } catch (RuntimeException | Error e) {
+      if (once.hasBegun()) {
+        LOG.warn("a callback failed", e);
+      } else {
+        // Full, shut down, not started yet, or without a thread to spare.
+        LOG.debug("the given executor does not take a callback", e);
+        own.execute(once);
+      }
+    }
+  }
+
+  @Override
+  public Executor waiting() {
+    return waiting;
+  }
+
+  @Override
+  public Executor leaseEvents() {
+    return givenForLeases == null ? ownForLeases : givenForLeases;
+  }
+
+  /** Stops keeping idle threads. Does not shut down the user's executor. */
+  @Override
+  public void close() {
+    if (givenForLeases != null) {
+      givenForLeases.close();
+    }
+    ownForLeases.close();
+    own.close();
+    waiting.close();
+  }
+}

@@ -1,0 +1,127 @@
+package io.leasehold.client.internal;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.client.KeyChange;
+import io.leasehold.client.KeyRange;
+import io.leasehold.client.Operation.Read;
+import io.leasehold.client.OperationResult.Found;
+import io.leasehold.client.Watcher;
+import io.leasehold.client.internal.retry.Retry;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches a range of keys, and reads it again whenever the watch has missed changes or has failed.
+ * Any thread.
+ */
+public final class ObservedRange implements AutoCloseable {
+  /** Receives the state of the keys, in order, and one call at a time. */
+  public interface Listener {
+    void reloaded(long history, Found all);
+
+    void changed(long history, List<KeyChange> changes);
+  }
+
+  private final ClientContext core;
+  private final KeyRange range;
+  private final Listener listener;
+  private final Executor executor;
+  private final Retry retry;
+  private volatile boolean isClosed;
+
+  @GuardedBy("this")
+  private @Nullable Watcher watcher;
+
+  public ObservedRange(ClientContext core, KeyRange range, Listener listener, Executor executor) {
+    this.core = core;
+    this.range = range;
+    this.listener = listener;
+    this.executor = executor;
+    this.retry = new Retry(core, "to watch " + range.from());
+  }
+
+  /** Starts to watch after a revision whose state the listener has. */
+  public synchronized void watchAfter(long history, long revision) {
+    if (!isClosed) {
+      watcher = core.watches().watch(range, history, revision + 1, new Observer(history), executor);
+    }
+  }
+
+  private void reload() {
+    long history = core.histories().moves();
+    var unused =
+        core.keys()
+            .found(Read.of(range))
+            .whenCompleteAsync(
+                (found, failure) -> {
+                  if (failure != null) {
+                    retry.failed(failure, this::reload);
+                  } else if (!isClosed) {
+                    try {
+                      listener.reloaded(history, found);
+                    } catch (RuntimeException | Error e) {
+                      LoggerFactory.getLogger(ObservedRange.class).warn("a listener failed", e);
+                    }
+                    watchAfter(history, found.revision());
+                  }
+                },
+                executor);
+  }
+
+  private synchronized void closeWatch() {
+    if (watcher != null) {
+      watcher.close();
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    retry.close();
+    closeWatch();
+  }
+
+  /** Follows one watch, which may still deliver events after a read has superseded it. */
+  private final class Observer implements WatchObserver {
+    private final long history;
+    private boolean isOver;
+
+    Observer(long history) {
+      this.history = history;
+    }
+
+    @Override
+    public void created() {
+      if (!isOver) {
+        retry.succeeded();
+      }
+    }
+
+    @Override
+    public void changed(List<KeyChange> changes) {
+      if (!isOver && !isClosed) {
+        listener.changed(history, changes);
+      }
+    }
+
+    @Override
+    public void missed() {
+      end(ObservedRange.this::reload);
+    }
+
+    @Override
+    public void failed(Throwable why) {
+      end(() -> retry.failed(why, ObservedRange.this::reload));
+    }
+
+    private void end(Runnable next) {
+      if (!isOver) {
+        isOver = true;
+        closeWatch();
+        next.run();
+      }
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.leasehold.client.internal;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.client.RefusedException;
+import io.leasehold.client.internal.retry.Retry;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Remembers the leases of closed sessions, and revokes them again if a restore brings them back
+ * with their keys. Any thread.
+ */
+public final class RevokedLeases {
+
+  /** Older leases are forgotten; after a restore they expire with their TTL. */
+  private static final int LEASES_MAX = 1024;
+
+  private final ClientContext core;
+  private final Retry retry;
+
+  /** The newest first. */
+  @GuardedBy("this")
+  private final ArrayDeque<Long> leaseIds = new ArrayDeque<>();
+
+  public RevokedLeases(ClientContext core) {
+    this.core = core;
+    this.retry = new Retry(core, "to revoke leases that a restore has brought back");
+  }
+
+  /** Revokes a session's lease and remembers it; the result is a direct future. */
+  public CompletableFuture<Void> revoke(long leaseId) {
+    remember(leaseId);
+    return core.leases().revoked(leaseId);
+  }
+
+  /** Remembers a lease that has ended. */
+  public synchronized void remember(long leaseId) {
+    if (leaseIds.size() == LEASES_MAX) {
+      leaseIds.removeLast();
+    }
+    leaseIds.addFirst(leaseId);
+  }
+
+  /**
+   * Checks the leases one after the other, so that many clients do not flood a restored cluster.
+   */
+  public synchronized void historyChanged() {
+    revokeAgain(List.copyOf(leaseIds), 0, core.histories().moves());
+  }
+
+  private void revokeAgain(List<Long> all, int index, long history) {
+    if (index == all.size() || history != core.histories().moves()) {
+      return;
+    }
+    long leaseId = all.get(index);
+    var unused =
+        core.attachedKeys(leaseId)
+            .thenCompose(
+                keys ->
+                    keys.isEmpty()
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : core.leases().revoked(leaseId))
+            .whenCompleteAsync(
+                (done, failure) -> {
+                  if (failure == null || failure.getCause() instanceof RefusedException) {
+                    retry.succeeded();
+                    revokeAgain(all, index + 1, history);
+                  } else {
+                    retry.failed(failure, () -> revokeAgain(all, index, history));
+                  }
+                },
+                core.owner());
+  }
+}

@@ -1,0 +1,362 @@
+package io.leasehold.client.internal.cluster;
+
+import io.leasehold.client.Bytes;
+import io.leasehold.client.ClientStatistics;
+import io.leasehold.client.LossReason;
+import io.leasehold.client.internal.Callbacks;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.ClientContext.DirectKeys;
+import io.leasehold.client.internal.ClientContext.DirectWatch;
+import io.leasehold.client.internal.LeaseAlarm;
+import io.leasehold.client.internal.LockTimes;
+import io.leasehold.client.internal.Namespace;
+import io.leasehold.client.internal.NamespacedKeys;
+import io.leasehold.client.internal.OpenSessions;
+import io.leasehold.client.internal.RevokedLeases;
+import io.leasehold.client.internal.grpc.Calls;
+import io.leasehold.client.internal.grpc.ClientTransportLogs;
+import io.leasehold.client.internal.grpc.Endpoints;
+import io.leasehold.client.internal.grpc.GrpcCluster;
+import io.leasehold.client.internal.grpc.GrpcHandOvers;
+import io.leasehold.client.internal.grpc.GrpcKeyValue;
+import io.leasehold.client.internal.grpc.GrpcLeases;
+import io.leasehold.client.internal.grpc.GrpcWatch;
+import io.leasehold.client.internal.grpc.HistoryTracker;
+import io.leasehold.client.internal.grpc.HolderHeaders;
+import io.leasehold.client.internal.grpc.LockExchange;
+import io.leasehold.client.internal.grpc.MemberDiscovery;
+import io.leasehold.client.internal.grpc.Platform;
+import io.leasehold.client.internal.grpc.RenewalStream;
+import io.leasehold.client.internal.grpc.Transport;
+import io.leasehold.client.internal.keepalive.DeadlineRule;
+import io.leasehold.client.internal.keepalive.KeepAliveEngine;
+import io.leasehold.client.internal.keepalive.KeepAliveState;
+import io.leasehold.client.internal.keepalive.KeptLeases;
+import io.leasehold.client.internal.keepalive.RenewalCounters;
+import io.leasehold.client.internal.lock.HoldChecker;
+import io.leasehold.client.internal.lock.LockProtocol;
+import io.leasehold.client.internal.time.JitterSource;
+import io.leasehold.client.internal.time.MonotonicClock;
+import io.leasehold.client.internal.time.SecureLeaseIds;
+import io.leasehold.client.internal.time.SystemTimeOfDay;
+import io.leasehold.client.internal.time.TimeOfDay;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** Assembles a client's components for one cluster; no other class does. Any thread. */
+public final class ClientCore implements ClientContext, AutoCloseable {
+  private final Platform platform;
+  private final MonotonicClock clock;
+  private final TimeOfDay wallClock = new SystemTimeOfDay();
+  private final String name;
+  private final Owner owner;
+  private final RenewalCounters counters = new RenewalCounters();
+  private final Workers callbacks;
+  private final Namespace namespace;
+  private final Transport transport;
+  private final Calls calls;
+  private final KeepAliveEngine engine;
+  private final KeptLeases kept;
+  private final GrpcLeases leases;
+  private final DirectKeys keys;
+  private final GrpcWatch watches;
+  private final HoldChecker holdChecker = new HoldChecker(this);
+  private final LockExchange locks;
+  private final LockTimes lockTimes = new LockTimes();
+  private final GrpcCluster cluster;
+  private final OpenSessions sessions = new OpenSessions();
+  private final RevokedLeases revokedLeases = new RevokedLeases(this);
+  private volatile boolean isClosed;
+
+  /** Null for a single-cluster client. Written once, before this object is published. */
+  private volatile @Nullable KeyClusters clusters;
+
+  /** Holds the settings from the client's builder. */
+  public record Settings(
+      String name,
+      String namespace,
+      List<String> addresses,
+      @Nullable SSLContext tls,
+      boolean needsTls,
+      Transport.@Nullable User user,
+      Duration requestTimeout,
+      Duration connectTimeout,
+      DeadlineRule rule,
+      @Nullable Executor callbacks,
+      boolean discoversMembers) {}
+
+  /**
+   * Creates a client on a given platform; {@code leaseIds} names the leases that come with locks.
+   */
+  public ClientCore(
+      Settings settings, Platform platform, Workers callbacks, LongSupplier leaseIds) {
+    this.platform = platform;
+    this.callbacks = callbacks;
+    clock = platform.clock();
+    owner = platform.owner();
+    JitterSource random = platform.jitter();
+    name = settings.name();
+    namespace = new Namespace(Bytes.of(settings.namespace()));
+    transport =
+        new Transport(
+            platform,
+            new Transport.Settings(
+                settings.addresses(), settings.user(), settings.requestTimeout(), false),
+            HolderHeaders.of(name, System.getenv()));
+    calls = transport.calls();
+    Endpoints endpoints = transport.endpoints();
+    Histories histories = transport.histories();
+    RenewalStream stream = new RenewalStream(endpoints, owner);
+    kept =
+        new KeptLeases(
+            clock, settings.rule(), callbacks.leaseEvents(), this::keep, this::drop, this::replan);
+    engine =
+        new KeepAliveEngine(
+            clock,
+            random,
+            settings.rule(),
+            stream,
+            new LeaseAlarm(owner, clock, this::wake),
+            kept,
+            counters);
+    stream.reportTo(engine);
+    histories.addListener(engine::historyChanged);
+    histories.addListener(revokedLeases::historyChanged);
+    leases = new GrpcLeases(calls, callbacks, settings.rule(), kept, this::revoked);
+    GrpcKeyValue allKeys = new GrpcKeyValue(calls, callbacks);
+    keys = settings.namespace().isEmpty() ? allKeys : new NamespacedKeys(namespace, allKeys);
+    watches = new GrpcWatch(transport, namespace, callbacks);
+    locks = new LockExchange(transport, namespace, settings.rule(), leaseIds);
+    cluster = new GrpcCluster(calls, endpoints, clock, callbacks);
+    if (settings.discoversMembers()) {
+      new MemberDiscovery(calls, endpoints, owner, clock, random).start();
+    }
+  }
+
+  public static ClientCore start(Settings settings) {
+    ClientTransportLogs.quieten();
+    String threads = "leasehold-client" + (settings.name().isEmpty() ? "" : "-" + settings.name());
+    Platform platform = Platform.system(threads, tlsOf(settings), settings.connectTimeout());
+    Callbacks callbacks =
+        new Callbacks(settings.callbacks(), threads, platform.owner(), platform.clock());
+    return new ClientCore(settings, platform, callbacks, new SecureLeaseIds());
+  }
+
+  /** Sets the clusters of the client that owns this core. */
+  void belongTo(KeyClusters all) {
+    clusters = all;
+  }
+
+  @Override
+  public ClientContext at(Bytes key) {
+    KeyClusters all = clusters;
+    return all == null ? this : all.of(key);
+  }
+
+  private static @Nullable SSLContext tlsOf(Settings settings) {
+    if (settings.tls() != null || !settings.needsTls()) {
+      return settings.tls();
+    }
+    try {
+      return SSLContext.getDefault();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this JDK has no TLS", e);
+    }
+  }
+
+  private void wake() {
+    engine.wake();
+  }
+
+  private void keep(KeepAliveState lease) {
+    owner.execute(() -> engine.keep(lease));
+    if (isClosed) {
+      // The owner thread may have stopped before it reached this task.
+      kept.refuse(lease);
+    }
+  }
+
+  private void drop(KeepAliveState lease) {
+    owner.execute(() -> engine.drop(lease));
+  }
+
+  private void replan(KeepAliveState lease) {
+    owner.execute(() -> engine.replan(lease));
+  }
+
+  private void revoked(long leaseId) {
+    owner.execute(() -> engine.revoked(leaseId));
+  }
+
+  @Override
+  public MonotonicClock clock() {
+    return clock;
+  }
+
+  @Override
+  public Owner owner() {
+    return owner;
+  }
+
+  @Override
+  public Executor callbacks() {
+    return callbacks;
+  }
+
+  @Override
+  public Executor leaseEvents() {
+    return callbacks.leaseEvents();
+  }
+
+  @Override
+  public Executor waiting() {
+    return callbacks.waiting();
+  }
+
+  @Override
+  public KeptLeases kept() {
+    return kept;
+  }
+
+  @Override
+  public OpenSessions sessions() {
+    return sessions;
+  }
+
+  @Override
+  public boolean isClosed() {
+    return isClosed;
+  }
+
+  @Override
+  public GrpcLeases leases() {
+    return leases;
+  }
+
+  @Override
+  public DirectKeys keys() {
+    return keys;
+  }
+
+  @Override
+  public DirectWatch watches() {
+    return watches;
+  }
+
+  public GrpcHandOvers handOvers() {
+    return new GrpcHandOvers(calls, namespace);
+  }
+
+  @Override
+  public JitterSource jitter() {
+    return platform.jitter();
+  }
+
+  @Override
+  public HoldChecker holdChecker() {
+    return holdChecker;
+  }
+
+  @Override
+  public long writesInDoubt() {
+    return calls.writesInDoubt();
+  }
+
+  @Override
+  public LockProtocol.Service locks() {
+    return locks;
+  }
+
+  @Override
+  public LockTimes lockTimes() {
+    return lockTimes;
+  }
+
+  @Override
+  public RevokedLeases revokedLeases() {
+    return revokedLeases;
+  }
+
+  @Override
+  public HistoryTracker histories() {
+    return transport.histories();
+  }
+
+  @Override
+  public CompletableFuture<List<Bytes>> attachedKeys(long leaseId) {
+    return leases.attachedKeys(leaseId).thenApply(namespace::outside);
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public TimeOfDay wallClock() {
+    return wallClock;
+  }
+
+  public GrpcCluster cluster() {
+    return cluster;
+  }
+
+  public ClientStatistics statistics() {
+    Map<LossReason, Long> lost = new EnumMap<>(LossReason.class);
+    for (LossReason reason : LossReason.values()) {
+      lost.put(reason, counters.lost(reason));
+    }
+    return new ClientStatistics(
+        counters.leasesKept(),
+        counters.renewalsSent(),
+        counters.renewalsAnswered(),
+        Duration.ofNanos(counters.roundTripNanos()),
+        counters.streamsOpened(),
+        lost);
+  }
+
+  @Override
+  public void close() {
+    // An already interrupted thread still waits, and keeps its interrupt flag.
+    boolean wasInterrupted = Thread.interrupted();
+    end();
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void end() {
+    isClosed = true;
+    calls.refuseAllButRevokes();
+    CompletableFuture<Void> sessionsEnded = sessions.endAll();
+    watches.close();
+    owner.execute(engine::close);
+    if (sessionsEnded.isDone()) {
+      disconnect();
+    } else {
+      // Guarded work is still stopping, and its lease is revoked afterwards.
+      calls.endAllButRevokes();
+      var unused = sessionsEnded.thenRunAsync(this::disconnect, ClientCore::runInBackground);
+    }
+  }
+
+  private static void runInBackground(Runnable task) {
+    Thread thread = new Thread(task, "leasehold-client-closing");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void disconnect() {
+    locks.close();
+    transport.close();
+    callbacks.close();
+  }
+}

@@ -1,0 +1,418 @@
+package io.leasehold.client.internal.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.ClientStreamTracer.StreamInfo;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.client.OutcomeUnknownException;
+import io.leasehold.client.UnavailableException;
+import io.leasehold.client.internal.time.Backoff;
+import io.leasehold.client.internal.time.MonotonicClock;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends unary requests, and fails over to another member when one fails.
+ *
+ * <p>An idempotent request is retried until its timeout. Any other is retried only while no member
+ * can have received it; after that, a lost response is an {@link
+ * io.leasehold.client.OutcomeUnknownException}. Any thread; futures complete on gRPC's thread, so
+ * their callbacks must not block.
+ */
+public final class Calls {
+  /** Whether a request may be made twice. */
+  public enum Repeat {
+    /** It only reads: no answer leaves nothing unknown. */
+    READ,
+    SAFE,
+    NEVER
+  }
+
+  /** Holds a response and the time its request was sent. */
+  record Answered<A>(A answer, long sentNanos) {}
+
+  /** Timeout of one attempt, which leaves time to try other members. */
+  private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
+
+  private final Platform platform;
+  private final MonotonicClock clock;
+  private final Transport.Settings settings;
+  private final Endpoints endpoints;
+  private final HolderHeaders holder;
+  private final OutageLog outage;
+  private final AtomicLong writesInDoubt = new AtomicLong();
+  private volatile boolean isClosing;
+  private volatile boolean isClosed;
+
+  /** Aborts each pending request, and says whether it is a revoke. */
+  private final Map<Runnable, Boolean> unanswered = new ConcurrentHashMap<>();
+
+  Calls(
+      Platform platform,
+      Transport.Settings settings,
+      Endpoints endpoints,
+      HolderHeaders holder,
+      OutageLog outage) {
+    this.platform = platform;
+    this.clock = platform.clock();
+    this.settings = settings;
+    this.endpoints = endpoints;
+    this.holder = holder;
+    this.outage = outage;
+  }
+
+  /** Returns how many attempts had no response, and so may take effect later. */
+  public long writesInDoubt() {
+    return writesInDoubt.get();
+  }
+
+  /** Sends a request for a caller that has exceptions of its own. */
+  public <Q, A> CompletableFuture<A> send(
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Repeat repeat,
+      Function<CallFailure, RuntimeException> exception) {
+    return new Attempts<>(method, request, repeat, null, exception)
+        .start()
+        .thenApply(Answered::answer);
+  }
+
+  <Q, A> CompletableFuture<Answered<A>> call(
+      MethodDescriptor<Q, A> method, Q request, Repeat repeat) {
+    return call(method, request, repeat, null);
+  }
+
+  /**
+   * Sends a request. If an attempt may have taken effect and the next one gets NOT_FOUND, the
+   * result is {@code whenGone}.
+   */
+  <Q, A> CompletableFuture<Answered<A>> call(
+      MethodDescriptor<Q, A> method, Q request, Repeat repeat, @Nullable A whenGone) {
+    return new Attempts<>(method, request, repeat, whenGone, Failures::exception).start();
+  }
+
+  private void endWithClient(CompletableFuture<?> result, boolean isRevoke, Runnable end) {
+    unanswered.put(end, isRevoke);
+    var unused = result.whenComplete((answer, failure) -> unanswered.remove(end));
+  }
+
+  /** Sends a request to one member, once. A failure causes no failover. */
+  <Q, A> CompletableFuture<A> callAt(Endpoint endpoint, MethodDescriptor<Q, A> method, Q request) {
+    long mostNanos = Math.min(settings.requestTimeout().toNanos(), ATTEMPT_MAX.toNanos());
+    return callAt(endpoint, method, request, mostNanos, Failures::unanswered);
+  }
+
+  /** As above, with a timeout, for a caller that has exceptions of its own. */
+  public <Q, A> CompletableFuture<A> callAt(
+      Endpoint endpoint,
+      MethodDescriptor<Q, A> method,
+      Q request,
+      long mostNanos,
+      Function<Status, RuntimeException> exception) {
+    CompletableFuture<A> result = new CompletableFuture<>();
+    if (isClosed) {
+      boolean unused = result.completeExceptionally(closed());
+      return result;
+    }
+    endWithClient(result, false, () -> result.completeExceptionally(closed()));
+    endpoint.channel().resetConnectBackoff();
+
+    ClientCall<Q, A> call =
+        endpoint.channel().newCall(method, platform.network().within(mostNanos));
+    call.start(
+        new ClientCall.Listener<A>() {
+          @Override
+          public void onMessage(A message) {
+            boolean unused = result.complete(message);
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            Status end =
+                status.isOk()
+                    ? Status.UNAVAILABLE.withDescription("the member ended the call unanswered")
+                    : status;
+            boolean unused = result.completeExceptionally(exception.apply(end));
+          }
+        },
+        new Metadata());
+    call.request(2);
+    call.sendMessage(request);
+    call.halfClose();
+    return result;
+  }
+
+  private static UnavailableException closed() {
+    return new UnavailableException("the client is closed", null);
+  }
+
+  /** Fails all further calls except lease revokes. */
+  public void refuseAllButRevokes() {
+    isClosing = true;
+  }
+
+  /** Makes all calls fail from now on. */
+  public void close() {
+    isClosed = true;
+  }
+
+  /**
+   * Fails pending requests after connections and timers have shut down. A request that waits for a
+   * retry would otherwise hang.
+   */
+  public void endAll() {
+    unanswered.keySet().forEach(Runnable::run);
+  }
+
+  /** Fails pending requests except lease revokes. */
+  public void endAllButRevokes() {
+    unanswered.forEach(
+        (end, isRevoke) -> {
+          if (!isRevoke) {
+            end.run();
+          }
+        });
+  }
+
+  /** Tracks one request across retries. Each attempt hands the fields to the next. */
+  private final class Attempts<Q, A> {
+    final CompletableFuture<Answered<A>> result = new CompletableFuture<>();
+    private final MethodDescriptor<Q, A> method;
+    private final Q request;
+    private final Repeat repeat;
+    private final @Nullable A whenGone;
+    private final long deadlineNanos = clock.nanoTime() + settings.requestTimeout().toNanos();
+    private final Function<CallFailure, RuntimeException> exception;
+    private int failures;
+    private volatile boolean mayHaveTakenEffect;
+
+    /** Whether an attempt is in flight. */
+    private volatile boolean isUnderWay;
+
+    /** Each member's last failure; at most one per endpoint. */
+    private final Map<String, Status> problems = new LinkedHashMap<>();
+
+    Attempts(
+        MethodDescriptor<Q, A> method,
+        Q request,
+        Repeat repeat,
+        @Nullable A whenGone,
+        Function<CallFailure, RuntimeException> exception) {
+      this.exception = exception;
+      this.method = method;
+      this.request = request;
+      this.repeat = repeat;
+      this.whenGone = whenGone;
+    }
+
+    CompletableFuture<Answered<A>> start() {
+      endWithClient(result, isRevoke(), this::endAsClosed);
+      next();
+      return result;
+    }
+
+    void next() {
+      if (isClosed || (isClosing && !isRevoke())) {
+        endAsClosed();
+        return;
+      }
+      isUnderWay = true;
+      long now = clock.nanoTime();
+      long leftNanos = deadlineNanos - now;
+      boolean hasWholeTimeout =
+          repeat == Repeat.NEVER || (settings.isCommand() && endpoints.size() == 1);
+      long attemptNanos = hasWholeTimeout ? leftNanos : Math.min(leftNanos, ATTEMPT_MAX.toNanos());
+      Endpoint endpoint = endpoints.current();
+      Departure departure = new Departure(clock, now);
+      ClientCall<Q, A> call =
+          endpoint
+              .channel()
+              .newCall(
+                  method,
+                  platform.network().within(attemptNanos).withStreamTracerFactory(departure));
+      boolean isGrant = method.equals(LeaseGrpc.getLeaseGrantMethod());
+      call.start(
+          new Answer(call, endpoint, departure), isGrant ? holder.metadata() : new Metadata());
+      call.request(2);
+      call.sendMessage(request);
+      if (isUnary()) {
+        call.halfClose();
+      }
+    }
+
+    private boolean isRevoke() {
+      return method
+          .getFullMethodName()
+          .equals(LeaseGrpc.getLeaseRevokeMethod().getFullMethodName());
+    }
+
+    private boolean isUnary() {
+      return method.getType() == MethodDescriptor.MethodType.UNARY;
+    }
+
+    private void fail(CallFailure.Kind kind, Endpoint endpoint) {
+      CallFailure failure =
+          new CallFailure(kind, method.getFullMethodName(), endpoint.address(), problems);
+      if (kind == CallFailure.Kind.TIMED_OUT || kind == CallFailure.Kind.TIMED_OUT_IN_DOUBT) {
+        outage.unanswered(Failures.outOfTime(failure));
+      }
+      fail(exception.apply(failure));
+    }
+
+    private void fail(RuntimeException failure) {
+      boolean unused = result.completeExceptionally(failure);
+    }
+
+    void endAsClosed() {
+      boolean isUnknown = repeat != Repeat.READ && (mayHaveTakenEffect || isUnderWay);
+      fail(
+          isUnknown
+              ? new OutcomeUnknownException(
+                  "the client was closed before "
+                      + method.getFullMethodName()
+                      + " was answered, which may have taken effect",
+                  null)
+              : closed());
+    }
+
+    private void failed(Status status, Endpoint endpoint, boolean hasLeft) {
+      isUnderWay = false;
+      // A timeout must not hide an earlier cause.
+      if (status.getCode() != Status.Code.DEADLINE_EXCEEDED
+          || (repeat == Repeat.NEVER && hasLeft)
+          || !problems.containsKey(endpoint.address())) {
+        problems.put(endpoint.address(), status);
+      }
+      boolean canHaveNoEffect = repeat == Repeat.READ || !hasLeft;
+      if (Failures.isRefusal(status) || (canHaveNoEffect && !Failures.isTransient(status))) {
+        refused(status, endpoint);
+        return;
+      }
+      endpoints.leave(endpoint);
+      failures++;
+      if (repeat != Repeat.READ && hasLeft && !Failures.isTurnedAway(status)) {
+        mayHaveTakenEffect = true;
+        writesInDoubt.incrementAndGet();
+      }
+      if (mayHaveTakenEffect && repeat == Repeat.NEVER) {
+        fail(CallFailure.Kind.IN_DOUBT, endpoint);
+        return;
+      }
+      if (isClosed) {
+        endAsClosed();
+        return;
+      }
+      long pauseNanos = pauseNanos();
+      long at = clock.nanoTime() + pauseNanos;
+      if (at - deadlineNanos >= 0) {
+        fail(
+            mayHaveTakenEffect ? CallFailure.Kind.TIMED_OUT_IN_DOUBT : CallFailure.Kind.TIMED_OUT,
+            endpoint);
+      } else if (pauseNanos == 0) {
+        next();
+      } else {
+        var unused = platform.after(pauseNanos, this::next);
+      }
+    }
+
+    private void refused(Status status, Endpoint endpoint) {
+      outage.answered(endpoint.address());
+      if (mayHaveTakenEffect && whenGone != null && status.getCode() == Status.Code.NOT_FOUND) {
+        boolean unused = result.complete(new Answered<>(whenGone, clock.nanoTime()));
+      } else if (mayHaveTakenEffect && !Failures.isLeaseNotFound(status)) {
+        // The earlier attempt may have taken effect. Only a missing lease proves that its effects
+        // are gone.
+        fail(CallFailure.Kind.IN_DOUBT, endpoint);
+      } else {
+        fail(CallFailure.Kind.REFUSED, endpoint);
+      }
+    }
+
+    /** Tries each member once without delay, then backs off further with each round. */
+    private long pauseNanos() {
+      int members = endpoints.size();
+      return failures % members != 0
+          ? 0
+          : Backoff.REQUEST.pauseNanos(failures / members - 1, platform.jitter());
+    }
+
+    /** Receives the response to one attempt. */
+    private final class Answer extends ClientCall.Listener<A> {
+      private final ClientCall<Q, A> call;
+      private final Endpoint endpoint;
+      private final Departure departure;
+      private @Nullable A answer;
+
+      Answer(ClientCall<Q, A> call, Endpoint endpoint, Departure departure) {
+        this.call = call;
+        this.endpoint = endpoint;
+        this.departure = departure;
+      }
+
+      @Override
+      public void onMessage(A message) {
+        outage.answered(endpoint.address());
+        answer = message;
+        if (!isUnary()) {
+          // Only one response is needed. Closing the stream earlier could prevent it.
+          boolean unused = result.complete(new Answered<>(message, departure.sentNanos));
+          call.cancel("answered", null);
+        }
+      }
+
+      @Override
+      public void onClose(Status status, Metadata trailers) {
+        if (answer != null) {
+          // It is the answer, however the stream ended.
+          boolean unused = result.complete(new Answered<>(answer, departure.sentNanos));
+        } else {
+          failed(
+              status.isOk()
+                  ? Status.UNAVAILABLE.withDescription("the member ended the call unanswered")
+                  : status,
+              endpoint,
+              departure.hasLeft);
+        }
+      }
+    }
+  }
+
+  /**
+   * Records whether and when a request was passed to a connection, for which it may have waited.
+   */
+  private static final class Departure extends ClientStreamTracer.Factory {
+    private final MonotonicClock clock;
+    private volatile boolean hasLeft;
+
+    /** No byte of the request left earlier. */
+    private volatile long sentNanos;
+
+    Departure(MonotonicClock clock, long begunNanos) {
+      this.clock = clock;
+      this.sentNanos = begunNanos;
+    }
+
+    @Override
+    public ClientStreamTracer newClientStreamTracer(StreamInfo info, Metadata headers) {
+      return new ClientStreamTracer() {
+        @Override
+        public void streamCreated(Attributes transportAttributes, Metadata sent) {
+          if (!hasLeft) {
+            sentNanos = clock.nanoTime();
+          }
+          hasLeft = true;
+        }
+      };
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package io.leasehold.client.internal.grpc;
+
+import io.grpc.ManagedChannel;
+
+/**
+ * Holds one member's address and connection.
+ *
+ * @param address host and port; with a number appended for the second and further members that a
+ *     host name resolves to
+ */
+public record Endpoint(String address, ManagedChannel channel) {
+  /** Separates an address from the member number. */
+  static final String NUMBER = " #";
+
+  /** Returns whether this is one of the members that an address resolves to. */
+  boolean isBehind(String named) {
+    return address.equals(named) || address.startsWith(named + NUMBER);
+  }
+}

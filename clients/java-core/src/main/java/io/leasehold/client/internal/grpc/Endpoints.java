@@ -1,0 +1,248 @@
+package io.leasehold.client.internal.grpc;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.ClientInterceptor;
+import io.leasehold.api.history.HistoryPin;
+import io.leasehold.client.internal.time.MonotonicClock;
+import io.leasehold.tls.net.HostResolver;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the members that a client knows, and which one is in use. All requests go to one member
+ * until it fails, then to the next. Once resolved, a host name counts as one endpoint per member.
+ * Any thread.
+ */
+public final class Endpoints implements AutoCloseable {
+  private static final long SHUT_DOWN_MILLIS = 500;
+
+  /** The maximum number of members distinguished behind one host name. */
+  private static final int MEMBERS_PER_NAME_MAX = 16;
+
+  /**
+   * Minimum interval between reconnects to a single address, so that failed requests cannot cause a
+   * flood of connections.
+   */
+  private static final long RECONNECT_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** Bound on the random index at which a client starts among a host name's members. */
+  private static final int FIRST_MEMBER_MAX = 1 << 16;
+
+  private final Network network;
+  private final @Nullable Login login;
+  private final HistoryTracker history;
+
+  private final MonotonicClock clock;
+  private final int firstMember;
+  private final EndpointSelector selector;
+  private final AtomicLong reconnectedNanos;
+  private final List<Consumer<Endpoint>> hearers = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean isUsed = new AtomicBoolean();
+  private volatile Runnable firstUse = () -> {};
+
+  /** Endpoints that are being tested. */
+  @GuardedBy("this")
+  private final Set<Endpoint> candidates = new HashSet<>();
+
+  @GuardedBy("this")
+  private final Map<String, Endpoint> direct = new HashMap<>();
+
+  private boolean isClosed;
+
+  Endpoints(Platform platform, Transport.Settings settings, HistoryTracker history) {
+    this.network = platform.network();
+    this.history = history;
+    this.clock = platform.clock();
+    Transport.User user = settings.user();
+    this.login = user == null ? null : new Login(user.name(), user.password(), clock);
+    this.reconnectedNanos = new AtomicLong(clock.nanoTime() - RECONNECT_PAUSE_NANOS);
+    // Clients that are given the same list spread over it.
+    double share = settings.isCommand() ? 0 : platform.jitter().nextShare();
+    this.firstMember = (int) (share * FIRST_MEMBER_MAX);
+    List<Endpoint> named = new ArrayList<>();
+    for (String address : new LinkedHashSet<>(settings.addresses())) {
+      named.add(connect(address, 0, members -> resolved(address, members)));
+    }
+    selector = new EndpointSelector(named, (int) (share * named.size()), clock);
+    history.track(this);
+  }
+
+  /** Makes the endpoint for one of the members behind an address. It connects when it is used. */
+  private Endpoint connect(String address, int member, IntConsumer counted) {
+    String name = member == 0 ? address : address + Endpoint.NUMBER + (member + 1);
+    List<ClientInterceptor> interceptors = new ArrayList<>(loginFor(history.pin()));
+    // It runs first: a known stranger gets no login either.
+    interceptors.add(new HistoryGuard(history, name));
+    return new Endpoint(
+        name,
+        network.connect(address, new MemberResolver(firstMember + member, counted), interceptors));
+  }
+
+  private List<ClientInterceptor> loginFor(HistoryPin pin) {
+    return login == null ? List.of() : List.of(login.atMember(pin));
+  }
+
+  /** Returns the endpoint of an address, whatever its history. It takes no part in failover. */
+  public synchronized Endpoint at(String address) {
+    return direct.computeIfAbsent(
+        address,
+        first ->
+            new Endpoint(
+                address, network.connect(address, new HostResolver(), loginFor(new HistoryPin()))));
+  }
+
+  /**
+   * Appends the members that a name resolved to, so that existing positions do not change. They
+   * stay if the name later resolves to fewer; several then lead to the same member.
+   */
+  private synchronized void resolved(String address, int members) {
+    List<Endpoint> known = selector.configured();
+    int before = (int) known.stream().filter(endpoint -> endpoint.isBehind(address)).count();
+    int wanted = Math.min(members, MEMBERS_PER_NAME_MAX);
+    if (isClosed || wanted <= before) {
+      return;
+    }
+    List<Endpoint> more = new ArrayList<>();
+    for (int member = before; member < wanted; member++) {
+      more.add(connect(address, member, count -> {}));
+    }
+    selector.addConfigured(more);
+  }
+
+  /** Returns whether an address is configured or discovered. */
+  boolean isKnown(String address) {
+    return known().stream().anyMatch(endpoint -> endpoint.isBehind(address));
+  }
+
+  /** Returns the configured endpoints, then the discovered ones. */
+  List<Endpoint> known() {
+    return Stream.concat(selector.configured().stream(), selector.discovered().stream()).toList();
+  }
+
+  /** Closes the connections to all members but the one in use, once their calls have ended. */
+  void disconnectUnused() {
+    Endpoint current = selector.current();
+    known().stream().filter(one -> !one.equals(current)).forEach(one -> one.channel().enterIdle());
+  }
+
+  /** Returns an endpoint to test; {@link #judge} must follow. */
+  synchronized Endpoint candidate(String address) {
+    Endpoint candidate = connect(address, 0, members -> {});
+    candidates.add(candidate);
+    if (isClosed) {
+      candidate.channel().shutdownNow();
+    }
+    return candidate;
+  }
+
+  /** Adds a tested endpoint if it is a member of the cluster, and closes it otherwise. */
+  synchronized void judge(Endpoint candidate, boolean isMember) {
+    candidates.remove(candidate);
+    if (isMember && !isClosed && !isKnown(candidate.address())) {
+      // It may never be needed.
+      candidate.channel().enterIdle();
+      selector.addDiscovered(candidate);
+    } else {
+      candidate.channel().shutdownNow();
+    }
+  }
+
+  /** Removes all discovered endpoints except those with the given addresses. */
+  synchronized void retainDiscovered(Set<String> addresses) {
+    for (Endpoint endpoint : selector.discovered()) {
+      if (!addresses.contains(endpoint.address())) {
+        selector.removeDiscovered(endpoint);
+        // Calls under way may end.
+        endpoint.channel().shutdown();
+      }
+    }
+  }
+
+  /** Adds a listener for failover from an endpoint. Any thread calls it; it must not block. */
+  void whenLeft(Consumer<Endpoint> listener) {
+    hearers.add(listener);
+  }
+
+  /** Sets a listener for the first request. Any thread calls it; it must not block. */
+  void whenFirstUsed(Runnable listener) {
+    firstUse = listener;
+  }
+
+  /** Returns the configured endpoints in their order. */
+  List<Endpoint> all() {
+    return selector.configured();
+  }
+
+  /** Returns the number of configured and discovered endpoints. */
+  public int size() {
+    return selector.size();
+  }
+
+  /** Returns the member to talk to. */
+  public Endpoint current() {
+    if (!isUsed.get() && isUsed.compareAndSet(false, true)) {
+      firstUse.run();
+    }
+    Endpoint endpoint = selector.current();
+    // Skips gRPC's reconnect backoff, because the caller waits between attempts.
+    endpoint.channel().resetConnectBackoff();
+    return endpoint;
+  }
+
+  /**
+   * Switches away from a failed member, unless another caller already did. A single endpoint may
+   * front several members, so the next connection may reach a different one.
+   */
+  public void leave(Endpoint endpoint) {
+    boolean isLone = selector.configured().size() == 1 && selector.configured().contains(endpoint);
+    boolean isToReconnect = isLone && selector.current().equals(endpoint) && mayReconnect();
+    if (isToReconnect) {
+      // Calls in flight stay on the old connection until they end.
+      endpoint.channel().enterIdle();
+    }
+    if (isToReconnect || selector.leave(endpoint)) {
+      hearers.forEach(hearer -> hearer.accept(endpoint));
+    }
+  }
+
+  private boolean mayReconnect() {
+    long now = clock.nanoTime();
+    long before = reconnectedNanos.get();
+    return now - before >= RECONNECT_PAUSE_NANOS && reconnectedNanos.compareAndSet(before, now);
+  }
+
+  @Override
+  public void close() {
+    List<Endpoint> all = new ArrayList<>();
+    synchronized (this) {
+      isClosed = true;
+      all.addAll(candidates);
+      all.addAll(direct.values());
+    }
+    all.addAll(known());
+    all.forEach(endpoint -> endpoint.channel().shutdownNow());
+    try {
+      for (Endpoint endpoint : all) {
+        // What ends later would find its thread gone.
+        boolean unused =
+            endpoint.channel().awaitTermination(SHUT_DOWN_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

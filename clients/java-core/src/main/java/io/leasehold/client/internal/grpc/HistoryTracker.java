@@ -1,0 +1,266 @@
+package io.leasehold.client.internal.grpc;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Status;
+import io.leasehold.api.history.ClusterHistory;
+import io.leasehold.api.history.HistoryHeaders;
+import io.leasehold.api.history.HistoryPin;
+import io.leasehold.api.history.HistoryPin.Verdict;
+import io.leasehold.api.history.HistoryReport;
+import io.leasehold.api.history.HistorySurvey;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.time.MonotonicClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks the history that a client follows, and surveys the endpoints when one of them has another.
+ *
+ * <p>A new client with several endpoints surveys them before its first request. {@link HistoryPin}
+ * has the rules. Any thread; surveys run on the owner thread, one at a time.
+ */
+public final class HistoryTracker implements ClientContext.Histories {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryTracker.class);
+
+  /** How long a survey waits for the other endpoints after the first report. */
+  private static final Duration STRAGGLERS_MAX = Duration.ofSeconds(1);
+
+  /** A survey takes at most this fraction of the timeout of a request that waits for it. */
+  private static final int SHARE_OF_TIMEOUT = 4;
+
+  /** The pause between two surveys. */
+  private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+
+  private final ClientContext.Owner owner;
+  private final MonotonicClock clock;
+  private final long stragglersNanos;
+  private final boolean surveysFirst;
+  private final HistoryPin pin = new HistoryPin();
+  private final Set<Runnable> listeners = Collections.synchronizedSet(new LinkedHashSet<>());
+
+  /** The endpoints that had another history when last heard, by address. They get no requests. */
+  private final Map<String, ClusterHistory> strangers = new ConcurrentHashMap<>();
+
+  private volatile @Nullable Endpoints endpoints;
+
+  /** The result of the survey that runs or is planned. */
+  @GuardedBy("this")
+  private @Nullable CompletableFuture<Status> surveying;
+
+  @GuardedBy("this")
+  private long nextSurveyNanos;
+
+  HistoryTracker(Platform platform, Transport.Settings settings) {
+    this.owner = platform.owner();
+    this.clock = platform.clock();
+    this.surveysFirst = !settings.isCommand();
+    Duration share = settings.requestTimeout().dividedBy(SHARE_OF_TIMEOUT);
+    this.stragglersNanos = (share.compareTo(STRAGGLERS_MAX) < 0 ? share : STRAGGLERS_MAX).toNanos();
+    this.nextSurveyNanos = clock.nanoTime();
+  }
+
+  /** Sets the endpoints to survey. Must be called before the first request. */
+  void track(Endpoints all) {
+    endpoints = all;
+  }
+
+  private Endpoints endpoints() {
+    return Objects.requireNonNull(endpoints, "the tracker has no endpoints");
+  }
+
+  HistoryPin pin() {
+    return pin;
+  }
+
+  @Override
+  public long moves() {
+    return pin.moves();
+  }
+
+  @Override
+  public void addListener(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  @Override
+  public void removeListener(Runnable listener) {
+    listeners.remove(listener);
+  }
+
+  /** Returns OK once a request may be sent to an endpoint, or else the request's failure. */
+  CompletableFuture<Status> admit(String address) {
+    if (surveysFirst && pin.own().isEmpty() && endpoints().size() > 1) {
+      return survey().thenApply(status -> status.isOk() ? check(address) : status);
+    }
+    return CompletableFuture.completedFuture(check(address));
+  }
+
+  private Status check(String address) {
+    ClusterHistory foreign = strangers.get(address);
+    if (foreign == null) {
+      return Status.OK;
+    }
+    // The member may have joined the client's history since, or the client may have to move.
+    var unused = survey();
+    return HistoryHeaders.refusal(foreign);
+  }
+
+  /** Notes that an endpoint has answered with another history. */
+  void met(String address, ClusterHistory foreign) {
+    noteStranger(address, foreign);
+    var unused = survey();
+  }
+
+  /** Moves to the history whose revision is lower than one seen before. On the owner thread. */
+  public void revisionFell(long fromRevision, long toRevision) {
+    LOG.warn(
+        "the cluster's revision has fallen from {} to {}, so the cluster was restored or set up again;"
+            + " the client checks its leases, locks and watches",
+        fromRevision,
+        toRevision);
+    pin.moveUnderSameName();
+    List.copyOf(listeners).forEach(Runnable::run);
+  }
+
+  /**
+   * Looks for a stranger after a failed login, which precedes the member's check of the history.
+   */
+  void loginFailed() {
+    if ((surveysFirst || pin.own().isPresent()) && endpoints().size() > 1) {
+      var unused = survey();
+    }
+  }
+
+  private void noteStranger(String address, ClusterHistory foreign) {
+    if (!foreign.equals(strangers.put(address, foreign))) {
+      LOG.warn(
+          "{} belongs to {}, and this client to {}", address, foreign, pin.own().orElseThrow());
+    }
+  }
+
+  /** Plans a survey, unless there is one. Its result is OK unless a new client cannot choose. */
+  private synchronized CompletableFuture<Status> survey() {
+    CompletableFuture<Status> result = surveying;
+    if (result == null) {
+      result = new CompletableFuture<>();
+      surveying = result;
+      var unused = owner.executeAt(nextSurveyNanos, () -> new Round().start());
+    }
+    return result;
+  }
+
+  /** Releases the requests that wait for a survey. Call it once the owner thread has stopped. */
+  public void close() {
+    endSurvey(Status.UNAVAILABLE.withDescription("the client is closed"));
+  }
+
+  private void endSurvey(Status status) {
+    CompletableFuture<Status> result;
+    synchronized (this) {
+      result = surveying;
+      surveying = null;
+      nextSurveyNanos = clock.nanoTime() + PAUSE_NANOS;
+    }
+    if (result != null) {
+      boolean unused = result.complete(status);
+    }
+  }
+
+  private void conclude(HistorySurvey survey) {
+    Optional<ClusterHistory> before = pin.own();
+    Verdict verdict = pin.decide(survey, clock.nanoTime());
+    Optional<ClusterHistory> own = pin.own();
+    if (own.isPresent()) {
+      Map<String, ClusterHistory> found = survey.strangersTo(own.get());
+      strangers.keySet().retainAll(found.keySet());
+      found.forEach(this::noteStranger);
+    }
+    if (verdict == Verdict.MOVED) {
+      LOG.warn(
+          "the client moves from {} to {}, and checks its leases, locks and watches",
+          before.orElseThrow(),
+          own.orElseThrow());
+      List.copyOf(listeners).forEach(Runnable::run);
+    }
+    if (verdict == Verdict.MOVED || verdict == Verdict.CONFIRMED) {
+      endpoints().disconnectUnused();
+    }
+    endSurvey(own.isEmpty() && survey.isDivided() ? undecided(survey) : Status.OK);
+    if (verdict == Verdict.PENDING) {
+      var unused = survey();
+    }
+  }
+
+  /** Returns the failure of a new client's requests while it cannot choose among histories. */
+  private static Status undecided(HistorySurvey survey) {
+    return survey
+        .conflict()
+        .map(Status.FAILED_PRECONDITION::withDescription)
+        .orElse(
+            Status.UNAVAILABLE.withDescription(
+                "the endpoints belong to different clusters, and one may be electing its leader"));
+  }
+
+  /** Collects the reports of one survey. Confined to the owner thread. */
+  private final class Round {
+    private final List<Endpoint> asked = new ArrayList<>();
+    private final Map<Endpoint, HistoryReport> reports = new HashMap<>();
+    private int unanswered;
+    private boolean isOver;
+
+    /** Asks the endpoints that were not asked yet. */
+    void start() {
+      for (Endpoint endpoint : endpoints().known()) {
+        if (!asked.contains(endpoint)) {
+          asked.add(endpoint);
+          unanswered++;
+          var unused =
+              HistoryProbe.ask(endpoint).thenAcceptAsync(report -> heard(endpoint, report), owner);
+        }
+      }
+    }
+
+    private void heard(Endpoint endpoint, Optional<HistoryReport> report) {
+      if (isOver) {
+        return;
+      }
+      unanswered--;
+      if (report.isPresent() && reports.isEmpty()) {
+        var unused = owner.executeAt(clock.nanoTime() + stragglersNanos, this::end);
+      }
+      report.ifPresent(one -> reports.put(endpoint, one));
+      // A host name may have resolved to further members.
+      start();
+      if (unanswered == 0) {
+        end();
+      }
+    }
+
+    private void end() {
+      if (isOver) {
+        return;
+      }
+      isOver = true;
+      Map<String, HistoryReport> ordered = new LinkedHashMap<>();
+      asked.stream()
+          .filter(reports::containsKey)
+          .forEach(one -> ordered.put(one.address(), reports.get(one)));
+      conclude(
+          new HistorySurvey(endpoints().all().stream().map(Endpoint::address).toList(), ordered));
+    }
+  }
+}

@@ -1,0 +1,310 @@
+package io.leasehold.client.internal.grpc;
+
+import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.CompositeCallCredentials;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.leasehold.api.etcdserverpb.AuthGrpc;
+import io.leasehold.api.etcdserverpb.AuthenticateRequest;
+import io.leasehold.api.etcdserverpb.AuthenticateResponse;
+import io.leasehold.api.etcdserverpb.WatchResponse;
+import io.leasehold.api.history.HistoryHeaders;
+import io.leasehold.api.history.HistoryPin;
+import io.leasehold.client.internal.lock.LockProtocol.Listener;
+import io.leasehold.client.internal.time.MonotonicClock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Logs a user in and adds the token to all requests. Refreshes the token at half its lifetime,
+ * while requests keep using the old one. Any thread; nothing blocks.
+ */
+public final class Login {
+  /** Marks a request that is sent without a token. */
+  static final CallOptions.Key<Boolean> IS_ANONYMOUS =
+      CallOptions.Key.createWithDefault("anonymous", false);
+
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** The token's lifetime in milliseconds, which etcd does not send. */
+  private static final Metadata.Key<String> TOKEN_TTL =
+      Metadata.Key.of("leasehold-token-ttl-ms", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** As etcd has it, unless its operator chose otherwise. */
+  private static final long TTL_UNTOLD_MILLIS = TimeUnit.MINUTES.toMillis(5);
+
+  /** Interval for checking again whether auth is enabled. */
+  private static final long NOT_ASKED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long ANSWER_SECONDS_MAX = 3;
+
+  private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
+  private static final String VOID = "etcdserver: invalid auth token";
+  private static final String NO_USER = "etcdserver: user name is empty";
+
+  /** Also returned for a request without a token, if the client's certificate names a user. */
+  private static final String DENIED = "etcdserver: permission denied";
+
+  /** A member's message when it ends the streams of clients that have not logged in. */
+  private static final String LOG_IN_NOW = "leasehold: rights are checked from now on";
+
+  /**
+   * Holds the result of a login.
+   *
+   * @param text null while auth is disabled
+   * @param renewNanos when to log in again
+   */
+  private record Token(@Nullable String text, long renewNanos) {}
+
+  private final AuthenticateRequest request;
+  private final MonotonicClock clock;
+  private volatile @Nullable Token token;
+
+  public Login(String user, String password, MonotonicClock clock) {
+    this.request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+    this.clock = clock;
+  }
+
+  /**
+   * Returns the interceptor that adds the token to requests to one member.
+   *
+   * @param pin names the history in each login, so that a stranger refuses it as a stranger
+   */
+  ClientInterceptor atMember(HistoryPin pin) {
+    return new Member(pin);
+  }
+
+  private synchronized void forget(Token refused) {
+    if (refused.equals(token)) {
+      token = null;
+    }
+  }
+
+  /** Keeps a token that could not be refreshed, and briefly postpones the next attempt. */
+  private synchronized void postpone(@Nullable Token kept) {
+    if (kept != null && kept.equals(token)) {
+      token = new Token(kept.text, clock.nanoTime() + PAUSE_AFTER_FAILURE_NANOS);
+    }
+  }
+
+  /** Logs in at one member, once for all requests that wait for it. */
+  private final class Member implements ClientInterceptor {
+    private final HistoryPin pin;
+    private @Nullable CompletableFuture<Token> underWay;
+
+    Member(HistoryPin pin) {
+      this.pin = pin;
+    }
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+        MethodDescriptor<Q, A> method, CallOptions options, Channel channel) {
+      if (options.getOption(IS_ANONYMOUS)) {
+        return channel.newCall(method, options);
+      }
+      Credentials credentials = new Credentials(this, channel);
+      CallCredentials earlier = options.getCredentials();
+      CallCredentials all =
+          earlier == null ? credentials : new CompositeCallCredentials(earlier, credentials);
+      return new CallWithToken<>(
+          channel.newCall(method, options.withCallCredentials(all)), credentials);
+    }
+
+    CompletableFuture<Token> token(Channel channel) {
+      Token known = token;
+      if (known == null) {
+        return logIn(channel);
+      }
+      if (clock.nanoTime() - known.renewNanos >= 0) {
+        var unused = logIn(channel);
+      }
+      return CompletableFuture.completedFuture(known);
+    }
+
+    private CompletableFuture<Token> logIn(Channel channel) {
+      CompletableFuture<Token> result = new CompletableFuture<>();
+      synchronized (this) {
+        CompletableFuture<Token> before = underWay;
+        if (before != null && !before.isDone()) {
+          return before;
+        }
+        underWay = result;
+      }
+      ClientCall<AuthenticateRequest, AuthenticateResponse> call =
+          channel.newCall(
+              AuthGrpc.getAuthenticateMethod(),
+              CallOptions.DEFAULT.withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS));
+      call.start(new Answer(token, result), HistoryHeaders.expecting(pin.expected()));
+      call.request(2);
+      call.sendMessage(request);
+      call.halfClose();
+      return result;
+    }
+  }
+
+  /** Receives the result of a login. */
+  private final class Answer extends ClientCall.Listener<AuthenticateResponse> {
+    private final @Nullable Token before;
+    private final CompletableFuture<Token> result;
+    private final long sentNanos = clock.nanoTime();
+    private long ttlMillis = TTL_UNTOLD_MILLIS;
+    private @Nullable String text;
+
+    Answer(@Nullable Token before, CompletableFuture<Token> result) {
+      this.before = before;
+      this.result = result;
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+      String told = headers.get(TOKEN_TTL);
+      if (told != null) {
+        try {
+          ttlMillis = Long.parseLong(told);
+        } catch (NumberFormatException e) {
+          ttlMillis = TTL_UNTOLD_MILLIS;
+        }
+      }
+    }
+
+    @Override
+    public void onMessage(AuthenticateResponse answer) {
+      text = answer.getToken();
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      if (status.isOk() && text != null) {
+        has(new Token(text, sentNanos + TimeUnit.MILLISECONDS.toNanos(ttlMillis) / 2));
+      } else if (NOT_ENABLED.equals(status.getDescription())
+          || status.getCode() == Status.Code.UNIMPLEMENTED) {
+        has(new Token(null, sentNanos + NOT_ASKED_NANOS));
+      } else {
+        postpone(before);
+        boolean unused = result.completeExceptionally(refusal(status).asException());
+      }
+    }
+
+    private void has(Token found) {
+      token = found;
+      boolean unused = result.complete(found);
+    }
+
+    /** Returns a status with one of the codes that gRPC accepts from call credentials. */
+    private static Status refusal(Status status) {
+      return switch (status.getCode()) {
+        case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, CANCELLED, UNKNOWN -> status;
+        case OK -> Status.UNAVAILABLE.withDescription("the member ended the login unanswered");
+        default -> Status.UNAUTHENTICATED.withDescription(status.getDescription());
+      };
+    }
+  }
+
+  /** Adds the token to one request as soon as it is available. */
+  private static final class Credentials extends CallCredentials {
+    private final Member member;
+    private final Channel channel;
+    private volatile @Nullable Token used;
+
+    Credentials(Member member, Channel channel) {
+      this.member = member;
+      this.channel = channel;
+    }
+
+    @Override
+    public void applyRequestMetadata(RequestInfo info, Executor executor, MetadataApplier applier) {
+      var unused =
+          member
+              .token(channel)
+              .whenComplete(
+                  (found, failure) -> {
+                    if (found == null) {
+                      applier.fail(Status.fromThrowable(failure));
+                      return;
+                    }
+                    used = found;
+                    Metadata headers = new Metadata();
+                    if (found.text != null) {
+                      headers.put(TOKEN, found.text);
+                    }
+                    applier.apply(headers);
+                  });
+    }
+  }
+
+  /** Wraps a request so that an invalid token causes a retryable failure. */
+  private final class CallWithToken<Q, A> extends SimpleForwardingClientCall<Q, A> {
+    private final Credentials credentials;
+
+    CallWithToken(ClientCall<Q, A> call, Credentials credentials) {
+      super(call);
+      this.credentials = credentials;
+    }
+
+    @Override
+    public void start(Listener<A> listener, Metadata headers) {
+      super.start(
+          new SimpleForwardingClientCallListener<A>(listener) {
+            private boolean isLoggedOut;
+
+            @Override
+            public void onMessage(A message) {
+              Token used = credentials.used;
+              if (used != null && used.text == null && isRefusedWatch(message)) {
+                isLoggedOut = true;
+                forget(used);
+                CallWithToken.this.cancel("the member wants a user", null);
+              } else {
+                super.onMessage(message);
+              }
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+              super.onClose(isLoggedOut ? Failures.loggedOut() : judged(status), trailers);
+            }
+          },
+          headers);
+    }
+
+    /** Members reject a watch with a message, because its stream may carry other watches. */
+    private static boolean isRefusedWatch(Object message) {
+      return message instanceof WatchResponse answer
+          && answer.getCanceled()
+          && (answer.getCancelReason().contains(NO_USER)
+              || answer.getCancelReason().contains(DENIED));
+    }
+
+    private Status judged(Status status) {
+      Token used = credentials.used;
+      String description = status.getDescription();
+      if (used == null || description == null) {
+        return status;
+      }
+      if (description.startsWith(LOG_IN_NOW)) {
+        forget(used);
+        return status;
+      }
+      boolean isVoid =
+          used.text == null
+              ? description.equals(NO_USER) || description.equals(DENIED)
+              : description.equals(VOID);
+      if (!isVoid) {
+        return status;
+      }
+      forget(used);
+      return Failures.loggedOut();
+    }
+  }
+}

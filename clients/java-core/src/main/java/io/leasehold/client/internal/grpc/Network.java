@@ -1,0 +1,21 @@
+package io.leasehold.client.internal.grpc;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.leasehold.tls.net.HostResolver;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** Connects to members, and runs tasks on the thread that reads and writes the connections. */
+public interface Network extends Executor {
+  /** Returns a channel that connects when it is used. The last interceptor runs first. */
+  ManagedChannel connect(
+      String address, HostResolver resolver, List<ClientInterceptor> interceptors);
+
+  /** Returns the options of a call that fails after a time. */
+  CallOptions within(long nanos);
+
+  /** Ends the thread, which rejects tasks from then on. */
+  void close();
+}

@@ -1,0 +1,37 @@
+package io.leasehold.client.internal.grpc;
+
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.OwnerThread;
+import io.leasehold.client.internal.time.JitterSource;
+import io.leasehold.client.internal.time.MonotonicClock;
+import io.leasehold.client.internal.time.SystemJitterSource;
+import io.leasehold.client.internal.time.SystemMonotonicClock;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** Lists the sources of time, chance and I/O of a client, which a simulation replaces. */
+public record Platform(
+    MonotonicClock clock, JitterSource jitter, ClientContext.Owner owner, Network network) {
+
+  /**
+   * Returns the platform of this process.
+   *
+   * @param threads the prefix of thread names
+   * @param tls null for plaintext
+   */
+  public static Platform system(String threads, @Nullable SSLContext tls, Duration connectTimeout) {
+    MonotonicClock clock = SystemMonotonicClock.shared();
+    return new Platform(
+        clock,
+        new SystemJitterSource(),
+        new OwnerThread(threads, clock),
+        new NettyNetwork(threads + "-network", tls, connectTimeout));
+  }
+
+  /** Runs a task on the owner thread after a time. */
+  Future<?> after(long nanos, Runnable task) {
+    return owner.executeAt(clock.nanoTime() + nanos, task);
+  }
+}

@@ -1,0 +1,295 @@
+package io.leasehold.client.internal.grpc;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.RangeRequest;
+import io.leasehold.api.etcdserverpb.WatchCreateRequest;
+import io.leasehold.api.etcdserverpb.WatchGrpc;
+import io.leasehold.api.etcdserverpb.WatchRequest;
+import io.leasehold.api.etcdserverpb.WatchResponse;
+import io.leasehold.client.internal.time.Backoff;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resumes one watch on each new stream, from the next undelivered revision, until it is closed.
+ * State is confined to the owner thread.
+ */
+public final class ResumedWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(ResumedWatch.class);
+  private static final long READ_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+
+  /** Lists why a watch has no stream. */
+  public enum Problem {
+    /** The member has canceled the watch by a message, whose reason is the status's description. */
+    CANCELED,
+    REFUSED,
+    /** No member has created it for a request timeout. */
+    UNANSWERED
+  }
+
+  /** Receives what becomes of a watch, on the owner thread. */
+  public interface Sink {
+    /** A member has created the watch, possibly not for the first time. */
+    void created();
+
+    /** Takes events or a progress notification. Any thread runs {@code next} to fetch more. */
+    void received(WatchResponse response, Runnable next);
+
+    /** Revisions are missing, because of a compaction or a move to another history. */
+    void skipped(long lostFrom, long continuesAt, boolean isNewHistory);
+
+    /** Returns whether the watch is to be retried. */
+    boolean failed(Problem problem, String address, Status status);
+
+    void closed();
+  }
+
+  private final Transport transport;
+  private final Platform platform;
+  private final WatchCreateRequest request;
+  private final Sink sink;
+
+  /** The history that {@link #nextRevision} belongs to. */
+  private long history;
+
+  private long nextRevision;
+
+  /** The next revision of a history that was left, until the sink is notified; otherwise 0. */
+  private long lostFromRevision;
+
+  /** The highest revision that a member has reported in {@link #history}. */
+  private long seenRevision;
+
+  private int failures;
+  private long failingSinceNanos;
+  private boolean isClosed;
+  private @Nullable Incoming incoming;
+
+  /** Starts a watch whose start revision belongs to a history. Any thread. */
+  public ResumedWatch(Transport transport, WatchCreateRequest request, long history, Sink sink) {
+    this.transport = transport;
+    this.platform = transport.platform;
+    this.request = request;
+    this.history = history;
+    this.sink = sink;
+    nextRevision = request.getStartRevision();
+    failingSinceNanos = platform.clock().nanoTime();
+    transport.watches.add(this);
+    platform.owner().execute(this::open);
+  }
+
+  private void open() {
+    if (isClosed || incoming != null) {
+      return;
+    }
+    if (history != transport.histories().moves()) {
+      // A revision means nothing in another history: the watch starts again from now.
+      history = transport.histories().moves();
+      lostFromRevision = lostFromRevision == 0 ? nextRevision : lostFromRevision;
+      nextRevision = 0;
+      seenRevision = 0;
+    }
+    Incoming opened = new Incoming(transport.endpoints.current());
+    incoming = opened;
+    opened.call.start(opened, Headers.requireLeader());
+    opened.call.sendMessage(
+        WatchRequest.newBuilder()
+            .setCreateRequest(request.toBuilder().setStartRevision(nextRevision))
+            .build());
+    opened.call.request(1);
+  }
+
+  private void heard(Incoming from, WatchResponse message) {
+    long revision = message.getHeader().getRevision();
+    if (message.getCompactRevision() != 0) {
+      sink.skipped(nextRevision, message.getCompactRevision(), false);
+      nextRevision = message.getCompactRevision();
+      reopen();
+    } else if (message.getCanceled()) {
+      reopen();
+      report(Problem.CANCELED, from, Status.CANCELLED.withDescription(message.getCancelReason()));
+    } else if (!message.getCreated()) {
+      seenRevision = Math.max(seenRevision, revision);
+      if (message.getEventsCount() > 0) {
+        nextRevision = message.getEvents(message.getEventsCount() - 1).getKv().getModRevision() + 1;
+      }
+      sink.received(message, () -> from.ifOpen(() -> from.call.request(1)));
+    } else if (revision < seenRevision) {
+      checkRevision(from);
+    } else {
+      created(from, revision);
+    }
+  }
+
+  private void created(Incoming from, long revision) {
+    from.creationTimer.cancel(false);
+    from.isCreated = true;
+    seenRevision = revision;
+    from.createdNanos = platform.clock().nanoTime();
+    if (nextRevision == 0) {
+      // Pins the start revision, so that a new stream resumes from it.
+      nextRevision = revision + 1;
+    }
+    if (lostFromRevision != 0) {
+      sink.skipped(lostFromRevision, nextRevision, true);
+      lostFromRevision = 0;
+    }
+    sink.created();
+    from.call.request(1);
+  }
+
+  /**
+   * Tells a member that lags from a new history, by a linearizable read. Only the revision reveals
+   * a new history if the former one had no ID, as with etcd.
+   */
+  private void checkRevision(Incoming from) {
+    RangeRequest read =
+        RangeRequest.newBuilder().setKey(request.getKey()).setCountOnly(true).build();
+    var unused =
+        transport
+            .calls()
+            .callAt(
+                from.endpoint,
+                KVGrpc.getRangeMethod(),
+                read,
+                READ_NANOS_MAX,
+                Status::asRuntimeException)
+            .whenComplete(
+                (response, failure) ->
+                    from.ifOpen(
+                        () -> {
+                          if (failure != null) {
+                            ended(from, Status.fromThrowable(failure));
+                          } else if (response.getHeader().getRevision() < seenRevision) {
+                            transport
+                                .histories()
+                                .revisionFell(seenRevision, response.getHeader().getRevision());
+                          } else {
+                            created(from, seenRevision);
+                          }
+                        }));
+  }
+
+  private void ended(Incoming from, Status status) {
+    LOG.debug("a stream of a watch ended: {}", status);
+    reopen();
+    if (!Failures.isRefusal(status)) {
+      transport.endpoints.leave(from.endpoint);
+    }
+    if (!Failures.isBroken(status)) {
+      report(Problem.REFUSED, from, status);
+    } else {
+      reportIfOverdue(from, status);
+    }
+  }
+
+  private void reportIfOverdue(Incoming from, Status status) {
+    if (platform.clock().nanoTime() - failingSinceNanos >= transport.requestTimeout.toNanos()) {
+      report(Problem.UNANSWERED, from, status);
+    }
+  }
+
+  private void report(Problem problem, Incoming from, Status status) {
+    if (!sink.failed(problem, from.endpoint.address(), status)) {
+      end();
+    }
+  }
+
+  /** Fails over if this watch uses a member that other calls found unresponsive. */
+  void leave(Endpoint left) {
+    Incoming from = incoming;
+    if (from != null && from.endpoint.equals(left)) {
+      reopen();
+      reportIfOverdue(from, Status.DEADLINE_EXCEEDED);
+    }
+  }
+
+  /** Leaves the stream of the former history. */
+  void historyChanged() {
+    drop();
+    open();
+  }
+
+  private void reopen() {
+    drop();
+    var unused =
+        platform.after(Backoff.STREAM.pauseNanos(failures++, platform.jitter()), this::open);
+  }
+
+  private void drop() {
+    Incoming before = incoming;
+    incoming = null;
+    if (before != null) {
+      if (before.isCreated) {
+        failingSinceNanos = platform.clock().nanoTime();
+        failures = failingSinceNanos - before.createdNanos < Backoff.STEADY_NANOS ? failures : 0;
+      }
+      before.creationTimer.cancel(false);
+      before.call.cancel("no longer needed", null);
+    }
+  }
+
+  private void end() {
+    isClosed = true;
+    drop();
+    transport.watches.remove(this);
+  }
+
+  /** Any thread. */
+  public void close() {
+    platform
+        .owner()
+        .execute(
+            () -> {
+              if (!isClosed) {
+                end();
+                sink.closed();
+              }
+            });
+  }
+
+  /** Receives the events of one stream, which count only while it is the open one. */
+  private final class Incoming extends ClientCall.Listener<WatchResponse> {
+    final Endpoint endpoint;
+    final ClientCall<WatchRequest, WatchResponse> call;
+    final Future<?> creationTimer;
+    boolean isCreated;
+    long createdNanos;
+
+    Incoming(Endpoint endpoint) {
+      this.endpoint = endpoint;
+      call = endpoint.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+      creationTimer =
+          platform.after(
+              transport.requestTimeout.toNanos(), () -> ended(this, Status.DEADLINE_EXCEEDED));
+    }
+
+    void ifOpen(Runnable task) {
+      platform
+          .owner()
+          .execute(
+              () -> {
+                if (this == incoming) {
+                  task.run();
+                }
+              });
+    }
+
+    @Override
+    public void onMessage(WatchResponse message) {
+      ifOpen(() -> heard(this, message));
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      ifOpen(() -> ended(this, status));
+    }
+  }
+}

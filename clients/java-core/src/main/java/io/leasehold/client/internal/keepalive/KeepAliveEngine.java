@@ -1,0 +1,544 @@
+package io.leasehold.client.internal.keepalive;
+
+import io.leasehold.client.LeaseEvent;
+import io.leasehold.client.LossReason;
+import io.leasehold.client.internal.time.Backoff;
+import io.leasehold.client.internal.time.JitterSource;
+import io.leasehold.client.internal.time.MonotonicClock;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules lease renewals and tracks the state of each lease.
+ *
+ * <p>One stream carries the renewals of all leases, at most one in flight for each. A renewal is
+ * sent a third of the TTL after the one before it, less a random jitter, and counts from when it
+ * was <em>sent</em>. A stream that fails, or is silent although responses are due, is replaced by
+ * one to another member, which resends all renewals in flight, the shortest deadline first. The
+ * stream decides how many leases share a message.
+ *
+ * <p>Confined to the owner thread. Reads the clock once for each call. Nothing here blocks or
+ * throws.
+ */
+public final class KeepAliveEngine {
+  /** Carries renewals. Implementations include the stream's number in each report. */
+  public interface Stream {
+    /** Opens stream {@code number}, to the next member if the last one failed. */
+    void open(long number, boolean isElsewhere);
+
+    /** Returns whether a renewal would leave at once. */
+    boolean isReady();
+
+    /**
+     * Sends a renewal, or buffers it until {@link #flush}.
+     *
+     * @param ttlNanos the lease's TTL from the last response; {@link #TTL_UNKNOWN} if no response
+     *     gave it
+     */
+    void renew(long leaseId, long ttlNanos);
+
+    /** Sends what was gathered. */
+    void flush();
+
+    /** Closes the stream; it reports no further events. */
+    void close();
+  }
+
+  /** Calls {@link #wake} at an instant, replacing any earlier schedule. */
+  public interface Alarm {
+    void setAt(long nanos);
+  }
+
+  /** Receives the events of all leases, on the owner thread. */
+  public interface Audience {
+    void tell(KeepAliveState kept, LeaseEvent event);
+  }
+
+  /** Marks a lease whose TTL is not known yet. */
+  public static final long TTL_UNKNOWN = 0;
+
+  /** Delay before retrying a renewal that the cluster could not decide in time. */
+  private static final long AGAIN_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** The longest wait for responses before a stream is suspected of failure. */
+  private static final long SILENCE_MAX_NANOS = Duration.ofSeconds(3).toNanos();
+
+  /** A leader under load may take this long to answer. */
+  private static final long SILENCE_MIN_NANOS = Duration.ofMillis(250).toNanos();
+
+  /**
+   * The fraction of the shortest TTL allowed without a response; leaves time to try two more
+   * members.
+   */
+  private static final int SILENCE_SHARE_OF_TTL = 4;
+
+  /**
+   * Leases that come and go one at a time, as those of brief locks, must not open a stream each.
+   */
+  private static final long OPEN_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+
+  /** Renewals are sent up to this fraction of their interval early, to spread the load. */
+  private static final double JITTER_SHARE = 0.2;
+
+  /** Waking this much late means that the process was paused, and its sockets with it. */
+  private static final long STALL_NANOS = Duration.ofMillis(100).toNanos();
+
+  private final MonotonicClock clock;
+  private final JitterSource random;
+  private final DeadlineRule rule;
+  private final Stream stream;
+  private final Alarm alarm;
+  private final Audience audience;
+  private final RenewalCounters counters;
+
+  private final Map<Long, KeepAliveState> leases = new HashMap<>();
+  private final RenewalWheel wheel;
+  private final ArrayDeque<KeepAliveState> ready = new ArrayDeque<>();
+
+  /**
+   * Leases dropped with a renewal still in flight. The next subscriber to such a lease waits for
+   * that response, because it predates the subscriber's own renewals.
+   */
+  private final Set<Long> answersAwaited = new HashSet<>();
+
+  private long streamNumber;
+  private boolean isOpen;
+  private boolean isReopening;
+  private boolean isClosed;
+  private long openedNanos;
+  private long reopenNanos;
+  private int failures;
+  private int inFlight;
+  private long progressNanos;
+  private long shortestTtlNanos = Long.MAX_VALUE;
+  private boolean isAlarmSet;
+  private long alarmNanos;
+
+  public KeepAliveEngine(
+      MonotonicClock clock,
+      JitterSource random,
+      DeadlineRule rule,
+      Stream stream,
+      Alarm alarm,
+      Audience audience,
+      RenewalCounters counters) {
+    this.clock = clock;
+    this.random = random;
+    this.rule = rule;
+    this.stream = stream;
+    this.alarm = alarm;
+    this.audience = audience;
+    this.counters = counters;
+    this.wheel = new RenewalWheel(clock.nanoTime());
+  }
+
+  /** Starts renewing a lease. */
+  public void keep(KeepAliveState kept) {
+    long now = clock.nanoTime();
+    if (isClosed) {
+      lose(kept, LossReason.CLOSED);
+      return;
+    }
+    KeepAliveState before = leases.put(kept.id, kept);
+    if (before != null) {
+      letGo(before);
+    }
+    counters.kept(leases.size());
+    kept.isKept = true;
+    shortestTtlNanos = Math.min(shortestTtlNanos, kept.ttlNanos);
+    kept.nextSendNanos = kept.isConfirmed() ? kept.sentNanos + interval(kept) : now;
+    if (!isOpen && !isReopening) {
+      reopenNanos = openedNanos + OPEN_PAUSE_NANOS;
+      isReopening = true;
+      if (streamNumber == 0 || now - reopenNanos >= 0) {
+        open(now, false);
+      }
+    }
+    if (answersAwaited.remove(kept.id)) {
+      kept.isInFlight = true;
+      kept.isAnothersInFlight = true;
+      inFlight++;
+    }
+    attend(kept, now);
+    pump(now);
+    setAlarm(now);
+  }
+
+  /** Stops renewing a lease. */
+  public void drop(KeepAliveState kept) {
+    if (kept.isKept) {
+      lose(kept, LossReason.CLOSED);
+      closeIdleStream();
+    }
+  }
+
+  /** Plans the renewals of a lease again, after its end has changed. */
+  public void replan(KeepAliveState kept) {
+    if (kept.isKept) {
+      long now = clock.nanoTime();
+      kept.planRenewal(interval(kept), now);
+      attend(kept, now);
+      pump(now);
+      setAlarm(now);
+    }
+  }
+
+  /** Notes that this client has ended a lease. */
+  public void revoked(long leaseId) {
+    KeepAliveState kept = leases.get(leaseId);
+    if (kept != null) {
+      lose(kept, LossReason.REVOKED);
+      closeIdleStream();
+    }
+  }
+
+  /**
+   * Handles a successful renewal.
+   *
+   * @param ttlNanos the lease's minimum lifetime from when the renewal was sent
+   * @param isExact whether that is the lease's own TTL, rather than a bound shared with other
+   *     leases
+   */
+  public void renewed(long number, long leaseId, long ttlNanos, boolean isExact) {
+    long now = clock.nanoTime();
+    KeepAliveState kept = answered(number, leaseId, now);
+    if (kept == null) {
+      return;
+    }
+    long ttl = Math.min(ttlNanos, DeadlineRule.TTL_MAX_NANOS);
+    if (!kept.renewed(ttl, rule, now)) {
+      lose(kept, kept.reasonOfSilence());
+      closeIdleStream();
+      return;
+    }
+    kept.isTtlKnown = isExact;
+    kept.isOfFormerHistory = false;
+    counters.answered(now - kept.sentNanos);
+    shortestTtlNanos = Math.min(shortestTtlNanos, ttl);
+    kept.planRenewal(interval(kept), now);
+    if (kept.isAtRisk() && now - kept.riskNanos() < 0) {
+      kept.isAtRisk(false);
+      audience.tell(kept, new LeaseEvent.Recovered(kept.id));
+    }
+    audience.tell(kept, new LeaseEvent.Renewed(kept.id, Duration.ofNanos(ttl)));
+    attend(kept, now);
+    setAlarm(now);
+  }
+
+  /** Handles a response that the lease does not exist. */
+  public void notFound(long number, long leaseId) {
+    long now = clock.nanoTime();
+    KeepAliveState kept = answered(number, leaseId, now);
+    if (kept != null) {
+      // The cluster never expires a lease early, so it was revoked.
+      boolean isEarly = kept.isConfirmed() && !kept.isLost(now);
+      LossReason reason = isEarly ? LossReason.REVOKED : LossReason.EXPIRED;
+      lose(kept, kept.isOfFormerHistory ? LossReason.HISTORY_CHANGED : reason);
+      closeIdleStream();
+    }
+  }
+
+  /** Handles an undecided renewal, which is retried soon. */
+  public void undecided(long number, long leaseId) {
+    long now = clock.nanoTime();
+    KeepAliveState kept = answered(number, leaseId, now);
+    if (kept != null) {
+      kept.nextSendNanos = now + AGAIN_NANOS;
+      attend(kept, now);
+      setAlarm(now);
+    }
+  }
+
+  /** Records a response; returns the lease if the response matches its renewal in flight. */
+  private @Nullable KeepAliveState answered(long number, long leaseId, long now) {
+    if (number != streamNumber || !isOpen) {
+      return null;
+    }
+    progressNanos = now;
+    failures = 0;
+    KeepAliveState kept = leases.get(leaseId);
+    if (kept == null || !kept.isInFlight) {
+      answersAwaited.remove(leaseId);
+      return null;
+    }
+    kept.isInFlight = false;
+    inFlight--;
+    if (kept.isAnothersInFlight) {
+      kept.isAnothersInFlight = false;
+      attend(kept, now);
+      pump(now);
+      setAlarm(now);
+      return null;
+    }
+    return kept;
+  }
+
+  /** Stops renewing a lease, and records whether a response is still outstanding. */
+  private void letGo(KeepAliveState kept) {
+    kept.isQueued = false;
+    if (kept.isInFlight) {
+      kept.isInFlight = false;
+      kept.isAnothersInFlight = false;
+      inFlight--;
+      answersAwaited.add(kept.id);
+    }
+  }
+
+  /** Notes that a stream can take more. */
+  public void writable(long number) {
+    if (number == streamNumber && isOpen) {
+      long now = clock.nanoTime();
+      pump(now);
+      setAlarm(now);
+    }
+  }
+
+  /** Notes that a stream has ended by itself. */
+  public void ended(long number) {
+    if (number == streamNumber && isOpen) {
+      long now = clock.nanoTime();
+      streamFailed(now);
+      setAlarm(now);
+    }
+  }
+
+  /**
+   * Handles a member that does not support the stream's renewal protocol. Reopens the stream to it
+   * at once with another protocol, and resends the renewals in flight.
+   */
+  public void unsupported(long number) {
+    if (number == streamNumber && isOpen) {
+      reopen(clock.nanoTime());
+    }
+  }
+
+  /** Renews all leases at once on a new stream, to learn which of them the new history has. */
+  public void historyChanged() {
+    long now = clock.nanoTime();
+    for (KeepAliveState kept : List.copyOf(leases.values())) {
+      kept.isOfFormerHistory = true;
+      kept.nextSendNanos = now;
+      attend(kept, now);
+    }
+    if (isOpen) {
+      stream.close();
+      reopen(now);
+    } else {
+      setAlarm(now);
+    }
+  }
+
+  private void reopen(long now) {
+    queueWhatWasInFlight(now);
+    open(now, false);
+    pump(now);
+    setAlarm(now);
+  }
+
+  /** Does what is due. */
+  public void wake() {
+    long now = clock.nanoTime();
+    if (isAlarmSet && now - alarmNanos > STALL_NANOS) {
+      // Responses that arrived during the pause have not been read yet.
+      progressNanos += now - alarmNanos;
+    }
+    isAlarmSet = false;
+    wheel.advance(now, kept -> attend(kept, now));
+    if (isReopening && now - reopenNanos >= 0) {
+      open(now, failures > 0);
+    }
+    if (isSilent(now)) {
+      stream.close();
+      streamFailed(now);
+    }
+    closeIdleStream();
+    pump(now);
+    setAlarm(now);
+  }
+
+  /** Marks all leases lost with {@link LossReason#CLOSED}, and accepts no more. */
+  public void close() {
+    isClosed = true;
+    for (KeepAliveState kept : List.copyOf(leases.values())) {
+      lose(kept, LossReason.CLOSED);
+    }
+    closeIdleStream();
+  }
+
+  /** Updates a lease's state, queues its renewal if due, and schedules the next check. */
+  private void attend(KeepAliveState kept, long now) {
+    if (kept.isLost(now)) {
+      lose(kept, kept.reasonOfSilence());
+      return;
+    }
+    long until = kept.untilNanos(now);
+    if (!kept.isAtRisk() && now - kept.riskNanos() >= 0) {
+      kept.isAtRisk(true);
+      audience.tell(kept, new LeaseEvent.AtRisk(kept.id, Duration.ofNanos(until - now)));
+      giveUpStreamThatForgot(kept, now);
+    }
+    boolean isToRenew = !kept.isInFlight && !kept.isQueued && kept.needsRenewal();
+    if (isToRenew && now - kept.nextSendNanos >= 0) {
+      if (inFlight == 0 && ready.isEmpty()) {
+        // The silence timeout starts only when a response is outstanding.
+        progressNanos = now;
+      }
+      kept.isQueued = true;
+      ready.add(kept);
+    }
+    long due = until;
+    if (!kept.isAtRisk()) {
+      due = earlier(due, kept.riskNanos());
+    }
+    if (isToRenew && !kept.isQueued) {
+      due = earlier(due, kept.nextSendNanos);
+    }
+    wheel.put(kept, due);
+  }
+
+  /** Abandons a stream that responds for other leases but not for this one. */
+  private void giveUpStreamThatForgot(KeepAliveState kept, long now) {
+    if (isOpen && kept.isInFlight && now - kept.sentNanos > silenceNanos()) {
+      stream.close();
+      streamFailed(now);
+    }
+  }
+
+  private void pump(long now) {
+    while (isOpen && !ready.isEmpty() && stream.isReady()) {
+      KeepAliveState kept = ready.remove();
+      boolean isDue = kept.isQueued && kept.needsRenewal();
+      kept.isQueued = false;
+      if (!isDue) {
+        continue;
+      }
+      kept.isInFlight = true;
+      kept.sentNanos = now;
+      inFlight++;
+      counters.sent();
+      stream.renew(kept.id, kept.isTtlKnown ? kept.ttlNanos : TTL_UNKNOWN);
+    }
+    if (isOpen) {
+      stream.flush();
+    }
+  }
+
+  private void open(long now, boolean isElsewhere) {
+    isReopening = false;
+    isOpen = true;
+    streamNumber++;
+    openedNanos = now;
+    progressNanos = now;
+    counters.opened();
+    stream.open(streamNumber, isElsewhere);
+  }
+
+  private void streamFailed(long now) {
+    isOpen = false;
+    queueWhatWasInFlight(now);
+    isReopening = true;
+    reopenNanos = now + backoffNanos();
+    failures++;
+  }
+
+  private void queueWhatWasInFlight(long now) {
+    List<KeepAliveState> again = new ArrayList<>(inFlight);
+    for (KeepAliveState kept : leases.values()) {
+      if (kept.isInFlight) {
+        kept.isInFlight = false;
+        kept.isAnothersInFlight = false;
+        kept.isQueued = true;
+        again.add(kept);
+      }
+    }
+    inFlight = 0;
+    answersAwaited.clear();
+    again.addAll(ready);
+    ready.clear();
+    again.removeIf(kept -> !kept.isQueued);
+    again.sort(Comparator.comparingLong(kept -> kept.riskNanos() - now));
+    ready.addAll(again);
+  }
+
+  private long backoffNanos() {
+    return Backoff.STREAM.pauseNanos(failures, random);
+  }
+
+  private boolean isWaiting() {
+    return isOpen && (inFlight > 0 || !ready.isEmpty());
+  }
+
+  private boolean isSilent(long now) {
+    return isWaiting() && now - progressNanos >= silenceNanos();
+  }
+
+  private long silenceNanos() {
+    return Math.max(
+        SILENCE_MIN_NANOS, Math.min(SILENCE_MAX_NANOS, shortestTtlNanos / SILENCE_SHARE_OF_TTL));
+  }
+
+  private void closeIdleStream() {
+    if (!leases.isEmpty()) {
+      return;
+    }
+    if (isOpen) {
+      stream.close();
+    }
+    isOpen = false;
+    isReopening = false;
+    failures = 0;
+    inFlight = 0;
+    answersAwaited.clear();
+    ready.clear();
+    shortestTtlNanos = Long.MAX_VALUE;
+  }
+
+  private void lose(KeepAliveState kept, LossReason reason) {
+    letGo(kept);
+    kept.isKept = false;
+    wheel.remove(kept);
+    boolean unused = leases.remove(kept.id, kept);
+    kept.lost(reason);
+    counters.lost(leases.size(), reason);
+    audience.tell(kept, new LeaseEvent.Lost(kept.id, reason));
+  }
+
+  private long interval(KeepAliveState kept) {
+    return (long) (kept.ttlNanos / 3.0 * (1 - JITTER_SHARE * random.nextShare()));
+  }
+
+  private void setAlarm(long now) {
+    boolean isNeeded = false;
+    long at = 0;
+    if (!wheel.isEmpty()) {
+      at = wheel.nextNanos();
+      isNeeded = true;
+    }
+    if (isReopening) {
+      at = isNeeded ? earlier(at, reopenNanos) : reopenNanos;
+      isNeeded = true;
+    }
+    if (isWaiting()) {
+      long suspect = progressNanos + silenceNanos();
+      at = isNeeded ? earlier(at, suspect) : suspect;
+      isNeeded = true;
+    }
+    if (isNeeded && !(isAlarmSet && alarmNanos - at <= 0 && alarmNanos - now > 0)) {
+      isAlarmSet = true;
+      alarmNanos = at;
+      alarm.setAt(at);
+    }
+  }
+
+  private static long earlier(long one, long other) {
+    return one - other < 0 ? one : other;
+  }
+}

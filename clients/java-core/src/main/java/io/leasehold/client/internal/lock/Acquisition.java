@@ -1,0 +1,359 @@
+package io.leasehold.client.internal.lock;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.client.GrantedLease;
+import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LeaseholdException;
+import io.leasehold.client.LossReason;
+import io.leasehold.client.UnavailableException;
+import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.EventQueue;
+import io.leasehold.client.internal.OpenSessions;
+import io.leasehold.client.internal.time.Backoff;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Acquires one lock, permit or leadership: gets a lease, claims a key, asks a {@link LockProtocol},
+ * and starts over until the wait has ended.
+ *
+ * <p>{@link #next} has all transitions. Events are handled one at a time, on the threads that bring
+ * them, so nothing here blocks.
+ */
+public final class Acquisition implements OpenSessions.Open {
+  /** A caller that does not wait gets this many rounds, even beyond {@link #TRY_MAX}. */
+  private static final int TRY_ROUNDS = 2;
+
+  /** How long a caller that does not wait for the lock waits for a usable lease. */
+  private static final Duration TRY_MAX = Duration.ofSeconds(2);
+
+  private enum State {
+    /** Waits until the last round is undone, and for the back-off. */
+    PAUSED,
+    LEASING,
+    /** Waits until an earlier key of the same name is gone. */
+    CLAIMING,
+    /** Waits for the response, and then in the queue. */
+    ASKING,
+    ENDED
+  }
+
+  private final ClientContext core;
+  private final LockSpec lock;
+  private final LeaseSource leases;
+  private final WaitTimeout timeout;
+  private final long firstHistory;
+  private final EventQueue<Runnable> events = new EventQueue<>(Runnable::run, Runnable::run);
+  private final CompletableFuture<Optional<HeldKey>> result = new CompletableFuture<>();
+  private final CompletableFuture<Void> settled = new CompletableFuture<>();
+
+  private State state = State.PAUSED;
+  private Round round;
+  private int rounds;
+  private boolean needsRecipe;
+
+  /** Completes when the first attempt to undo the last round has ended. */
+  private CompletableFuture<?> undone = CompletableFuture.completedFuture(null);
+
+  private Acquisition(ClientContext core, LockSpec lock, LeaseSource leases, WaitTimeout timeout) {
+    this.core = core;
+    this.lock = lock;
+    this.leases = leases;
+    this.timeout = timeout;
+    this.firstHistory = core.histories().moves();
+    this.round = new Round();
+  }
+
+  /** Starts to acquire. The caller ends a timed wait, through the result. */
+  public static PendingLock start(
+      ClientContext core, LockSpec lock, LeaseSource leases, WaitTimeout timeout) {
+    Acquisition acquisition = new Acquisition(core, lock, leases, timeout);
+    Round first = acquisition.round;
+    core.sessions().add(acquisition);
+    first.decided(Outcome.DONE);
+    return new PendingLock(
+        core, timeout, acquisition.result, acquisition.settled, acquisition::stop);
+  }
+
+  private State next(Outcome outcome, @Nullable Throwable failure) {
+    return switch (outcome) {
+      case DONE ->
+          switch (state) {
+            case PAUSED -> lease();
+            case LEASING -> claim();
+            case CLAIMING -> ask();
+            case ASKING -> hold();
+            case ENDED -> State.ENDED;
+          };
+      case TAKEN -> waits() ? startOver() : giveUp(null);
+      case KEY_LOST, LEASE_LOST -> leases.survivesLoss() ? startOver() : giveUp(lost(outcome));
+      case FORMER_HISTORY -> startOverAfter(0);
+      case UNSUPPORTED -> {
+        needsRecipe = true;
+        yield startOverAfter(0);
+      }
+      case UNANSWERED ->
+          switch (timeout.kind) {
+            case NONE -> giveUp(null);
+            case TIMED -> startOver();
+            // A caller without a timeout learns that its request had no response.
+            case ENDLESS ->
+                leases.survivesLoss() || state != State.ASKING ? startOver() : giveUp(failure);
+          };
+      case FAILED -> giveUp(failure);
+      case STOPPED -> giveUp(null);
+    };
+  }
+
+  /** Replaces an outcome that the client's own knowledge has overtaken. */
+  private Outcome checked(Outcome outcome) {
+    if (outcome == Outcome.STOPPED || outcome == Outcome.FAILED) {
+      return outcome;
+    }
+    if (round.lease != null && round.lease.isLost()) {
+      return Outcome.LEASE_LOST;
+    }
+    return round.entry != null && round.history != core.histories().moves()
+        ? Outcome.FORMER_HISTORY
+        : outcome;
+  }
+
+  private void handle(Outcome outcome, @Nullable Throwable failure) {
+    if (state == State.ENDED) {
+      return;
+    }
+    try {
+      state = core.isClosed() ? giveUp(closed()) : next(checked(outcome), failure);
+    } catch (RuntimeException e) {
+      state = giveUp(e);
+    }
+  }
+
+  private State lease() {
+    round.isByService = !needsRecipe && core.locks().isAvailable();
+    needsRecipe = false;
+    if (round.isByService && ownsLease()) {
+      return claim();
+    }
+    round.await(leases.next().get());
+    return State.LEASING;
+  }
+
+  private State claim() {
+    OwnedLease lease = round.lease;
+    long leaseId = lease == null ? core.locks().newLeaseId() : lease.id();
+    QueueEntry entry =
+        new QueueEntry(core, lock.queue().key(leaseId, lock.number()), leaseId, ownsLease(), lease);
+    round.entry = entry;
+    round.history = core.histories().moves();
+    if (lease == null || ownsLease()) {
+      return ask();
+    }
+    round.continueAfter(lease.keys().claim(lock.queue(), entry, round.history));
+    return State.CLAIMING;
+  }
+
+  private State ask() {
+    QueueEntry entry = requireNonNull(round.entry);
+    Duration ttl = round.lease == null ? leases.ttl() : null;
+    var request =
+        new LockProtocol.Request(lock, entry.leaseId, entry.key, ttl, waits(), round.history);
+    LockProtocol protocol = round.isByService ? core.locks() : new Recipe(core);
+    entry.ticket = protocol.acquire(request, round);
+    return State.ASKING;
+  }
+
+  private State hold() {
+    HeldKey held = new HeldKey(core, lock, requireNonNull(round.entry), round.history);
+    round.monitor = held.track();
+    round.over.complete(null);
+    return finish(held, null);
+  }
+
+  private State startOver() {
+    if (++rounds >= TRY_ROUNDS && !waits() && timeout.elapsedNanos() >= TRY_MAX.toNanos()) {
+      return giveUp(null);
+    }
+    return startOverAfter(rounds == 1 ? 0 : Backoff.TASK.pauseNanos(rounds - 2, core.jitter()));
+  }
+
+  private State startOverAfter(long pauseNanos) {
+    undo();
+    round = new Round();
+    round.continueAfter(
+        undone.thenCompose(ended -> core.within(pauseNanos, new CompletableFuture<>())));
+    return State.PAUSED;
+  }
+
+  private State giveUp(@Nullable Throwable failure) {
+    undo();
+    return finish(null, failure);
+  }
+
+  private void undo() {
+    round.over.complete(null);
+    QueueEntry entry = round.entry;
+    if (entry != null) {
+      CompletableFuture<Boolean> attempt = entry.remove().exceptionally(failure -> false);
+      undone = ownsLease() ? entry.removed : attempt;
+    } else if (round.lease != null && ownsLease()) {
+      undone = round.lease.end();
+    }
+  }
+
+  private State finish(@Nullable HeldKey held, @Nullable Throwable failure) {
+    if (lock.queue().mode() != WaitQueue.Mode.CANDIDATE) {
+      core.lockTimes().waited(timeout.elapsedNanos(), held != null);
+    }
+    var unused =
+        undone.thenRun(
+            () -> {
+              core.sessions().remove(this);
+              settled.complete(null);
+            });
+    if (failure == null) {
+      result.complete(Optional.ofNullable(held));
+    } else {
+      result.completeExceptionally(failure);
+    }
+    return State.ENDED;
+  }
+
+  private boolean waits() {
+    return timeout.kind != WaitTimeout.Kind.NONE;
+  }
+
+  private boolean ownsLease() {
+    return leases.ttl() != null;
+  }
+
+  private LeaseLostException lost(Outcome outcome) {
+    LossReason likely =
+        firstHistory == core.histories().moves() ? LossReason.REVOKED : LossReason.HISTORY_CHANGED;
+    return outcome == Outcome.LEASE_LOST
+        ? requireNonNull(round.lease).lost(likely)
+        : new LeaseLostException(
+            "the place in line is gone: " + requireNonNull(round.entry).key, likely);
+  }
+
+  private LeaseholdException closed() {
+    return ownsLease()
+        ? new UnavailableException("the client is closed", null)
+        : new LeaseLostException("the client is closed", LossReason.CLOSED);
+  }
+
+  private void stop() {
+    events.tell(() -> handle(Outcome.STOPPED, null));
+  }
+
+  @Override
+  public CompletableFuture<Void> end() {
+    stop();
+    return settled;
+  }
+
+  /** Holds the lease and key of one try, whose events count only until it is over. */
+  private final class Round implements LockProtocol.Listener {
+    final CompletableFuture<Void> over = new CompletableFuture<>();
+    @Nullable HeldKeyMonitor monitor;
+    boolean isByService;
+    long history;
+    @Nullable OwnedLease lease;
+    @Nullable QueueEntry entry;
+
+    private void ifCurrent(Runnable event) {
+      events.tell(
+          () -> {
+            if (!over.isDone()) {
+              event.run();
+            }
+          });
+    }
+
+    void continueAfter(CompletableFuture<?> step) {
+      var unused =
+          step.whenComplete(
+              (done, failure) -> {
+                if (failure == null) {
+                  decided(Outcome.DONE);
+                } else {
+                  failed(failure);
+                }
+              });
+    }
+
+    void await(CompletableFuture<OwnedLease> coming) {
+      continueAfter(coming.thenAccept(come -> events.tell(() -> use(come))));
+      if (!ownsLease() && !coming.isDone()) {
+        var unused = over.thenRun(() -> coming.cancel(false));
+        if (!waits()) {
+          var unusedTimer =
+              core.within(TRY_MAX.toNanos() - timeout.elapsedNanos(), coming)
+                  .thenAccept(
+                      isInTime -> {
+                        if (!isInTime) {
+                          stop();
+                        }
+                      });
+        }
+      }
+    }
+
+    private void use(OwnedLease given) {
+      if (!over.isDone()) {
+        lease = given;
+        given.onLoss(over, reason -> decided(Outcome.LEASE_LOST));
+      } else if (ownsLease()) {
+        var unused = given.end();
+      }
+    }
+
+    @Override
+    public void granted(GrantedLease granted, boolean isRepeated) {
+      ifCurrent(
+          () -> {
+            long leftNanos = granted.validUntilNanos() - core.clock().nanoTime();
+            if (isRepeated && leftNanos < WaitTimeout.nanos(granted.ttl()) / 3) {
+              // An outage has used up so much of the TTL that the lease would begin at risk.
+              handle(Outcome.LEASE_LOST, null);
+            } else {
+              use(OwnedLease.ofOneLock(core, granted));
+              requireNonNull(entry).lease = lease;
+            }
+          });
+    }
+
+    @Override
+    public void decided(Outcome outcome) {
+      ifCurrent(() -> handle(outcome, null));
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+      Throwable cause = CallFutures.unwrapped(failure);
+      ifCurrent(() -> handle(Outcome.of(cause), cause));
+    }
+
+    @Override
+    public void toHolder(Consumer<LockProtocol.HoldListener> event) {
+      events.tell(
+          () -> {
+            if (monitor != null) {
+              event.accept(monitor);
+            }
+          });
+    }
+
+    @Override
+    public void mayCreateLate() {
+      if (!ownsLease()) {
+        requireNonNull(lease).keys().sweepLater();
+      }
+    }
+  }
+}

@@ -1,0 +1,412 @@
+package io.leasehold.client.internal.lock;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.client.Bytes;
+import io.leasehold.client.Condition;
+import io.leasehold.client.LeaseEvent;
+import io.leasehold.client.LeaseListener;
+import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LeaseState;
+import io.leasehold.client.LossReason;
+import io.leasehold.client.Operation.Put;
+import io.leasehold.client.Txn;
+import io.leasehold.client.TxnResult;
+import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.OpenSessions;
+import io.leasehold.client.internal.lock.WaitQueue.Mode;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks the key of a lock, permit or leader until it is released or lost.
+ *
+ * <p>It is lost when its lease is, by the clock of this process, or when its {@link HeldKeyMonitor}
+ * finds it gone, whichever is first. Any thread; queries are lock-free.
+ */
+public final class HeldKey {
+  private static final Logger LOG = LoggerFactory.getLogger(HeldKey.class);
+
+  private final LockSpec lock;
+  private final OwnedLease lease;
+  private final long token;
+  private final ClientContext core;
+  private final QueueEntry entry;
+  private final HeldKeyMonitor monitor;
+  private final long sinceNanos;
+  private final LeaseListener leaseListener = this::heardOfLease;
+
+  /** One for each piece of work that runs under this key now. */
+  private final Set<Runnable> alarms = ConcurrentHashMap.newKeySet();
+
+  /** The work running under this key. The key is deleted after that work stops. */
+  private final RunningWork works = new RunningWork();
+
+  private final CompletableFuture<LossReason> ended = new CompletableFuture<>();
+  private final HandOvers handOvers = new HandOvers(this);
+
+  private final AtomicBoolean isReleased = new AtomicBoolean();
+
+  /** The instant at which the hold ends, regardless of its lease; null for none. */
+  private volatile @Nullable Long limitNanos;
+
+  /** Ends this at its limit. */
+  @GuardedBy("this")
+  private @Nullable Future<?> limitTimer;
+
+  /** The deadline for guarded work to stop; null while this is held. */
+  private final AtomicReference<@Nullable Long> stopByNanos = new AtomicReference<>();
+
+  HeldKey(ClientContext core, LockSpec lock, QueueEntry entry, long history) {
+    LockProtocol.Ticket ticket = Objects.requireNonNull(entry.ticket);
+    this.core = core;
+    this.lock = lock;
+    this.entry = entry;
+    this.lease = Objects.requireNonNull(entry.lease);
+    this.token = ticket.token();
+    this.sinceNanos = core.clock().nanoTime();
+    this.monitor =
+        new HeldKeyMonitor(
+            core, this, ticket, new QueueReader(core, lock.queue(), entry.key, token), history);
+  }
+
+  /** Starts tracking; returns the listener for what the protocol reports. */
+  HeldKeyMonitor track() {
+    monitor.start();
+    lease.addListener(leaseListener);
+    lease.kept().lossReason().ifPresent(this::end);
+    return monitor;
+  }
+
+  /** Runs on the owner thread, or on the thread that closes the session. */
+  private void heardOfLease(LeaseEvent event) {
+
+    if (event instanceof LeaseEvent.AtRisk) {
+      alarms.forEach(Runnable::run);
+    } else if (event instanceof LeaseEvent.Lost lost) {
+      end(lost.reason());
+    }
+  }
+
+  void end(LossReason reason) {
+    // A key that was deleted protects no work any more.
+    Duration toStop = reason == LossReason.REVOKED ? Duration.ZERO : lease.kept().remaining();
+    stopByNanos.compareAndSet(null, core.clock().nanoTime() + WaitTimeout.nanos(toStop));
+    if (!ended.complete(reason)) {
+      return;
+    }
+    lease.removeListener(leaseListener);
+    alarms.forEach(Runnable::run);
+    monitor.close();
+    if (lock.queue().mode() != Mode.CANDIDATE) {
+      core.lockTimes().held(core.clock().nanoTime() - sinceNanos);
+    }
+    if (reason == LossReason.HISTORY_CHANGED) {
+      LOG.warn("{} is lost: it is not held in the cluster's new history", entry.key);
+    }
+    if (reason != LossReason.CLOSED || lease.isLost()) {
+      // The holder may never release what it has lost.
+      var unused = remove();
+    }
+    synchronized (this) {
+      if (limitTimer != null) {
+        boolean unused = limitTimer.cancel(false);
+      }
+    }
+  }
+
+  public ClientContext core() {
+    return core;
+  }
+
+  public OwnedLease lease() {
+    return lease;
+  }
+
+  public Bytes key() {
+    return entry.key;
+  }
+
+  public long fencingToken() {
+    return token;
+  }
+
+  /** Returns the state of the key's lease, or lost once the key is released. */
+  public LeaseState state() {
+    monitor.loseIfOverdue();
+    return ended.isDone() || isOverLimit() ? LeaseState.LOST : lease.kept().state();
+  }
+
+  public boolean isHeld() {
+    return state() != LeaseState.LOST;
+  }
+
+  /** Returns whether this was lost, other than by being released. */
+  public boolean isLost() {
+    return lease.kept().state() == LeaseState.LOST
+        || isOverLimit()
+        || (ended.isDone() && ended.join() != LossReason.CLOSED);
+  }
+
+  /** Returns how long this is guaranteed to be held if no renewal succeeds. */
+  public Duration remaining() {
+    if (ended.isDone()) {
+      return Duration.ZERO;
+    }
+    long leftNanos = Math.min(WaitTimeout.nanos(lease.kept().remaining()), monitor.leftNanos());
+    Long limit = limitNanos;
+    return Duration.ofNanos(
+        limit == null
+            ? leftNanos
+            : Math.min(leftNanos, Math.max(0, limit - core.clock().nanoTime())));
+  }
+
+  private boolean isOverLimit() {
+    Long limit = limitNanos;
+    return limit != null && core.clock().nanoTime() - limit >= 0;
+  }
+
+  /**
+   * Limits how much longer this is held. A later call replaces the one before.
+   *
+   * @throws LeaseLostException if this is not held any more
+   */
+  public synchronized void limit(Duration most) {
+    if (!isHeld()) {
+      throw notSafe("its time cannot be set");
+    }
+    if (limitTimer != null) {
+      boolean unused = limitTimer.cancel(false);
+    }
+    long at = core.clock().nanoTime() + WaitTimeout.nanos(most);
+    limitNanos = at;
+    limitTimer = core.owner().executeAt(at, this::endAtLimit);
+  }
+
+  /** Runs on the owner thread. */
+  private void endAtLimit() {
+    // The limit may just have been replaced.
+    if (isOverLimit()) {
+      LOG.warn("{} reached its maximum hold time and is released", entry.key);
+      end(LossReason.EXPIRED);
+    }
+  }
+
+  /** Asks the cluster whether this is held, unless it is known to be lost. */
+  public boolean confirm() {
+    return isHeld() && CallFutures.await(monitor.verify(true)).isPresent() && isHeld();
+  }
+
+  /**
+   * Completes with the reason when this is lost, and with {@link LossReason#CLOSED} when it is
+   * released; on a thread that must not be blocked.
+   */
+  public CompletableFuture<LossReason> ended() {
+    return ended;
+  }
+
+  /** Returns why this is not held, or will not be for long. */
+  public LossReason reason() {
+    if (ended.isDone()) {
+      return ended.join();
+    }
+    return isOverLimit()
+        ? LossReason.EXPIRED
+        : lease
+            .kept()
+            .lossReason()
+            .orElse(
+                core.kept().isOverdue(lease.kept()) ? LossReason.REVOKED : LossReason.UNREACHABLE);
+  }
+
+  /** Returns what to throw when this is found lost. */
+  public LeaseLostException lost() {
+    LossReason reason = reason();
+    if (isOverLimit()) {
+      return new LeaseLostException(
+          "the time is over for which the lock may be held: " + entry.key, reason);
+    }
+    if (reason == LossReason.HISTORY_CHANGED) {
+      return new LeaseLostException(
+          "the lock is not held in the cluster's new history: " + entry.key, reason);
+    }
+
+    return lease.kept().lossReason().equals(Optional.of(reason))
+        ? lease.lost(reason)
+        : new LeaseLostException("the key of the lock was deleted: " + entry.key, reason);
+  }
+
+  /** Returns what to throw when this is lost, or at risk. */
+  public LeaseLostException notSafe(String consequence) {
+    if (isLost()) {
+      return lost();
+    }
+    if (ended.isDone()) {
+      return new LeaseLostException("the lock was released: " + consequence, reason());
+    }
+    return new LeaseLostException("the lock is at risk: " + consequence, reason());
+  }
+
+  /** Registers work, which a release or a revoke waits for, until a future completes. */
+  public void addWork(CompletableFuture<Void> end, Predicate<Thread> isWorker) {
+    lease.work().add(end, isWorker);
+    works.add(end, isWorker);
+  }
+
+  /** Ends work that {@link #addWork} has registered. */
+  void endWork(CompletableFuture<Void> work) {
+    if (work.complete(null)) {
+      lease.workEnded();
+    }
+  }
+
+  /** Adds a callback that runs when this is at risk, lost or released. It must not block. */
+  void addAlarm(Runnable alarm) {
+    alarms.add(alarm);
+  }
+
+  void removeAlarm(Runnable alarm) {
+    boolean unused = alarms.remove(alarm);
+  }
+
+  /** Completes when this is at risk, lost or released; on a thread that must not be blocked. */
+  public CompletableFuture<Void> atRisk() {
+    CompletableFuture<Void> risk = new CompletableFuture<>();
+    Runnable alarm = () -> risk.complete(null);
+    var unused = risk.thenRun(() -> removeAlarm(alarm));
+    addAlarm(alarm);
+    if (state() != LeaseState.ALIVE) {
+      alarm.run();
+    }
+    return risk;
+  }
+
+  public HandOvers handOvers() {
+    return handOvers;
+  }
+
+  /** Counts as released from now on; deletes nothing. */
+  public void giveUp() {
+    end(isOverLimit() ? LossReason.EXPIRED : lease.kept().lossReason().orElse(LossReason.CLOSED));
+  }
+
+  /**
+   * Deletes the key, once, and waits for the first response. Guarded work of other threads is
+   * interrupted first, and has the lease's remaining time without renewals to stop. If the cluster
+   * is unreachable, the deletion is retried in the background until the lease ends.
+   *
+   * @param isToWarn whether to log an earlier loss, for a caller that ignores the result
+   * @return whether this was held until now; also false if the response to the deletion was lost
+   *     and the retry was inconclusive
+   */
+  public boolean release(boolean isToWarn) {
+    boolean isHeldHere = isHeld();
+    giveUp();
+    if (!isReleased.compareAndSet(false, true)) {
+      return false;
+    }
+    boolean isGoneThere = !remove().join();
+    // A caller that closed the session before knows that it ended the lock.
+    boolean isLost = isHeldHere ? isGoneThere : ended.join() != LossReason.CLOSED;
+    if (isToWarn && isLost) {
+      warnOfLoss();
+    }
+    return isHeldHere && !isGoneThere;
+  }
+
+  /** As {@link #release}, without a wait. */
+  public void releaseInBackground() {
+    giveUp();
+    var unused = remove();
+  }
+
+  /**
+   * Completes with the first attempt to delete the key, or the lease's loss; false if it was gone.
+   */
+  public CompletableFuture<Boolean> remove() {
+    CompletableFuture<Boolean> wasThere = new CompletableFuture<>();
+    // The cluster's lease ends a little later, which leaves the work that much time to stop.
+    lease.onLoss(
+        wasThere,
+        reason -> {
+          entry.abandon();
+          wasThere.complete(!entry.wasGone);
+        });
+    var unused =
+        whenStopped()
+            .thenCompose(stopped -> entry.remove())
+            .whenComplete((was, failure) -> wasThere.complete(failure != null || was));
+    return wasThere;
+  }
+
+  /** Returns how long guarded work of other threads may still take to stop; 0 if there is none. */
+  private long leftToStopNanos() {
+    Long stopBy = stopByNanos.get();
+    return stopBy == null || works.isIdle() ? 0 : Math.max(0, stopBy - core.clock().nanoTime());
+  }
+
+  /** Completes when guarded work of other threads has ended, or its time to stop is over. */
+  private CompletableFuture<?> whenStopped() {
+    long leftNanos = leftToStopNanos();
+    return leftNanos == 0
+        ? CompletableFuture.completedFuture(null)
+        : core.within(leftNanos, works.whenIdle());
+  }
+
+  /** Logs an earlier loss, for a caller that does not check for it. */
+  private void warnOfLoss() {
+    LOG.warn(
+        "{} was lost before it was released: its next holder may have met what was done under it",
+        entry.key);
+  }
+
+  /**
+   * Ends the hold, and moves the key to a lease of its own that is not renewed. Other clients wait
+   * for the key until that lease ends, even if this process is gone. The lease also covers the time
+   * that guarded work of other threads has to stop.
+   *
+   * @return whether the key was there until now
+   */
+  public boolean releaseAfter(long restNanos, boolean isToWarn) {
+    giveUp();
+    // Most work ends at once on its interrupt, and then needs no longer lease.
+    boolean unusedStop = OpenSessions.await(whenStopped());
+    CompletableFuture<TxnResult> moved =
+        core.leases()
+            .granted(Duration.ofNanos(Math.max(restNanos, leftToStopNanos())))
+            .thenCompose(
+                last ->
+                    core.keys()
+                        .committed(
+                            Txn.when(Condition.createdAt(entry.key, token))
+                                .then(new Put(entry.key, lock.value(), last.id()))
+                                .repeatable()));
+    if (!OpenSessions.await(moved) || moved.isCompletedExceptionally()) {
+      // The cluster did not respond, so the key is deleted once the time has passed.
+      var unused = core.after(restNanos, this::releaseInBackground);
+      return true;
+    }
+    entry.abandon();
+    boolean wasThere = moved.join().succeeded();
+    if (isToWarn && !wasThere) {
+      warnOfLoss();
+    }
+    return wasThere;
+  }
+
+  /** Completes when the key's deletion is confirmed, or at the latest when the lease is lost. */
+  public CompletableFuture<Void> released() {
+    return entry.removed;
+  }
+}

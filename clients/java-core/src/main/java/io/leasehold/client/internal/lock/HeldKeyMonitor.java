@@ -1,0 +1,170 @@
+package io.leasehold.client.internal.lock;
+
+import io.leasehold.client.HandOverRequest;
+import io.leasehold.client.LossReason;
+import io.leasehold.client.internal.ClientContext;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that the key of a holder was deleted, or is not first in a history to which the client
+ * has moved. Any thread.
+ */
+final class HeldKeyMonitor implements LockProtocol.HoldListener {
+  private final ClientContext core;
+  private final HeldKey held;
+  private final LockProtocol.Ticket ticket;
+  private final QueueReader reader;
+
+  private final Runnable historyListener = this::historyChanged;
+
+  /** The history in which the key was created or last verified. */
+  private volatile long history;
+
+  /** When the key is lost unless it is verified; null while renewals vouch for it. */
+  private volatile @Nullable Long verifyByNanos;
+
+  private volatile boolean isFollowed = true;
+  private volatile boolean mayHaveMissed;
+  private volatile boolean isClosed;
+
+  HeldKeyMonitor(
+      ClientContext core,
+      HeldKey held,
+      LockProtocol.Ticket ticket,
+      QueueReader reader,
+      long history) {
+    this.core = core;
+    this.held = held;
+    this.ticket = ticket;
+    this.reader = reader;
+    this.history = history;
+  }
+
+  void start() {
+    core.histories().addListener(historyListener);
+    if (history != core.histories().moves()) {
+      historyChanged();
+    }
+  }
+
+  private void historyChanged() {
+    distrust();
+    missed();
+  }
+
+  @Override
+  public void gone() {
+    LossReason reason =
+        history == core.histories().moves() ? LossReason.REVOKED : LossReason.HISTORY_CHANGED;
+    held.end(held.lease().kept().lossReason().orElse(reason));
+  }
+
+  @Override
+  public void asked(HandOverRequest request) {
+    held.handOvers().asked(request);
+  }
+
+  @Override
+  public void unfollowed(Throwable why) {
+    isFollowed = false;
+    core.holdChecker().add(this, why);
+  }
+
+  @Override
+  public void followed() {
+    isFollowed = true;
+    core.holdChecker().followed(this);
+  }
+
+  @Override
+  public void missed() {
+    mayHaveMissed = true;
+    var unused =
+        check()
+            .whenComplete(
+                (revision, failure) -> {
+                  if (failure != null) {
+                    core.holdChecker().add(this, failure);
+                  }
+                });
+  }
+
+  /** Returns whether only a read would show that the key is gone. */
+  boolean needsCheck() {
+    return !isClosed && (!isFollowed || mayHaveMissed);
+  }
+
+  /** Reads the key and reports its loss; returns the revision at which it was held. */
+  CompletableFuture<OptionalLong> check() {
+    return verify(false)
+        .whenComplete(
+            (revision, failure) -> {
+              if (failure == null && revision.isEmpty()) {
+                gone();
+              }
+            });
+  }
+
+  void followAgain(long revision) {
+    if (!isFollowed) {
+      ticket.followAgain(revision);
+    }
+  }
+
+  /**
+   * Returns the revision at which the key is held in the current history; empty if it is not.
+   *
+   * @param readsQueue whether to look for older keys even if the history seems to be the same
+   */
+  CompletableFuture<OptionalLong> verify(boolean readsQueue) {
+    long asked = core.histories().moves();
+    return (readsQueue || asked != history ? reader.heldAt() : reader.existsAt())
+        .thenCompose(
+            revision ->
+                accept(asked, revision)
+                    ? CompletableFuture.completedFuture(revision)
+                    : verify(true));
+  }
+
+  private synchronized boolean accept(long asked, OptionalLong revision) {
+    boolean isCurrent = asked == core.histories().moves();
+    if (isCurrent && revision.isPresent()) {
+      history = asked;
+      verifyByNanos = null;
+      mayHaveMissed = false;
+    }
+    return isCurrent;
+  }
+
+  /**
+   * Counts no further renewal until the key is verified, since a renewal proves nothing about it.
+   */
+  private synchronized void distrust() {
+    if (verifyByNanos == null) {
+      long leftNanos = WaitTimeout.nanos(held.lease().kept().remaining());
+      verifyByNanos = core.clock().nanoTime() + leftNanos;
+      var unused = core.after(leftNanos, this::loseIfOverdue);
+    }
+  }
+
+  /** Returns how long the key may be trusted without a verification. */
+  long leftNanos() {
+    Long by = verifyByNanos;
+    return by == null ? Long.MAX_VALUE : Math.max(0, by - core.clock().nanoTime());
+  }
+
+  /** Reports the loss if the key was not verified in time, so that it stays lost. */
+  void loseIfOverdue() {
+    if (!isClosed && leftNanos() == 0) {
+      gone();
+    }
+  }
+
+  void close() {
+    isClosed = true;
+    ticket.forget();
+    core.histories().removeListener(historyListener);
+  }
+}

@@ -1,0 +1,36 @@
+package io.leasehold.client.internal.lock;
+
+import io.leasehold.client.internal.ClientContext;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supplies the leases of an {@link Acquisition}.
+ *
+ * @param ttl null unless each key gets a lease of its own, which ends with it
+ * @param next returns a direct future; that of a shared lease may be cancelled
+ * @param survivesLoss whether the acquisition starts over when its key or lease is lost
+ */
+public record LeaseSource(
+    @Nullable Duration ttl, Supplier<CompletableFuture<OwnedLease>> next, boolean survivesLoss) {
+
+  /** Returns the source for a caller that depends on one lease. */
+  public static LeaseSource only(OwnedLease lease) {
+    return new LeaseSource(null, () -> CompletableFuture.completedFuture(lease), false);
+  }
+
+  /** Returns the source for a caller that takes whichever lease its session has. */
+  public static LeaseSource any(Supplier<CompletableFuture<OwnedLease>> next) {
+    return new LeaseSource(null, next, true);
+  }
+
+  public static LeaseSource own(ClientContext core, Duration ttl) {
+    OwnedLease.requireTtl(ttl);
+    return new LeaseSource(
+        ttl,
+        () -> core.leases().granted(ttl).thenApply(lease -> OwnedLease.ofOneLock(core, lease)),
+        true);
+  }
+}

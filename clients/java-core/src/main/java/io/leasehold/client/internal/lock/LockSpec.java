@@ -1,0 +1,26 @@
+package io.leasehold.client.internal.lock;
+
+import io.leasehold.client.Bytes;
+import io.leasehold.client.internal.ClientContext;
+
+/**
+ * Describes the lock, permit or leadership that a caller wants.
+ *
+ * @param number tells the keys of one lease apart; 0 where it has only one
+ * @param afterMillis how long a key with a priority waits before that counts; 0 for the default
+ */
+public record LockSpec(WaitQueue queue, long number, Bytes value, int priority, long afterMillis) {
+  /** Describes a key whose value has the time and the client's name; none if it has no name. */
+  public static LockSpec of(ClientContext core, WaitQueue queue, long number) {
+    Bytes value =
+        core.name().isEmpty()
+            ? Bytes.empty()
+            : Bytes.of(core.wallClock().now() + " " + core.name());
+    return new LockSpec(queue, number, value, 0, 0);
+  }
+
+  /** Returns whether {@link #of} may have made a value. */
+  static boolean isOwnValue(ClientContext core, Bytes value) {
+    return core.name().isEmpty() ? value.size() == 0 : value.text().endsWith("Z " + core.name());
+  }
+}

@@ -1,0 +1,95 @@
+package io.leasehold.client.internal.lock;
+
+import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.Waits;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Waits for an {@link Acquisition}, with or without a thread, and stops it at its timeout. */
+public final class PendingLock {
+  /**
+   * How long a caller without the lock waits for the removal of its key, which others then do not
+   * meet.
+   */
+  private static final Duration REMOVAL_MAX = Duration.ofMillis(250);
+
+  private final ClientContext core;
+  private final WaitTimeout timeout;
+  private final CompletableFuture<Optional<HeldKey>> result;
+  private final CompletableFuture<Void> undone;
+  private final Runnable stop;
+
+  PendingLock(
+      ClientContext core,
+      WaitTimeout timeout,
+      CompletableFuture<Optional<HeldKey>> result,
+      CompletableFuture<Void> undone,
+      Runnable stop) {
+    this.core = core;
+    this.timeout = timeout;
+    this.result = result;
+    this.undone = undone;
+    this.stop = stop;
+  }
+
+  /** Ends the wait. A lock that was granted before is still the result. */
+  public void stop() {
+    stop.run();
+  }
+
+  /** Returns the result as a direct future; empty if the wait has ended without the lock. */
+  public CompletableFuture<Optional<HeldKey>> future() {
+    if (timeout.kind == WaitTimeout.Kind.TIMED) {
+      var unused = core.within(timeout.leftNanos(), result).thenRun(stop);
+    }
+    return result
+        .handle((held, failure) -> core.within(REMOVAL_MAX.toNanos(), undone))
+        .thenCompose(removal -> removal)
+        .thenCompose(isRemoved -> result);
+  }
+
+  /** Blocks until the lock is held or the wait has ended. */
+  public Optional<HeldKey> await() throws InterruptedException {
+    try {
+      return timeout.kind == WaitTimeout.Kind.TIMED
+          ? result.get(timeout.leftNanos(), TimeUnit.NANOSECONDS)
+          : result.get();
+    } catch (TimeoutException | ExecutionException e) {
+      stop();
+      return join();
+    } catch (InterruptedException e) {
+      stop();
+      var unused = result.thenAccept(held -> held.ifPresent(HeldKey::releaseInBackground));
+      throw e;
+    } finally {
+      awaitRemoval();
+    }
+  }
+
+  /** As {@link #await}, for a wait that is not timed. Preserves the interrupt flag. */
+  public Optional<HeldKey> awaitUninterruptibly() {
+    try {
+      return join();
+    } finally {
+      awaitRemoval();
+    }
+  }
+
+  private Optional<HeldKey> join() {
+    try {
+      return result.join();
+    } catch (CompletionException e) {
+      throw CallFutures.forCaller(e);
+    }
+  }
+
+  private void awaitRemoval() {
+    boolean unused = Waits.await(undone, REMOVAL_MAX);
+  }
+}

@@ -1,0 +1,155 @@
+package io.leasehold.client.internal.lock;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.client.Bytes;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.retry.FailureLog;
+import io.leasehold.client.internal.retry.Retry;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Gives each key of a session's lease to one {@link QueueEntry} at a time, and deletes stray keys.
+ * Any thread.
+ *
+ * <p>A restore or a late request can bring back a key that was released. It would block its queue
+ * for as long as the session lives, and its place and token must not be used again.
+ */
+public final class QueueKeys {
+  /** Beyond this many names, the form of a key and its value alone identify a queue entry. */
+  public static final int PREFIXES_MAX = 1024;
+
+  private static final long LATE_SWEEP_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** Covers far more time than a member holds a request. */
+  private static final int LATE_SWEEPS = 6;
+
+  final FailureLog removals = new FailureLog("to release a lock");
+
+  private final ClientContext core;
+  private final OwnedLease lease;
+  private final FailureLog sweeps;
+
+  @GuardedBy("this")
+  private final Map<Bytes, QueueEntry> claims = new HashMap<>();
+
+  /** The queues that the session has joined. They tell its entries from its user's own keys. */
+  @GuardedBy("this")
+  private final Set<Bytes> prefixes = new HashSet<>();
+
+  /** The last history in which all stray keys were found. */
+  private volatile long sweptHistory;
+
+  /** The sweeps that are still to come; a timer or a sweep is under way unless this is 0. */
+  private final AtomicInteger lateSweeps = new AtomicInteger();
+
+  QueueKeys(ClientContext core, OwnedLease lease) {
+    this.core = core;
+    this.lease = lease;
+    sweeps = new FailureLog("to find the locks that a restore or a late request has brought back");
+    sweptHistory = core.histories().moves();
+  }
+
+  /**
+   * Gives an entry its key. Completes when no earlier use of that key is left in the cluster, and
+   * fails with an attempt to remove one.
+   */
+  CompletableFuture<?> claim(WaitQueue queue, QueueEntry entry, long history) {
+    QueueEntry former;
+    synchronized (this) {
+      if (entry.isLeaving()) {
+        return CompletableFuture.completedFuture(null);
+      }
+      if (prefixes.size() < PREFIXES_MAX) {
+        prefixes.add(queue.own());
+      }
+      former = claims.putIfAbsent(entry.key, entry);
+      if (former == null && sweptHistory == history) {
+        return CompletableFuture.completedFuture(null);
+      }
+    }
+    return former == null
+        ? entry.deleteStray()
+        : former.whenRemoved().thenCompose(removed -> claim(queue, entry, history));
+  }
+
+  /** Frees the key of an entry, unless a stray key may have its name. */
+  synchronized boolean unclaim(QueueEntry entry) {
+    if (entry.mayHaveStray && !lease.isLost()) {
+      return false;
+    }
+    claims.remove(entry.key, entry);
+    return true;
+  }
+
+  /** Deletes the keys that late requests may create, once they are not in use. */
+  void sweepLater() {
+    if (lateSweeps.getAndSet(LATE_SWEEPS) == 0) {
+      planLateSweep();
+    }
+  }
+
+  private void planLateSweep() {
+    Runnable done =
+        () -> {
+          if (lateSweeps.decrementAndGet() > 0) {
+            planLateSweep();
+          }
+        };
+    var unused = core.after(LATE_SWEEP_NANOS, () -> sweep(new Retry(core, sweeps), done));
+  }
+
+  /**
+   * Deletes the entries that are attached to the lease in a new history, once they are not in use.
+   */
+  void sweep() {
+    sweep(new Retry(core, sweeps), () -> {});
+  }
+
+  private void sweep(Retry retry, Runnable done) {
+    long history = core.histories().moves();
+    if (lease.isLost()) {
+      return;
+    }
+    Set<Bytes> joined;
+    synchronized (this) {
+      joined = Set.copyOf(prefixes);
+    }
+    CompletableFuture<List<Bytes>> attached =
+        joined.isEmpty()
+            ? CompletableFuture.completedFuture(List.of())
+            : core.attachedKeys(lease.id());
+    var unused =
+        attached.whenComplete(
+            (keys, failure) -> {
+              if (failure != null) {
+                retry.failed(failure, () -> sweep(retry, done));
+                return;
+              }
+              retry.succeeded();
+              for (Bytes key : keys) {
+                WaitQueue.prefixOf(key, lease.id())
+                    .map(joined::contains)
+                    .filter(isJoined -> isJoined || joined.size() == PREFIXES_MAX)
+                    .ifPresent(isJoined -> sweep(key, isJoined));
+              }
+              sweptHistory = Math.max(sweptHistory, history);
+              done.run();
+            });
+  }
+
+  private void sweep(Bytes key, boolean isCertainlyEntry) {
+    QueueEntry stray = new QueueEntry(core, key, lease.id(), false, lease);
+    stray.needsOwnValue = !isCertainlyEntry;
+    synchronized (this) {
+      claims.computeIfAbsent(key, unclaimed -> stray).mayHaveStray = true;
+    }
+    var unused = stray.remove();
+  }
+}

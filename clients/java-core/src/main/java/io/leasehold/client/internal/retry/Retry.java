@@ -1,0 +1,81 @@
+package io.leasehold.client.internal.retry;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LeaseNotFoundException;
+import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.time.Backoff;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** Repeats one background task after any failure, with {@link Backoff#TASK}. Any thread. */
+public final class Retry {
+  private final ClientContext core;
+  private final FailureLog log;
+
+  @GuardedBy("this")
+  private int failures;
+
+  @GuardedBy("this")
+  private boolean isClosed;
+
+  @GuardedBy("this")
+  private @Nullable Future<?> timer;
+
+  /** {@code what} completes the words "the cluster refuses". */
+  public Retry(ClientContext core, String what) {
+    this(core, new FailureLog(what));
+  }
+
+  /** Creates one of many tasks that share a warning. */
+  public Retry(ClientContext core, FailureLog log) {
+    this.core = core;
+    this.log = log;
+  }
+
+  /** Logs a failure, and runs the next attempt on the owner thread, in place of a planned one. */
+  public synchronized void failed(Throwable failure, Runnable attempt) {
+    warn(failure);
+    later(attempt);
+  }
+
+  /** Logs a failure. A lease that is gone has a warning of its own. */
+  public synchronized void warn(Throwable failure) {
+    Throwable cause = CallFutures.unwrapped(failure);
+    boolean isLeaseGone =
+        cause instanceof LeaseNotFoundException || cause instanceof LeaseLostException;
+    if (!isClosed && !core.isClosed() && !isLeaseGone) {
+      log.failed(this, cause);
+    }
+  }
+
+  /** As {@link #failed}, without a warning. */
+  public synchronized void later(Runnable attempt) {
+    cancel();
+    if (!isClosed) {
+      timer = core.after(Backoff.TASK.pauseNanos(failures++, core.jitter()), attempt);
+    }
+  }
+
+  public synchronized void succeeded() {
+    if (failures > 0) {
+      failures = 0;
+      log.succeeded(this);
+    }
+  }
+
+  /** Cancels the next attempt, and ignores later failures. */
+  public synchronized void close() {
+    isClosed = true;
+    cancel();
+    log.forget(this);
+  }
+
+  @GuardedBy("this")
+  private void cancel() {
+    if (timer != null) {
+      timer.cancel(false);
+    }
+  }
+}

@@ -1,0 +1,277 @@
+package io.leasehold.client;
+
+import static io.leasehold.client.DistributedLockTest.assertLost;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.client.ElectionEvent.Deposed;
+import io.leasehold.client.ElectionEvent.Elected;
+import io.leasehold.client.SimulatedCluster.Way;
+import io.leasehold.client.sim.Request;
+import io.leasehold.client.sim.Request.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.event.Level;
+
+/** Tests held keys that are deleted while their leases stay alive. */
+@Timeout(60)
+@ParameterizedClass
+@EnumSource(Way.class)
+@SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
+final class HeldKeyTest {
+  private static final Duration TTL = Duration.ofSeconds(60);
+
+  /** Far less than the time between two renewals. */
+  private static final Duration SOON = Duration.ofMillis(200);
+
+  @AutoClose private final SimulatedCluster cluster;
+  private final Session session;
+
+  HeldKeyTest(Way way) {
+    cluster = new SimulatedCluster(way);
+    session = session();
+  }
+
+  private Session session() {
+    return Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+  }
+
+  private void delete(DistributedLock lock) {
+    cluster.member.delete(lock.key().orElseThrow().text());
+  }
+
+  @Test
+  void aLockWhoseKeyIsDeletedIsNotHeldAnyMore() {
+    DistributedLock lock = session.lock("l");
+    lock.lock();
+    cluster.pass(SOON);
+    assertThat(lock.isHeld()).isTrue();
+    delete(lock);
+    cluster.settle();
+    assertThat(lock.isHeld()).isFalse();
+    assertThat(lock.remaining()).isZero();
+    assertLost(LossReason.REVOKED, lock::tryLock);
+    lock.unlock();
+    lock.lock();
+    assertThat(lock.isHeld()).isTrue();
+  }
+
+  @Test
+  void aDeletionBeforeTheKeyIsWatchedIsNoticed() {
+    DistributedLock lock = session.lock("l");
+    lock.lock();
+    delete(lock);
+    cluster.pass(SOON);
+    assertThat(lock.isHeld()).isFalse();
+  }
+
+  @Test
+  void aRevokeIsNoticedBeforeTheNextRenewal() {
+    DistributedLock lock = session.lock("l");
+    lock.lock();
+    cluster.member.endLease(session.leaseId());
+    cluster.pass(SOON);
+    assertThat(lock.isHeld()).isFalse();
+  }
+
+  @Test
+  void workIsInterruptedWhenTheKeyIsDeleted() throws Exception {
+    DistributedLock lock = session.lock("l");
+    CountDownLatch begun = new CountDownLatch(1);
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(() -> lock.runWhileHeld(() -> BackgroundCall.beginAndBlock(begun)));
+    begun.await();
+    cluster.member.delete(cluster.queue("l/").get(0).key().text());
+    cluster.pass(SOON);
+    assertThat(working.failure(LeaseLostException.class).reason()).isEqualTo(LossReason.REVOKED);
+  }
+
+  @Test
+  void aDeletionThatWasCompactedAwayIsNoticed() {
+    DistributedLock lock = session.lock("l");
+    DistributedLock other = session.lock("other");
+    lock.lock();
+    other.lock();
+    cluster.pass(SOON);
+    cluster.member.suspend(true);
+    delete(lock);
+    cluster.member.put("elsewhere", "x");
+    cluster.member.compact();
+    cluster.member.suspend(false);
+    cluster.settle();
+    assertThat(lock.isHeld()).isFalse();
+    assertThat(other.isHeld()).isTrue();
+  }
+
+  @Test
+  void overwritingTheLockKeyDoesNotLoseTheLock() {
+    DistributedLock lock = session.lock("l");
+    lock.lock();
+    cluster.pass(SOON);
+    cluster.member.put(lock.key().orElseThrow().text(), "x");
+    cluster.settle();
+    assertThat(lock.isHeld()).isTrue();
+  }
+
+  @Test
+  void holderCanBeFoundAndItsLockBroken() throws Exception {
+    assertThat(LockHolders.find(cluster.core, "l")).isEmpty();
+    assertThat(LockHolders.breakLock(cluster.core, "l")).isFalse();
+    session.lock("l/inner").lock();
+    DistributedLock lock = session.lock("l");
+    lock.lock();
+    DistributedLock next = session().lock("l");
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(next::lockInterruptibly);
+    LockHolder holder = LockHolders.find(cluster.core, "l").orElseThrow();
+    assertThat(holder.name()).isEqualTo("simulated");
+    assertThat(holder.since()).isPresent();
+    assertThat(holder.fencingToken()).isEqualTo(lock.fencingToken());
+    assertThat(holder.leaseId()).isEqualTo(session.leaseId());
+    assertThat(LockHolders.breakLock(cluster.core, "l")).isTrue();
+    assertThat(waiting.get()).isTrue();
+    cluster.pass(SOON);
+    assertThat(lock.isHeld()).isFalse();
+    assertThat(next.isHeldInSession()).isTrue();
+  }
+
+  @Test
+  void valueOfAForeignHolderIsUsedAsItsName() {
+    cluster.member.put("l/1", "anything at all");
+    LockHolder holder = LockHolders.find(cluster.core, "l").orElseThrow();
+    assertThat(holder.name()).isEqualTo("anything at all");
+    assertThat(holder.since()).isEmpty();
+  }
+
+  @Test
+  void aPermitWhoseKeyIsDeletedIsNotHeldAnyMore() throws Exception {
+    Hold permit = session.semaphore("s", 1).acquire();
+    cluster.member.delete(permit.key().text());
+    cluster.pass(SOON);
+    assertThat(permit.isHeld()).isFalse();
+    assertThat(permit.remaining()).isZero();
+  }
+
+  @Test
+  void workThatReleasesItsOwnPermitIsNotInterrupted() throws Exception {
+    Hold permit = session.semaphore("s", 1).acquire();
+    boolean wasInterrupted =
+        permit.runWhileHeld(
+            () -> {
+              permit.close();
+              return Thread.currentThread().isInterrupted();
+            });
+    assertThat(wasInterrupted).isFalse();
+    assertThat(cluster.queue("s/")).isEmpty();
+  }
+
+  /** The next holder would begin beside it otherwise. */
+  @Test
+  void aPermitReleasedByAnotherThreadIsFreeOnceItsWorkHasStopped() throws Exception {
+    Hold permit = session.semaphore("s", 1).acquire();
+    CountDownLatch begun = new CountDownLatch(1);
+    CountDownLatch deleted = new CountDownLatch(1);
+    AtomicBoolean hasStopped = new AtomicBoolean();
+    AtomicBoolean hadStopped = new AtomicBoolean();
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
+            () ->
+                permit.runWhileHeld(
+                    () -> {
+                      begun.countDown();
+                      try {
+                        new CountDownLatch(1).await();
+                      } catch (InterruptedException e) {
+                        // Long enough for a deletion that does not wait.
+                        boolean unused = BackgroundCall.await(deleted, Duration.ofMillis(300));
+                      }
+                      hasStopped.set(true);
+                      return true;
+                    }));
+    begun.await();
+    cluster.before(
+        Kind.COMMIT,
+        () -> {
+          hadStopped.set(hasStopped.get());
+          deleted.countDown();
+        });
+    assertThat(permit.release()).isTrue();
+    assertThat(hadStopped).isTrue();
+    assertThat(cluster.queue("s/")).isEmpty();
+    assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("was released");
+  }
+
+  @Test
+  void stuckWorkDelaysThePermitReleaseByAtMostOneTtl() throws Exception {
+    Hold permit = session.semaphore("s", 1).acquire();
+    CountDownLatch begun = new CountDownLatch(1);
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
+            () ->
+                permit.runWhileHeld(
+                    () -> {
+                      begun.countDown();
+                      // An interrupt does not end this.
+                      return end.join();
+                    }));
+    begun.await();
+    BackgroundCall<Boolean> closing = BackgroundCall.run(permit::close);
+    cluster.awaitThat("it is given back", () -> !permit.isHeld());
+    while (!closing.isDone()) {
+      cluster.pass(Duration.ofSeconds(1));
+    }
+    assertThat(cluster.queue("s/")).isEmpty();
+    assertThat(end.complete(true)).isTrue();
+    assertThat(working.failure(LeaseLostException.class)).isNotNull();
+  }
+
+  @Test
+  void leaderWhoseKeyIsDeletedIsDeposedAndCampaignsAgain() {
+    List<ElectionEvent> heard = new CopyOnWriteArrayList<>();
+    LeaderElection leader =
+        LeaderElection.start(cluster.core, "e", Bytes.of("me"), TTL, Priority.NONE, heard::add);
+    cluster.awaitThat("it leads", leader::isLeader);
+    long token = leader.fencingToken();
+    cluster.member.delete(cluster.queue("e/").get(0).key().text());
+    cluster.pass(SOON);
+    cluster.awaitThat("it leads again", () -> heard.size() == 3);
+    assertThat(heard.get(1)).isInstanceOf(Deposed.class);
+    assertThat(heard.get(2)).isInstanceOf(Elected.class);
+    assertThat(leader.fencingToken()).isGreaterThan(token);
+    leader.close();
+  }
+
+  @Test
+  void holdsThatCannotBeFollowedWarnOnceAndArePolledUntilTheyCan() throws Exception {
+    List<Hold> holds = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      holds.add(session.semaphore("s" + i, 1).acquire());
+    }
+    cluster.always(Kind.WATCH, Request::refuse);
+    cluster.network.breakStreams();
+    cluster.pass(Duration.ofSeconds(10));
+    cluster.member.delete(holds.get(17).key().text());
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(holds).filteredOn(hold -> !hold.isHeld()).containsExactly(holds.get(17));
+    assertThat(cluster.asked(Kind.WATCH)).isLessThan(60);
+    assertThat(RecordedLogs.lines(Level.WARN, "to follow held locks")).hasSize(1);
+
+    cluster.script(Kind.WATCH).clear();
+    cluster.pass(Duration.ofSeconds(5));
+    int reads = cluster.asked(Kind.READ);
+    cluster.pass(TTL);
+    assertThat(cluster.asked(Kind.READ)).isEqualTo(reads);
+    cluster.member.delete(holds.get(3).key().text());
+    cluster.settle();
+    assertThat(holds.get(3).isHeld()).isFalse();
+  }
+}

@@ -1,0 +1,205 @@
+package io.leasehold.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.client.sim.Request.Kind;
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.event.Level;
+
+/** Tests against a fake cluster that a registration always restores its key. */
+@Timeout(60)
+final class RegistrationTest {
+  private static final Duration TTL = Duration.ofSeconds(6);
+  private static final String KEY = "services/web/1";
+
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
+
+  private Registration register() {
+    return new ServiceRegistry(cluster.core, Bytes.of("services/"))
+        .register(new ServiceInstance("web", "1", "a"), TTL);
+  }
+
+  private long leaseOfKey() {
+    return cluster.entry(KEY).orElseThrow().leaseId();
+  }
+
+  private void assertRegistered(Registration registration) {
+    cluster.settle();
+    assertThat(registration.isRegistered()).isTrue();
+    assertThat(registration.lossReason()).isEmpty();
+    assertThat(cluster.hasLease(leaseOfKey())).isTrue();
+  }
+
+  @Test
+  void aKeyDeletedByAnotherClientIsWrittenAgain() {
+    Registration registration = register();
+    assertRegistered(registration);
+    cluster.member.delete(KEY);
+    assertRegistered(registration);
+    registration.close();
+    assertThat(cluster.entry(KEY)).isEmpty();
+    assertThat(registration.isRegistered()).isFalse();
+  }
+
+  @Test
+  void aKeyThatIsDeletedBeforeItIsWatchedIsWrittenAgain() {
+    cluster.after(Kind.COMMIT, () -> cluster.member.delete(KEY));
+    assertRegistered(register());
+  }
+
+  @Test
+  void aKeyWhoseDeletionWasCompactedAwayIsWrittenAgain() {
+    Registration registration = register();
+    cluster.member.suspend(true);
+    cluster.member.delete(KEY);
+    cluster.member.put("elsewhere", "x");
+    cluster.member.compact();
+    cluster.member.suspend(false);
+    assertRegistered(registration);
+  }
+
+  @Test
+  void aKeyTakenByAnotherClientIsLeftAloneUntilThatClientIsGone() {
+    Registration first = register();
+    Registration second = register();
+    cluster.settle();
+    assertThat(first.isRegistered()).isFalse();
+    assertRegistered(second);
+    second.close();
+    assertRegistered(first);
+  }
+
+  @Test
+  void aRegistrationIsRecreatedWhenItsLeaseEnds() {
+    Registration registration = register();
+    long before = leaseOfKey();
+    cluster.member.endLease(before);
+    cluster.pass(TTL);
+    assertRegistered(registration);
+    assertThat(leaseOfKey()).isNotEqualTo(before);
+  }
+
+  @Test
+  void leaseThatEndsDuringRegistrationIsReplaced() {
+    cluster.after(
+        Kind.COMMIT,
+        () -> {
+          cluster.member.endLease(leaseOfKey());
+          cluster.pass(TTL);
+        });
+    assertRegistered(register());
+  }
+
+  @Test
+  void registrationIsRestoredAfterAnOutage() {
+    Registration registration = register();
+    cluster.fallSilent();
+    cluster.pass(Duration.ofMinutes(1));
+    assertThat(registration.isRegistered()).isFalse();
+    assertThat(cluster.entry(KEY)).isEmpty();
+    cluster.speak();
+    cluster.pass(Duration.ofSeconds(1));
+    assertRegistered(registration);
+  }
+
+  @Test
+  void aWriteThatFailsIsRepeated() {
+    Registration registration = register();
+    cluster.loseAnswer(Kind.COMMIT);
+    cluster.refuse(Kind.COMMIT);
+    cluster.member.delete(KEY);
+    cluster.settle();
+    assertThat(registration.isRegistered()).isFalse();
+    cluster.pass(Duration.ofSeconds(1));
+    assertRegistered(registration);
+  }
+
+  @Test
+  void aRegistrationThatFailsAtOnceLeavesNoLease() {
+    cluster.loseAnswer(Kind.COMMIT);
+    cluster.refuse(Kind.COMMIT);
+    assertThatThrownBy(this::register).isInstanceOf(OutcomeUnknownException.class);
+    assertThat(cluster.entry(KEY)).isEmpty();
+  }
+
+  private String valueOfKey() {
+    return cluster.entry(KEY).orElseThrow().value().text();
+  }
+
+  @Test
+  void updatedValueIsRestoredAfterTheKeyIsDeleted() {
+    Registration registration = register();
+    registration.update("b");
+    assertThat(valueOfKey()).isEqualTo("b");
+    cluster.member.delete(KEY);
+    assertRegistered(registration);
+    assertThat(valueOfKey()).isEqualTo("b");
+  }
+
+  @Test
+  void theLastOfManyValuesIsWrittenLast() {
+    Registration registration = register();
+    cluster.fallSilent();
+    registration.update("b");
+    registration.update("c");
+    registration.update("d");
+    cluster.speak();
+    assertRegistered(registration);
+    assertThat(valueOfKey()).isEqualTo("d");
+  }
+
+  @Test
+  void updateDoesNotOverwriteAnotherClientsRegistration() {
+    Registration first = register();
+    Registration second = register();
+    cluster.settle();
+    first.update("b");
+    assertThat(valueOfKey()).isEqualTo("a");
+    second.close();
+    assertRegistered(first);
+    assertThat(valueOfKey()).isEqualTo("b");
+  }
+
+  @Test
+  void aRegistrationMayBeginBeforeTheCluster() {
+    cluster.fallSilent();
+    Registration registration =
+        new ServiceRegistry(cluster.core, Bytes.of("services/"))
+            .registerSoon(new ServiceInstance("web", "1", "a"), TTL);
+    assertThat(registration.isRegistered()).isFalse();
+    registration.update("b");
+    cluster.speak();
+    assertRegistered(registration);
+    assertThat(valueOfKey()).isEqualTo("b");
+    cluster.member.delete(KEY);
+    assertRegistered(registration);
+    registration.close();
+    assertThat(cluster.entry(KEY)).isEmpty();
+  }
+
+  @Test
+  void rejectedRegistrationLogsOneWarning() {
+    cluster.refuse(Kind.COMMIT);
+    cluster.refuse(Kind.COMMIT);
+    Registration registration =
+        Registration.startSoon(cluster.core, Bytes.of("refused"), Bytes.of("a"), TTL);
+    cluster.pass(Duration.ofSeconds(2));
+    assertThat(registration.isRegistered()).isTrue();
+    assertThat(RecordedLogs.lines(Level.WARN, "to write refused")).hasSize(1);
+    assertThat(RecordedLogs.lines(Level.INFO, "to write refused")).hasSize(1);
+  }
+
+  @Test
+  void aClosedRegistrationDoesNotComeBack() {
+    Registration registration = register();
+    registration.close();
+    cluster.member.put(KEY, "somebody else's");
+    cluster.member.delete(KEY);
+    cluster.pass(Duration.ofMinutes(1));
+    assertThat(cluster.entry(KEY)).isEmpty();
+  }
+}

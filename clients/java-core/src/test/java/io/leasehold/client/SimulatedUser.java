@@ -1,0 +1,173 @@
+package io.leasehold.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.client.internal.cluster.ClientCore;
+import io.leasehold.client.internal.lock.Acquisition;
+import io.leasehold.client.internal.lock.HeldKey;
+import io.leasehold.client.internal.lock.LeaseSource;
+import io.leasehold.client.internal.lock.LockSpec;
+import io.leasehold.client.internal.lock.WaitQueue;
+import io.leasehold.client.internal.lock.WaitQueue.Mode;
+import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.sim.RandomFaults;
+import io.leasehold.client.sim.Request;
+import io.leasehold.client.sim.SimulatedMember;
+import io.leasehold.client.sim.SimulatedNetwork;
+import io.leasehold.client.sim.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Uses one client of a {@link ClientSimulationTest} at random, and checks what that client alone
+ * can see.
+ */
+final class SimulatedUser {
+  static final List<WaitQueue> QUEUES =
+      List.of(
+          WaitQueue.of("q/a"),
+          WaitQueue.of("q/a/nested"),
+          WaitQueue.of("q/rw", Mode.READ, 1),
+          WaitQueue.of("q/rw", Mode.WRITE, 1),
+          WaitQueue.of("q/s", Mode.PERMIT, 2));
+  static final WaitQueue ELECTION = WaitQueue.of("e", Mode.CANDIDATE, 1);
+
+  final RandomFaults faults;
+  final SimulatedNetwork network;
+  final ClientCore core;
+  final Session session;
+  final LeaderElection election;
+  final Registration registration;
+  final KeyCache cache;
+  final List<Use> uses = new ArrayList<>();
+
+  /** The queues in which this user waits or holds. */
+  final Set<WaitQueue> busy = new HashSet<>();
+
+  int acquired;
+
+  private final Random random;
+  private final VirtualTime time;
+
+  /** Until the user has started, responses come at once, since the start of a cache blocks. */
+  private boolean hasStarted;
+
+  /** Holds what the checks know of one hold. */
+  static final class Use {
+    final WaitQueue queue;
+    final Hold hold;
+    final CompletableFuture<LossReason> lost;
+
+    /** When its key last held the lock in the cluster. */
+    long seenNanos;
+
+    Use(WaitQueue queue, Hold hold, long nowNanos) {
+      this.queue = queue;
+      this.hold = hold;
+      lost = hold.lost();
+      seenNanos = nowNanos;
+    }
+  }
+
+  SimulatedUser(int number, Random random, VirtualTime time, SimulatedMember member) {
+    this.random = random;
+    this.time = time;
+    faults = new RandomFaults(random, time);
+    network =
+        new SimulatedNetwork(
+            time,
+            member,
+            task -> (hasStarted ? time : (Executor) Runnable::run).execute(task),
+            request -> (hasStarted ? faults : (Consumer<Request>) Request::serve).accept(request));
+    network.hasLockService = random.nextInt(4) > 0;
+    core =
+        network.client(
+            new SimulatedNetwork.Threads(time, time, time, time),
+            random::nextDouble,
+            () -> random.nextLong(1L << 32, Long.MAX_VALUE));
+    cache = KeyCache.start(core, Bytes.of("r/"), entries -> {});
+    hasStarted = true;
+    session = Session.start(core, ttl());
+    registration = Registration.startSoon(core, Bytes.of("r/" + number), Bytes.of("up"), ttl());
+    election =
+        new LeaderElection(
+            core, new LockSpec(ELECTION, 0, Bytes.of("me"), 0, 0), ttl(), this::heard, time);
+  }
+
+  private Duration ttl() {
+    return Duration.ofSeconds(List.of(2, 5, 5, 60).get(random.nextInt(4)));
+  }
+
+  private void heard(ElectionEvent event) {
+    if (event instanceof ElectionEvent.Elected) {
+      election.leadership().ifPresent(hold -> uses.add(new Use(ELECTION, hold, time.nanoTime())));
+    }
+  }
+
+  /** Asks for a lock in one of the ways that the public types do, and releases it later. */
+  void acquire() {
+    WaitQueue queue = QUEUES.get(random.nextInt(QUEUES.size()));
+    if (session.lease().isEmpty() || !busy.add(queue)) {
+      return;
+    }
+    boolean isExclusive = queue.mode() == Mode.EXCLUSIVE;
+    LeaseSource leases =
+        List.of(session.currentLease(), session.anyLease(), LeaseSource.own(core, ttl()))
+            .get(random.nextInt(isExclusive ? 3 : 2));
+    Duration wait = Duration.ofSeconds(List.of(0, 1, 30).get(random.nextInt(3)));
+    long endNanos = time.nanoTime() + wait.toNanos();
+    var result =
+        Acquisition.start(
+                core,
+                LockSpec.of(core, queue, isExclusive ? 0 : session.nextHold()),
+                leases,
+                WaitTimeout.of(core.clock(), wait))
+            .future();
+    if (!wait.isZero()) {
+      time.after(
+          wait.plusSeconds(1).toNanos(),
+          () -> assertThat(result).as("a wait ends on time").isDone());
+    }
+    // A task of its own, since a future would swallow a failed assertion.
+    var unused =
+        result.whenComplete(
+            (key, failure) ->
+                time.execute(
+                    () -> {
+                      if (failure == null && key.isPresent()) {
+                        hold(queue, key.get());
+                        return;
+                      }
+                      busy.remove(queue);
+                      Throwable cause = failure == null ? null : failure.getCause();
+                      if (cause == null) {
+                        assertThat(time.nanoTime())
+                            .as("no wait ends early")
+                            .isGreaterThanOrEqualTo(endNanos);
+                      } else if (leases.survivesLoss() || !(cause instanceof LeaseLostException)) {
+                        assertThat(cause)
+                            .as("no wait ends early")
+                            .hasMessage("leasehold: a limit is reached");
+                      }
+                    }));
+  }
+
+  private void hold(WaitQueue queue, HeldKey key) {
+    acquired++;
+    uses.add(new Use(queue, Hold.of(key, key::release), time.nanoTime()));
+    long mostNanos = Duration.ofSeconds(random.nextInt(4) == 0 ? 30 : 1).toNanos();
+    time.after(
+        random.nextLong(mostNanos),
+        () -> {
+          key.releaseInBackground();
+          busy.remove(queue);
+        });
+  }
+}

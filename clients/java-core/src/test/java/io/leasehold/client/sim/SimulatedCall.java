@@ -1,0 +1,118 @@
+package io.leasehold.client.sim;
+
+import com.google.protobuf.Message;
+import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.leasehold.client.internal.lock.LockProtocol.Listener;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * Carries one gRPC call between the client and a {@link SimulatedNetwork}, in order. Any thread.
+ */
+public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements SimulatedMember.Peer {
+  final MethodDescriptor<Q, A> method;
+  private final SimulatedNetwork network;
+  private final CallOptions options;
+  private final Queue<A> unread = new ArrayDeque<>();
+  private Listener<A> listener;
+  private long wanted;
+  private volatile boolean isOpen;
+
+  /** Responses are held back until this instant. */
+  private volatile long stalledNanos;
+
+  SimulatedCall(SimulatedNetwork network, MethodDescriptor<Q, A> method, CallOptions options) {
+    this.network = network;
+    this.method = method;
+    this.options = options;
+  }
+
+  static SimulatedCall<?, ?> closed() {
+    return new SimulatedCall<>(null, null, null);
+  }
+
+  @Override
+  public void start(Listener<A> responses, Metadata headers) {
+    listener = responses;
+    isOpen = true;
+    options
+        .getStreamTracerFactories()
+        .forEach(
+            factory ->
+                factory
+                    .newClientStreamTracer(null, headers)
+                    .streamCreated(Attributes.EMPTY, headers));
+    Long timeout = options.getOption(SimulatedNetwork.TIMEOUT);
+    if (timeout != null) {
+      network.time.after(timeout, () -> end(Status.DEADLINE_EXCEEDED));
+    }
+    network.opened(this);
+  }
+
+  @Override
+  public void sendMessage(Q message) {
+    network.sent(this, (Message) message);
+  }
+
+  @Override
+  @SuppressWarnings("unchecked")
+  public void send(Message response) {
+    if (isOpen) {
+      network.execute(
+          () -> {
+            unread.add((A) response);
+            deliver();
+          });
+    }
+  }
+
+  @Override
+  public void request(int count) {
+    network.execute(
+        () -> {
+          wanted += count;
+          deliver();
+        });
+  }
+
+  /** Delays the responses. */
+  public void stall(long nanos) {
+    stalledNanos = Math.max(stalledNanos, network.time.nanoTime() + nanos);
+    network.time.after(nanos, () -> request(0));
+  }
+
+  private void deliver() {
+    while (isOpen && wanted > 0 && !unread.isEmpty() && network.time.nanoTime() >= stalledNanos) {
+      wanted--;
+      listener.onMessage(unread.remove());
+      if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+        end(Status.OK);
+      }
+    }
+  }
+
+  public void end(Status status) {
+    if (network != null && network.calls.remove(this)) {
+      isOpen = false;
+      network.execute(() -> listener.onClose(status, new Metadata()));
+    }
+  }
+
+  @Override
+  public boolean isOpen() {
+    return isOpen;
+  }
+
+  @Override
+  public void cancel(String message, Throwable cause) {
+    end(Status.CANCELLED);
+  }
+
+  @Override
+  public void halfClose() {}
+}

@@ -1,0 +1,204 @@
+package io.leasehold.client.sim;
+
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientCore;
+import io.leasehold.client.internal.grpc.Network;
+import io.leasehold.client.internal.grpc.Platform;
+import io.leasehold.client.internal.keepalive.DeadlineRule;
+import io.leasehold.client.internal.time.JitterSource;
+import io.leasehold.tls.net.HostResolver;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Connects one real client to a {@link SimulatedMember}, and passes each request to a test. */
+public final class SimulatedNetwork extends ManagedChannel implements Network {
+  public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  static final CallOptions.Key<Long> TIMEOUT = CallOptions.Key.create("timeout");
+
+  /** The batches of lock requests that were sent. */
+  public final List<LockRequests> batches = Collections.synchronizedList(new ArrayList<>());
+
+  public final AtomicInteger lockStreams = new AtomicInteger();
+
+  /** Whether new streams find the lock service. */
+  public volatile boolean hasLockService = true;
+
+  final VirtualTime time;
+  final Set<SimulatedCall<?, ?>> calls = Collections.synchronizedSet(new LinkedHashSet<>());
+  private final SimulatedMember member;
+  private final Executor thread;
+  private final Consumer<Request> fate;
+
+  public SimulatedNetwork(
+      VirtualTime time, SimulatedMember member, Executor thread, Consumer<Request> fate) {
+    this.time = time;
+    this.member = member;
+    this.thread = thread;
+    this.fate = fate;
+  }
+
+  /** Holds the executors of a client. */
+  public record Threads(Executor owner, Executor callbacks, Executor leaseEvents, Executor waiting)
+      implements ClientContext.Workers {
+    @Override
+    public void execute(Runnable task) {
+      callbacks.execute(task);
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /** Creates a client with three endpoints. */
+  public ClientCore client(Threads threads, JitterSource jitter, LongSupplier leaseIds) {
+    var settings =
+        new ClientCore.Settings(
+            "simulated",
+            "",
+            List.of("a:1", "b:1", "c:1"),
+            null,
+            false,
+            null,
+            REQUEST_TIMEOUT,
+            REQUEST_TIMEOUT,
+            new DeadlineRule(0.01),
+            null,
+            false);
+    return new ClientCore(
+        settings, new Platform(time, jitter, new Timers(threads.owner), this), threads, leaseIds);
+  }
+
+  private final class Timers implements ClientContext.Owner {
+    private final Executor owner;
+    private volatile boolean isClosed;
+
+    Timers(Executor owner) {
+      this.owner = owner;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      if (!isClosed) {
+        owner.execute(task);
+      }
+    }
+
+    @Override
+    public Future<?> executeAt(long nanos, Runnable task) {
+      CompletableFuture<Void> handle = new CompletableFuture<>();
+      time.after(
+          nanos - time.nanoTime(),
+          () ->
+              execute(
+                  () -> {
+                    if (!handle.isDone()) {
+                      task.run();
+                    }
+                  }));
+      return handle;
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+    }
+  }
+
+  void opened(SimulatedCall<?, ?> call) {
+    calls.add(call);
+    if (call.method.equals(LocksGrpc.getExchangeMethod())) {
+      lockStreams.incrementAndGet();
+      if (!hasLockService) {
+        call.end(Status.UNIMPLEMENTED);
+      }
+    }
+  }
+
+  void sent(SimulatedCall<?, ?> call, Message message) {
+    if (call.isOpen() && message instanceof LockRequests batch) {
+      batches.add(batch);
+      batch.getRequestsList().forEach(one -> fate.accept(new Request(call, one, member)));
+    } else if (call.isOpen()) {
+      fate.accept(new Request(call, message, member));
+    }
+  }
+
+  /** Ends all calls, as the restart of a member does. */
+  public void breakStreams() {
+    List.copyOf(calls).forEach(call -> call.end(Status.UNAVAILABLE));
+  }
+
+  @Override
+  public ManagedChannel connect(
+      String address, HostResolver resolver, List<ClientInterceptor> interceptors) {
+    return this;
+  }
+
+  @Override
+  public CallOptions within(long nanos) {
+    return CallOptions.DEFAULT.withOption(TIMEOUT, nanos);
+  }
+
+  @Override
+  public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+    return new SimulatedCall<>(this, method, options);
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    thread.execute(task);
+  }
+
+  @Override
+  public void close() {}
+
+  @Override
+  public String authority() {
+    return "simulated";
+  }
+
+  @Override
+  public ManagedChannel shutdown() {
+    return this;
+  }
+
+  @Override
+  public ManagedChannel shutdownNow() {
+    return this;
+  }
+
+  @Override
+  public boolean isShutdown() {
+    return false;
+  }
+
+  @Override
+  public boolean isTerminated() {
+    return false;
+  }
+
+  @Override
+  public boolean awaitTermination(long timeout, TimeUnit unit) {
+    return true;
+  }
+}
