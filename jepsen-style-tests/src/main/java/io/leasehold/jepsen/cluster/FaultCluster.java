@@ -158,4 +158,9 @@ public final class FaultCluster extends Testbed<MemberProcess> {
   public LoopDisk disk(MemberProcess member) {
     return Objects.requireNonNull(disks.get(member), "the plan has no disks");
   }
+
+  @Override
+  public List<Path> classesFirst() {
+    return plan.classesFirst();
+  }
 }

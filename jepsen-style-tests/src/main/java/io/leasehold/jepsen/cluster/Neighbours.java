@@ -19,7 +19,7 @@ public final class Neighbours extends Cluster<MemberProcess> {
     Path home = model.log().resolveSibling("neighbours-" + System.nanoTime());
     Backend nextDoor =
         Backend.processes(
-            ServerProgram.LEASEHOLD.command(List.of()),
+            ServerProgram.LEASEHOLD.command(ours.classesFirst()),
             Map.of(
                 "LD_PRELOAD",
                 ours.shim(model).library().toString(),

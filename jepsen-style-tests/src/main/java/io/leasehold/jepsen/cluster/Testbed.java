@@ -3,6 +3,7 @@ package io.leasehold.jepsen.cluster;
 import io.leasehold.harness.Cluster;
 import io.leasehold.harness.Machine;
 import io.leasehold.harness.MemberProcess;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,9 @@ import java.util.Map;
 public abstract class Testbed<M extends MemberProcess> extends Cluster<M> {
 
   public abstract Network network();
+
+  /** Returns the class directories that precede the product's, as for a planted bug. */
+  public abstract List<Path> classesFirst();
 
   public abstract Shim shim(MemberProcess member);
 

@@ -308,4 +308,9 @@ final class Fleet extends Testbed<Member> {
       }
     }
   }
+
+  @Override
+  public List<Path> classesFirst() {
+    return launcher.classesFirst;
+  }
 }

@@ -31,7 +31,7 @@ final class Launcher implements AutoCloseable {
   private static final String CLI_LIBRARIES = "clients/leasectl/target/dist/lib";
 
   private final boolean usesProcesses;
-  private final List<Path> classesFirst;
+  final List<Path> classesFirst;
   private final Path directory;
   private final Map<String, String> environment = new HashMap<>();
   private final @Nullable Shim shim;
