@@ -29,10 +29,10 @@ final class ClientSimulationTest {
   private static final long NOTICE_NANOS = Duration.ofSeconds(3).toNanos();
 
   /** The stream repeats the six locks of a user up to 15 times a second. */
-private static final int REQUESTS_PER_SECOND_MAX = 100;
+  private static final int REQUESTS_PER_SECOND_MAX = 100;
 
-/** Three members in turn, at least 160 ms apart. */
-private static final int ATTEMPTS_PER_SECOND_MAX = 20;
+  /** Three members in turn, at least 160 ms apart. */
+  private static final int ATTEMPTS_PER_SECOND_MAX = 20;
 
   private final VirtualTime time = new VirtualTime();
   private final SimulatedMember member = new SimulatedMember(time);
@@ -136,7 +136,10 @@ private static final int ATTEMPTS_PER_SECOND_MAX = 20;
         user.uses.removeIf(use -> use.lost.isDone() && !use.hold.isHeld());
         user.uses.forEach(use -> check(user, use));
         if (step % 50 == 0) {
-          assertThat(user.faults.takeAttempts()).as("the attempts of each request in 5 s").hasSizeLessThan(5 * REQUESTS_PER_SECOND_MAX).allMatch(attempts -> attempts < 5 * ATTEMPTS_PER_SECOND_MAX);
+          assertThat(user.faults.takeAttempts())
+              .as("the attempts of each request in 5 s")
+              .hasSizeLessThan(5 * REQUESTS_PER_SECOND_MAX)
+              .allMatch(attempts -> attempts < 5 * ATTEMPTS_PER_SECOND_MAX);
         }
       }
     }

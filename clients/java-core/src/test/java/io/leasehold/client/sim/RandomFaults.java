@@ -1,9 +1,9 @@
 package io.leasehold.client.sim;
 
-import java.util.List;
-import java.util.IdentityHashMap;
 import io.grpc.Status;
 import java.util.EnumMap;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -32,9 +32,9 @@ public final class RandomFaults implements Consumer<Request> {
   private final Map<Request.Kind, Fault> spell = new EnumMap<>(Request.Kind.class);
   private double chance;
   private long disturbedUntilNanos;
-  
-/** A repeated call sends the very same message. */
-private final IdentityHashMap<Object, Integer> attempts = new IdentityHashMap<>();
+
+  /** A repeated call sends the very same message. */
+  private final IdentityHashMap<Object, Integer> attempts = new IdentityHashMap<>();
 
   public RandomFaults(Random random, VirtualTime time) {
     this.random = random;
@@ -74,7 +74,11 @@ private final IdentityHashMap<Object, Integer> attempts = new IdentityHashMap<>(
   }
 
   /** Returns the number of attempts of each request since the last call. */
-public List<Integer> takeAttempts() { List<Integer> counts = List.copyOf(attempts.values()); attempts.clear(); return counts; }
+  public List<Integer> takeAttempts() {
+    List<Integer> counts = List.copyOf(attempts.values());
+    attempts.clear();
+    return counts;
+  }
 
   @Override
   public void accept(Request request) {

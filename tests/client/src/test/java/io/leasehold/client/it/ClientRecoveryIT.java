@@ -113,7 +113,7 @@ final class ClientRecoveryIT {
     }
     cluster.member(0).kill();
     cluster.member(0).start();
-    
+
     client.tryHold("a/reconnected", LONG, LONG).orElseThrow().close();
 
     assertThat(root.breakLock("a/many/29")).isTrue();
