@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.LockTimes;
-import io.leasehold.client.internal.cluster.ClientCore;
 import io.leasehold.client.internal.cluster.KeyClusters;
 import io.leasehold.client.internal.grpc.Transport;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
@@ -526,12 +526,12 @@ public final class LeaseClient implements AutoCloseable {
               namespace,
               further.keySet(),
               prefix ->
-                  ClientCore.start(
+                  ClientContext.start(
                       settings(List.copyOf(further.getOrDefault(prefix, main)), rule))));
     }
 
-    private ClientCore.Settings settings(List<String> members, DeadlineRule rule) {
-      return new ClientCore.Settings(
+    private ClientContext.Settings settings(List<String> members, DeadlineRule rule) {
+      return new ClientContext.Settings(
           name,
           namespace,
           members,

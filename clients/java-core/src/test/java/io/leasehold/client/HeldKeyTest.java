@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -177,34 +176,12 @@ final class HeldKeyTest {
   @Test
   void aPermitReleasedByAnotherThreadIsFreeOnceItsWorkHasStopped() throws Exception {
     Hold permit = session.semaphore("s", 1).acquire();
-    CountDownLatch begun = new CountDownLatch(1);
-    CountDownLatch deleted = new CountDownLatch(1);
-    AtomicBoolean hasStopped = new AtomicBoolean();
-    AtomicBoolean hadStopped = new AtomicBoolean();
-    BackgroundCall<Boolean> working =
-        BackgroundCall.run(
-            () ->
-                permit.runWhileHeld(
-                    () -> {
-                      begun.countDown();
-                      try {
-                        new CountDownLatch(1).await();
-                      } catch (InterruptedException e) {
-                        // Long enough for a deletion that does not wait.
-                        boolean unused = BackgroundCall.await(deleted, Duration.ofMillis(300));
-                      }
-                      hasStopped.set(true);
-                      return true;
-                    }));
-    begun.await();
-    cluster.before(
-        Kind.COMMIT,
-        () -> {
-          hadStopped.set(hasStopped.get());
-          deleted.countDown();
-        });
+    SlowStop slow = new SlowStop();
+    BackgroundCall<Boolean> working = BackgroundCall.run(() -> permit.runWhileHeld(slow::work));
+    slow.awaitBegin();
+    slow.expectNext(cluster, Kind.COMMIT);
     assertThat(permit.release()).isTrue();
-    assertThat(hadStopped).isTrue();
+    slow.assertRequestWaited();
     assertThat(cluster.queue("s/")).isEmpty();
     assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("was released");
   }

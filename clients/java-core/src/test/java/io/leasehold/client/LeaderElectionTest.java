@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -167,33 +166,23 @@ final class LeaderElectionTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theKeyIsDeletedWhenTheListenerHasStoppedItsWork(boolean isClosed) throws Exception {
-    CountDownLatch deleted = new CountDownLatch(1);
-    AtomicBoolean hasStopped = new AtomicBoolean();
-    AtomicBoolean hadStopped = new AtomicBoolean();
+    SlowStop slow = new SlowStop();
     LeaderElection leader =
         candidate(
             "me",
             event -> {
               if (event instanceof Deposed) {
-                // Long enough for a deletion that does not wait.
-                boolean unused = BackgroundCall.await(deleted, Duration.ofMillis(300));
-                hasStopped.set(true);
+                slow.stop();
               }
             });
     cluster.awaitThat("it leads", leader::isLeader);
-    cluster.before(
-        Kind.COMMIT,
-        () -> {
-          hadStopped.set(hasStopped.get());
-          deleted.countDown();
-        });
+    slow.expectNext(cluster, Kind.COMMIT);
     if (isClosed) {
       leader.close();
     } else {
       leader.resign();
     }
-    assertThat(BackgroundCall.await(deleted, Duration.ofSeconds(20))).isTrue();
-    assertThat(hadStopped).isTrue();
+    slow.assertRequestWaited();
     leader.close();
   }
 
@@ -225,27 +214,18 @@ final class LeaderElectionTest {
 
   @Test
   void workThatClosesItsElectionLetsTheListenerStopBeforeTheKeyIsDeleted() throws Exception {
-    CountDownLatch deleted = new CountDownLatch(1);
-    AtomicBoolean hasStopped = new AtomicBoolean();
-    AtomicBoolean hadStopped = new AtomicBoolean();
+    SlowStop slow = new SlowStop();
     LeaderElection leader =
         candidate(
             "me",
             event -> {
               if (event instanceof Deposed) {
-                // Long enough for a deletion that does not wait.
-                boolean unused = BackgroundCall.await(deleted, Duration.ofMillis(300));
-                hasStopped.set(true);
+                slow.stop();
               }
             });
     assertThat(leader.awaitLeadership(Duration.ofMinutes(1))).isTrue();
     Hold term = leader.leadership().orElseThrow();
-    cluster.before(
-        Kind.COMMIT,
-        () -> {
-          hadStopped.set(hasStopped.get());
-          deleted.countDown();
-        });
+    slow.expectNext(cluster, Kind.COMMIT);
     BackgroundCall<Boolean> working =
         BackgroundCall.run(
             () ->
@@ -254,8 +234,7 @@ final class LeaderElectionTest {
                       leader.close();
                       return true;
                     }));
-    assertThat(BackgroundCall.await(deleted, Duration.ofSeconds(20))).isTrue();
-    assertThat(hadStopped).isTrue();
+    slow.assertRequestWaited();
     assertThat(working.failure(LeaseLostException.class)).isNotNull();
   }
 
@@ -339,39 +318,14 @@ final class LeaderElectionTest {
   @Test
   void workUnderALeadershipIsInterruptedAndWaitedForWhenItIsGivenUp() throws Exception {
     LeaderElection leader = leader();
-    CountDownLatch begun = new CountDownLatch(1);
-    CountDownLatch deleted = new CountDownLatch(1);
-    AtomicBoolean hasStopped = new AtomicBoolean();
-    AtomicBoolean hadStopped = new AtomicBoolean();
+    SlowStop slow = new SlowStop();
     BackgroundCall<Boolean> working =
-        BackgroundCall.run(
-            () ->
-                leader
-                    .leadership()
-                    .orElseThrow()
-                    .runWhileHeld(
-                        term -> {
-                          begun.countDown();
-                          try {
-                            new CountDownLatch(1).await();
-                          } catch (InterruptedException e) {
-                            // Long enough for a deletion that does not wait.
-                            boolean unused = BackgroundCall.await(deleted, Duration.ofMillis(300));
-                          }
-                          hasStopped.set(true);
-                          return true;
-                        }));
-    begun.await();
-    cluster.before(
-        Kind.COMMIT,
-        () -> {
-          hadStopped.set(hasStopped.get());
-          deleted.countDown();
-        });
+        BackgroundCall.run(() -> leader.leadership().orElseThrow().runWhileHeld(slow::work));
+    slow.awaitBegin();
+    slow.expectNext(cluster, Kind.COMMIT);
     leader.resign();
     assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("was released");
-    assertThat(BackgroundCall.await(deleted, Duration.ofSeconds(20))).isTrue();
-    assertThat(hadStopped).isTrue();
+    slow.assertRequestWaited();
     leader.close();
   }
 

@@ -47,10 +47,6 @@ final class LockServiceTest {
     cluster.settle();
   }
 
-  private void failNext(Status error) {
-    cluster.script(Kind.COMMIT).add(request -> request.fail(error));
-  }
-
   private List<LockRequest> requests() {
     return List.copyOf(network.batches).stream()
         .flatMap(batch -> batch.getRequestsList().stream())
@@ -328,7 +324,7 @@ final class LockServiceTest {
 
   @Test
   void overloadDelaysARequestWithoutANewStream() throws Exception {
-    failNext(Status.UNKNOWN.withDescription("etcdserver: too many requests"));
+    cluster.fail(Kind.COMMIT, Status.UNKNOWN.withDescription("etcdserver: too many requests"));
     CompletableFuture<Optional<Hold>> taking = begin(Duration.ZERO, TTL);
     assertThat(requests()).hasSize(1);
 
@@ -342,7 +338,8 @@ final class LockServiceTest {
   void aWaiterKeepsItsPositionWhenItsRepeatExceedsTheUsersRequestLimit() throws Exception {
     cluster.member.put("l/other", "");
     CompletableFuture<Optional<Hold>> waiting = begin(LONG, TTL);
-    failNext(
+    cluster.fail(
+        Kind.COMMIT,
         Status.RESOURCE_EXHAUSTED.withDescription(
             "leasehold: the user sends more requests a second than the limit user-requests allows"));
 
@@ -390,7 +387,7 @@ final class LockServiceTest {
 
   @Test
   void aRequestThatTheClusterVersionRejectsFallsBackToTheRecipe() {
-    failNext(Status.UNIMPLEMENTED);
+    cluster.fail(Kind.COMMIT, Status.UNIMPLEMENTED);
     DistributedLock lock = session().lock("l");
 
     assertThat(lock.tryLock()).isTrue();

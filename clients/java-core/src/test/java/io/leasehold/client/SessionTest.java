@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -124,37 +123,13 @@ final class SessionTest {
   @Test
   void aLeaseIsRevokedWhenTheWorkUnderItHasStopped() throws Exception {
     Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
-    CountDownLatch begun = new CountDownLatch(1);
-    CountDownLatch revoked = new CountDownLatch(1);
-    AtomicBoolean hasStopped = new AtomicBoolean();
-    AtomicBoolean hadStopped = new AtomicBoolean();
+    SlowStop slow = new SlowStop();
     BackgroundCall<Boolean> working =
-        BackgroundCall.run(
-            () ->
-                session
-                    .lock("l")
-                    .runWhileHeld(
-                        () -> {
-                          begun.countDown();
-                          try {
-                            new CountDownLatch(1).await();
-                          } catch (InterruptedException e) {
-                            // Long enough for a revoke that does not wait.
-                            boolean unused = BackgroundCall.await(revoked, Duration.ofMillis(300));
-                          }
-                          hasStopped.set(true);
-                          return true;
-                        }));
-    begun.await();
-    cluster.before(
-        Kind.REVOKE,
-        () -> {
-          hadStopped.set(hasStopped.get());
-          revoked.countDown();
-        });
+        BackgroundCall.run(() -> session.lock("l").runWhileHeld(slow::work));
+    slow.awaitBegin();
+    slow.expectNext(cluster, Kind.REVOKE);
     session.close();
-    assertThat(BackgroundCall.await(revoked, Duration.ofSeconds(20))).isTrue();
-    assertThat(hadStopped).isTrue();
+    slow.assertRequestWaited();
     assertThat(working.failure(LeaseLostException.class).reason()).isEqualTo(LossReason.CLOSED);
   }
 

@@ -3,7 +3,7 @@ package io.leasehold.client;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
-import io.leasehold.client.internal.cluster.ClientCore;
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.sim.Request;
 import io.leasehold.client.sim.Request.Kind;
 import io.leasehold.client.sim.SimulatedMember;
@@ -50,7 +50,7 @@ final class SimulatedCluster implements AutoCloseable {
   final VirtualTime time = new VirtualTime();
   final SimulatedMember member = new SimulatedMember(time);
   final SimulatedNetwork network;
-  final ClientCore core;
+  final ClientContext core;
 
   private final List<ExecutorService> threads = new ArrayList<>();
   private final AtomicLong submitted = new AtomicLong();
@@ -212,6 +212,10 @@ final class SimulatedCluster implements AutoCloseable {
               request.serveUnheard();
               request.fail(Status.UNAVAILABLE);
             });
+  }
+
+  void fail(Kind kind, Status error) {
+    script(kind).add(request -> request.fail(error));
   }
 
   void refuse(Kind kind) {

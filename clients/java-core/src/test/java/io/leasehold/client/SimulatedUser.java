@@ -2,7 +2,7 @@ package io.leasehold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.client.internal.cluster.ClientCore;
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
@@ -41,7 +41,7 @@ final class SimulatedUser {
 
   final RandomFaults faults;
   final SimulatedNetwork network;
-  final ClientCore core;
+  final ClientContext core;
   final Session session;
   final LeaderElection election;
   final Registration registration;

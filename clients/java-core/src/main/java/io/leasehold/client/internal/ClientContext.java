@@ -1,37 +1,84 @@
 package io.leasehold.client.internal;
 
 import io.leasehold.client.Bytes;
-import io.leasehold.client.GrantedLease;
-import io.leasehold.client.KeyRange;
-import io.leasehold.client.KeyValue;
-import io.leasehold.client.Leases;
-import io.leasehold.client.Operation.Read;
-import io.leasehold.client.OperationResult.Found;
-import io.leasehold.client.Txn;
-import io.leasehold.client.TxnResult;
-import io.leasehold.client.Watch;
-import io.leasehold.client.Watcher;
+import io.leasehold.client.ClientStatistics;
+import io.leasehold.client.LossReason;
+import io.leasehold.client.internal.cluster.KeyClusters;
+import io.leasehold.client.internal.grpc.Calls;
+import io.leasehold.client.internal.grpc.ClientTransportLogs;
+import io.leasehold.client.internal.grpc.Endpoints;
+import io.leasehold.client.internal.grpc.GrpcCluster;
+import io.leasehold.client.internal.grpc.GrpcHandOvers;
+import io.leasehold.client.internal.grpc.GrpcKeyValue;
+import io.leasehold.client.internal.grpc.GrpcLeases;
+import io.leasehold.client.internal.grpc.GrpcWatch;
+import io.leasehold.client.internal.grpc.HistoryTracker;
+import io.leasehold.client.internal.grpc.HolderHeaders;
+import io.leasehold.client.internal.grpc.LockExchange;
+import io.leasehold.client.internal.grpc.MemberDiscovery;
+import io.leasehold.client.internal.grpc.Platform;
+import io.leasehold.client.internal.grpc.RenewalStream;
+import io.leasehold.client.internal.grpc.Transport;
+import io.leasehold.client.internal.keepalive.DeadlineRule;
+import io.leasehold.client.internal.keepalive.KeepAliveEngine;
+import io.leasehold.client.internal.keepalive.KeepAliveState;
 import io.leasehold.client.internal.keepalive.KeptLeases;
+import io.leasehold.client.internal.keepalive.RenewalCounters;
 import io.leasehold.client.internal.lock.HoldChecker;
 import io.leasehold.client.internal.lock.LockProtocol;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
+import io.leasehold.client.internal.time.SecureLeaseIds;
+import io.leasehold.client.internal.time.SystemTimeOfDay;
 import io.leasehold.client.internal.time.TimeOfDay;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.function.LongSupplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the client services that locks, elections and registrations use. Any thread.
+ * Assembles a client's components for one cluster, and provides them to its locks and views. Any
+ * thread.
  *
  * <p>Futures of the direct methods complete on the thread that received the response, so their
  * callbacks must not block. All other futures complete on {@link #callbacks}.
  */
-public interface ClientContext {
+public final class ClientContext implements AutoCloseable {
+  private final Platform platform;
+  private final MonotonicClock clock;
+  private final TimeOfDay wallClock = new SystemTimeOfDay();
+  private final String name;
+  private final Owner owner;
+  private final RenewalCounters counters = new RenewalCounters();
+  private final Workers callbacks;
+  private final Namespace namespace;
+  private final Transport transport;
+  private final Calls calls;
+  private final KeepAliveEngine engine;
+  private final KeptLeases kept;
+  private final GrpcLeases leases;
+  private final GrpcKeyValue keys;
+  private final GrpcWatch watches;
+  private final HoldChecker holdChecker = new HoldChecker(this);
+  private final LockExchange locks;
+  private final LockTimes lockTimes = new LockTimes();
+  private final GrpcCluster cluster;
+  private final OpenSessions sessions = new OpenSessions();
+  private final RevokedLeases revokedLeases = new RevokedLeases(this);
+  private volatile boolean isClosed;
+
+  /** Null for a single-cluster client. Written once, before this object is published. */
+  private volatile @Nullable KeyClusters clusters;
+
   /** Runs timers and events on a single thread; tasks must not block. */
-  interface Owner extends Executor {
+  public interface Owner extends Executor {
     /** Runs a task at an instant, unless the client is closed before; the result cancels it. */
     Future<?> executeAt(long nanos, Runnable task);
 
@@ -40,7 +87,7 @@ public interface ClientContext {
   }
 
   /** Runs the callbacks of users, and other tasks that may block. */
-  interface Workers extends Executor {
+  public interface Workers extends Executor {
     Executor leaseEvents();
 
     Executor waiting();
@@ -48,59 +95,137 @@ public interface ClientContext {
     void close();
   }
 
-  /** Leases, with direct futures. */
-  interface DirectLeases extends Leases {
-    CompletableFuture<GrantedLease> granted(Duration ttl);
+  /** Holds the settings from the client's builder. */
+  public record Settings(
+      String name,
+      String namespace,
+      List<String> addresses,
+      @Nullable SSLContext tls,
+      boolean needsTls,
+      Transport.@Nullable User user,
+      Duration requestTimeout,
+      Duration connectTimeout,
+      DeadlineRule rule,
+      @Nullable Executor callbacks,
+      boolean discoversMembers) {}
 
-    CompletableFuture<Void> revoked(long id);
+  /**
+   * Creates a client on a given platform; {@code leaseIds} names the leases that come with locks.
+   */
+  public ClientContext(
+      Settings settings, Platform platform, Workers callbacks, LongSupplier leaseIds) {
+    this.platform = platform;
+    this.callbacks = callbacks;
+    clock = platform.clock();
+    owner = platform.owner();
+    JitterSource random = platform.jitter();
+    name = settings.name();
+    namespace = new Namespace(Bytes.of(settings.namespace()));
+    transport =
+        new Transport(
+            platform,
+            new Transport.Settings(
+                settings.addresses(), settings.user(), settings.requestTimeout(), false),
+            HolderHeaders.of(name, System.getenv()));
+    calls = transport.calls();
+    Endpoints endpoints = transport.endpoints();
+    HistoryTracker histories = transport.histories();
+    RenewalStream stream = new RenewalStream(endpoints, owner);
+    kept =
+        new KeptLeases(
+            clock, settings.rule(), callbacks.leaseEvents(), this::keep, this::drop, this::replan);
+    engine =
+        new KeepAliveEngine(
+            clock,
+            random,
+            settings.rule(),
+            stream,
+            new LeaseAlarm(owner, clock, this::wake),
+            kept,
+            counters);
+    stream.reportTo(engine);
+    histories.addListener(engine::historyChanged);
+    histories.addListener(revokedLeases::historyChanged);
+    leases = new GrpcLeases(calls, callbacks, settings.rule(), kept, this::revoked);
+    keys = new GrpcKeyValue(calls, namespace, callbacks);
+    watches = new GrpcWatch(transport, namespace, callbacks);
+    locks = new LockExchange(transport, namespace, settings.rule(), leaseIds);
+    cluster = new GrpcCluster(calls, endpoints, clock, callbacks);
+    if (settings.discoversMembers()) {
+      new MemberDiscovery(calls, endpoints, owner, clock, random).start();
+    }
   }
 
-  /** Keys, with direct futures. */
-  interface DirectKeys extends KeyValue {
-    CompletableFuture<Found> found(Read read);
-
-    CompletableFuture<TxnResult> committed(Txn txn);
+  public static ClientContext start(Settings settings) {
+    ClientTransportLogs.quieten();
+    String threads = "leasehold-client" + (settings.name().isEmpty() ? "" : "-" + settings.name());
+    Platform platform = Platform.system(threads, tlsOf(settings), settings.connectTimeout());
+    Callbacks callbacks =
+        new Callbacks(settings.callbacks(), threads, platform.owner(), platform.clock());
+    return new ClientContext(settings, platform, callbacks, new SecureLeaseIds());
   }
 
-  /** Creates watches whose listeners run on a given executor. */
-  interface DirectWatch extends Watch {
-    /**
-     * {@code history} is the value of {@link Histories#moves} before the revision was requested.
-     */
-    Watcher watch(
-        KeyRange range, long history, long fromRevision, WatchObserver observer, Executor executor);
+  /** Sets the clusters of the client that owns this core. */
+  public void belongTo(KeyClusters all) {
+    clusters = all;
   }
 
-  /** Reports when the client moves to another history, as after a restore of its cluster. */
-  interface Histories {
-    /**
-     * Returns the number of moves so far, which identifies the current history. If it is the same
-     * before a request and after its response, the response is of that history.
-     */
-    long moves();
-
-    /**
-     * Adds a listener that runs on the owner thread, before that thread handles any response of the
-     * new history.
-     */
-    void addListener(Runnable listener);
-
-    void removeListener(Runnable listener);
+  /** Returns the instance for the cluster that owns a key: this one, unless there are several. */
+  public ClientContext at(Bytes key) {
+    KeyClusters all = clusters;
+    return all == null ? this : all.of(key);
   }
 
-  MonotonicClock clock();
+  private static @Nullable SSLContext tlsOf(Settings settings) {
+    if (settings.tls() != null || !settings.needsTls()) {
+      return settings.tls();
+    }
+    try {
+      return SSLContext.getDefault();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this JDK has no TLS", e);
+    }
+  }
 
-  Owner owner();
+  private void wake() {
+    engine.wake();
+  }
 
-  JitterSource jitter();
+  private void keep(KeepAliveState lease) {
+    owner.execute(() -> engine.keep(lease));
+    if (isClosed) {
+      // The owner thread may have stopped before it reached this task.
+      kept.refuse(lease);
+    }
+  }
+
+  private void drop(KeepAliveState lease) {
+    owner.execute(() -> engine.drop(lease));
+  }
+
+  private void replan(KeepAliveState lease) {
+    owner.execute(() -> engine.replan(lease));
+  }
+
+  private void revoked(long leaseId) {
+    owner.execute(() -> engine.revoked(leaseId));
+  }
+
+  public MonotonicClock clock() {
+    return clock;
+  }
+
+  public Owner owner() {
+    return owner;
+  }
 
   /** Runs a task on the owner thread after a time; the result cancels it. */
-  default Future<?> after(long nanos, Runnable task) {
+  public Future<?> after(long nanos, Runnable task) {
     return owner().executeAt(clock().nanoTime() + nanos, task);
   }
 
   /** Returns whether a future completes within a time; a direct future. */
-  default CompletableFuture<Boolean> within(long nanos, CompletableFuture<?> end) {
+  public CompletableFuture<Boolean> within(long nanos, CompletableFuture<?> end) {
     CompletableFuture<Boolean> isInTime = end.handle((result, failure) -> true);
     if (nanos <= 0) {
       isInTime.complete(false);
@@ -111,57 +236,151 @@ public interface ClientContext {
     return isInTime;
   }
 
-  /** Returns the executor for users' other listeners and for future callbacks. */
-  Executor callbacks();
-
-  /** Returns the executor for users' lease listeners, which never queue behind other callbacks. */
-  Executor leaseEvents();
-
   /** Returns a future with the result of a direct one, completed on the lease event executor. */
-  default <A> CompletableFuture<A> told(CompletableFuture<A> direct) {
+  public <A> CompletableFuture<A> told(CompletableFuture<A> direct) {
     return CallFutures.on(leaseEvents(), direct);
   }
 
-  /** Returns the executor for the client's own long waits, with one thread per task. */
-  Executor waiting();
-
-  KeptLeases kept();
-
-  /** Returns the client's name, or an empty text. */
-  String name();
-
-  TimeOfDay wallClock();
-
-  /** Returns the sessions that end with the client. */
-  OpenSessions sessions();
-
-  /** Returns whether the client was closed, or is being closed. */
-  boolean isClosed();
-
-  /** Returns the instance for the cluster that owns a key: this one, unless there are several. */
-  default ClientContext at(Bytes key) {
-    return this;
+  /** Returns the executor for users' other listeners and for future callbacks. */
+  public Executor callbacks() {
+    return callbacks;
   }
 
-  DirectLeases leases();
+  /** Returns the executor for users' lease listeners, which never queue behind other callbacks. */
+  public Executor leaseEvents() {
+    return callbacks.leaseEvents();
+  }
 
-  DirectKeys keys();
+  /** Returns the executor for the client's own long waits, with one thread per task. */
+  public Executor waiting() {
+    return callbacks.waiting();
+  }
 
-  DirectWatch watches();
+  public KeptLeases kept() {
+    return kept;
+  }
 
-  LockProtocol.Service locks();
+  /** Returns the sessions that end with the client. */
+  public OpenSessions sessions() {
+    return sessions;
+  }
 
-  HoldChecker holdChecker();
+  /** Returns whether the client was closed, or is being closed. */
+  public boolean isClosed() {
+    return isClosed;
+  }
+
+  public GrpcLeases leases() {
+    return leases;
+  }
+
+  public GrpcKeyValue keys() {
+    return keys;
+  }
+
+  public GrpcWatch watches() {
+    return watches;
+  }
+
+  public GrpcHandOvers handOvers() {
+    return new GrpcHandOvers(calls, namespace);
+  }
+
+  public JitterSource jitter() {
+    return platform.jitter();
+  }
+
+  public HoldChecker holdChecker() {
+    return holdChecker;
+  }
 
   /** Returns how many attempts to write had no response, and so may take effect later. */
-  long writesInDoubt();
+  public long writesInDoubt() {
+    return calls.writesInDoubt();
+  }
 
-  LockTimes lockTimes();
+  public LockProtocol.Service locks() {
+    return locks;
+  }
 
-  Histories histories();
+  public LockTimes lockTimes() {
+    return lockTimes;
+  }
 
-  RevokedLeases revokedLeases();
+  public RevokedLeases revokedLeases() {
+    return revokedLeases;
+  }
+
+  public HistoryTracker histories() {
+    return transport.histories();
+  }
 
   /** Returns the keys in the client's namespace that are attached to a lease; a direct future. */
-  CompletableFuture<List<Bytes>> attachedKeys(long leaseId);
+  public CompletableFuture<List<Bytes>> attachedKeys(long leaseId) {
+    return leases.attachedKeys(leaseId).thenApply(namespace::outside);
+  }
+
+  /** Returns the client's name, or an empty text. */
+  public String name() {
+    return name;
+  }
+
+  public TimeOfDay wallClock() {
+    return wallClock;
+  }
+
+  public GrpcCluster cluster() {
+    return cluster;
+  }
+
+  public ClientStatistics statistics() {
+    Map<LossReason, Long> lost = new EnumMap<>(LossReason.class);
+    for (LossReason reason : LossReason.values()) {
+      lost.put(reason, counters.lost(reason));
+    }
+    return new ClientStatistics(
+        counters.leasesKept(),
+        counters.renewalsSent(),
+        counters.renewalsAnswered(),
+        Duration.ofNanos(counters.roundTripNanos()),
+        counters.streamsOpened(),
+        lost);
+  }
+
+  @Override
+  public void close() {
+    // An already interrupted thread still waits, and keeps its interrupt flag.
+    boolean wasInterrupted = Thread.interrupted();
+    end();
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void end() {
+    isClosed = true;
+    calls.refuseAllButRevokes();
+    CompletableFuture<Void> sessionsEnded = sessions.endAll();
+    watches.close();
+    owner.execute(engine::close);
+    if (sessionsEnded.isDone()) {
+      disconnect();
+    } else {
+      // Guarded work is still stopping, and its lease is revoked afterwards.
+      calls.endAllButRevokes();
+      var unused = sessionsEnded.thenRunAsync(this::disconnect, ClientContext::runInBackground);
+    }
+  }
+
+  private static void runInBackground(Runnable task) {
+    Thread thread = new Thread(task, "leasehold-client-closing");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void disconnect() {
+    locks.close();
+    transport.close();
+    callbacks.close();
+  }
 }

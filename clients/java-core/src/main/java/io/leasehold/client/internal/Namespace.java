@@ -30,7 +30,7 @@ public final class Namespace {
   }
 
   public Bytes inside(Bytes key) {
-    return prefix.plus(key);
+    return prefix.size() == 0 ? key : prefix.plus(key);
   }
 
   public KeyRange inside(KeyRange range) {
@@ -94,6 +94,9 @@ public final class Namespace {
   }
 
   KeyEntry outside(KeyEntry entry) {
+    if (prefix.size() == 0) {
+      return entry;
+    }
     return new KeyEntry(
         entry.key().from(prefix.size()),
         entry.value(),
@@ -103,12 +106,12 @@ public final class Namespace {
         entry.leaseId());
   }
 
-  Found outside(Found found) {
+  public Found outside(Found found) {
     return new Found(
         found.entries().stream().map(this::outside).toList(), found.count(), found.revision());
   }
 
-  TxnResult outside(TxnResult result) {
+  public TxnResult outside(TxnResult result) {
     return new TxnResult(
         result.succeeded(),
         result.revision(),
@@ -120,6 +123,6 @@ public final class Namespace {
   }
 
   public KeyChange outside(KeyChange change) {
-    return prefix.size() == 0 ? change : new KeyChange(change.kind(), outside(change.entry()));
+    return new KeyChange(change.kind(), outside(change.entry()));
   }
 }

@@ -75,7 +75,7 @@ public final class RandomFaults implements Consumer<Request> {
 
   /** Returns the number of attempts of each request since the last call. */
   public List<Integer> takeAttempts() {
-    List<Integer> counts = List.copyOf(attempts.values());
+List<Integer> counts = List.copyOf(attempts.values());
     attempts.clear();
     return counts;
   }

@@ -19,7 +19,7 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
   private final SimulatedNetwork network;
   private final CallOptions options;
   private final Queue<A> unread = new ArrayDeque<>();
-  private Listener<A> listener;
+  Listener<A> listener;
   private long wanted;
   private volatile boolean isOpen;
 
@@ -115,4 +115,6 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
 
   @Override
   public void halfClose() {}
+
+@Override public boolean isReady() { return network.isReady; }
 }

@@ -159,9 +159,7 @@ public final class SimulatedMember {
       return PutResponse.newBuilder()
           .setHeader(transact(Transaction.of(KeyCalls.put(put))).getHeader());
     } else if (request instanceof LeaseGrantRequest grant) {
-      apply(new Command.Grant(++lastLease, grant.getTTL() * 1000));
-      renew(machine.leases().get(lastLease));
-      return LeaseGrantResponse.newBuilder().setID(lastLease).setTTL(grant.getTTL());
+      return LeaseGrantResponse.newBuilder().setID(grant(grant.getTTL())).setTTL(grant.getTTL());
     } else if (request instanceof LeaseRevokeRequest revoke) {
       if (!hasLease(revoke.getID())) {
         throw NO_LEASE.asRuntimeException();
@@ -206,7 +204,8 @@ public final class SimulatedMember {
         response.addUndecided(id);
       } else {
         renew(lease);
-        response.setTtlMillis(lease.ttlMillis());
+        long least = response.getTtlMillis();
+        response.setTtlMillis(least == 0 ? lease.ttlMillis() : Math.min(least, lease.ttlMillis()));
       }
     }
     return response;
@@ -255,6 +254,12 @@ public final class SimulatedMember {
 
   public synchronized boolean hasLease(long id) {
     return machine.leases().get(id) != null;
+  }
+
+  public synchronized long grant(long seconds) {
+    apply(new Command.Grant(++lastLease, seconds * 1000));
+    renew(machine.leases().get(lastLease));
+    return lastLease;
   }
 
   public synchronized long leaseCount() {

@@ -10,7 +10,6 @@ import io.grpc.Status;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.client.internal.ClientContext;
-import io.leasehold.client.internal.cluster.ClientCore;
 import io.leasehold.client.internal.grpc.Network;
 import io.leasehold.client.internal.grpc.Platform;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
@@ -43,7 +42,8 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   /** Whether new streams find the lock service. */
   public volatile boolean hasLockService = true;
 
-  final VirtualTime time;
+  volatile boolean isReady = true;
+final VirtualTime time;
   final Set<SimulatedCall<?, ?>> calls = Collections.synchronizedSet(new LinkedHashSet<>());
   private final SimulatedMember member;
   private final Executor thread;
@@ -70,9 +70,9 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   }
 
   /** Creates a client with three endpoints. */
-  public ClientCore client(Threads threads, JitterSource jitter, LongSupplier leaseIds) {
+  public ClientContext client(Threads threads, JitterSource jitter, LongSupplier leaseIds) {
     var settings =
-        new ClientCore.Settings(
+        new ClientContext.Settings(
             "simulated",
             "",
             List.of("a:1", "b:1", "c:1"),
@@ -84,7 +84,7 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
             new DeadlineRule(0.01),
             null,
             false);
-    return new ClientCore(
+    return new ClientContext(
         settings, new Platform(time, jitter, new Timers(threads.owner), this), threads, leaseIds);
   }
 
@@ -143,7 +143,10 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
     }
   }
 
-  /** Ends all calls, as the restart of a member does. */
+  /** Sets whether streams take messages. */
+public void setReady(boolean is) { isReady = is; List.copyOf(calls).forEach(call -> execute(call.listener::onReady)); }
+
+/** Ends all calls, as the restart of a member does. */
   public void breakStreams() {
     List.copyOf(calls).forEach(call -> call.end(Status.UNAVAILABLE));
   }

@@ -12,6 +12,7 @@ import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Txn;
 import io.leasehold.client.Watch;
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.Namespace;
 import java.time.Duration;
@@ -34,7 +35,7 @@ public final class KeyClusters implements AutoCloseable {
   private static final Bytes NO_END = Bytes.copyOf(new byte[1]);
 
   private final Namespace namespace;
-  private final ClientCore main;
+  private final ClientContext main;
 
   /** All but the main one, the longest prefix first. */
   private final List<Part> parts;
@@ -47,7 +48,7 @@ public final class KeyClusters implements AutoCloseable {
    *
    * @param prefix the prefix of its keys, as stored in the cluster
    */
-  private record Part(Bytes prefix, ClientCore core) {
+  private record Part(Bytes prefix, ClientContext core) {
     /** Returns whether some keys of a range begin with the prefix. */
     boolean isTouchedBy(KeyRange range) {
       return isBefore(range.from(), prefix.prefixEnd()) && isBefore(prefix, range.end());
@@ -66,7 +67,7 @@ public final class KeyClusters implements AutoCloseable {
     }
   }
 
-  private KeyClusters(Namespace namespace, ClientCore main, List<Part> parts) {
+  private KeyClusters(Namespace namespace, ClientContext main, List<Part> parts) {
     this.namespace = namespace;
     this.main = main;
     this.parts = parts;
@@ -85,8 +86,8 @@ public final class KeyClusters implements AutoCloseable {
    * @param start starts the core for a cluster's prefix, which is empty for the main cluster
    */
   public static KeyClusters start(
-      String namespace, Set<String> prefixes, Function<String, ClientCore> start) {
-    ClientCore main = start.apply("");
+      String namespace, Set<String> prefixes, Function<String, ClientContext> start) {
+    ClientContext main = start.apply("");
     List<Part> parts = new ArrayList<>();
     for (String prefix : prefixes) {
       parts.add(new Part(Bytes.of(prefix), start.apply(prefix)));
@@ -97,12 +98,12 @@ public final class KeyClusters implements AutoCloseable {
     return all;
   }
 
-  private Stream<ClientCore> cores() {
+  private Stream<ClientContext> cores() {
     return Stream.concat(Stream.of(main), parts.stream().map(Part::core));
   }
 
   /** Returns the core for the cluster that has no prefix. */
-  public ClientCore main() {
+  public ClientContext main() {
     return main;
   }
 
@@ -117,7 +118,7 @@ public final class KeyClusters implements AutoCloseable {
   }
 
   /** Returns the core for the cluster that owns a key. */
-  public ClientCore of(Bytes key) {
+  public ClientContext of(Bytes key) {
     Bytes whole = namespace.inside(key);
     for (Part part : parts) {
       if (whole.startsWith(part.prefix())) {
@@ -128,7 +129,7 @@ public final class KeyClusters implements AutoCloseable {
   }
 
   /** Returns the core for the cluster that owns the named lock or election. */
-  public ClientCore ofName(String name) {
+  public ClientContext ofName(String name) {
     return of(Bytes.of(name + "/"));
   }
 
@@ -137,7 +138,7 @@ public final class KeyClusters implements AutoCloseable {
    *
    * @throws IllegalArgumentException if they span several clusters
    */
-  public ClientCore of(KeyRange range) {
+  public ClientContext of(KeyRange range) {
     if (parts.isEmpty() || range.end().size() == 0) {
       return of(range.from());
     }
@@ -167,8 +168,8 @@ public final class KeyClusters implements AutoCloseable {
    *
    * @throws IllegalArgumentException if they span several clusters
    */
-  ClientCore of(Txn txn) {
-    Set<ClientCore> all = new HashSet<>();
+  ClientContext of(Txn txn) {
+    Set<ClientContext> all = new HashSet<>();
     for (Condition condition : txn.conditions()) {
       all.add(of(condition.key()));
     }
@@ -180,7 +181,7 @@ public final class KeyClusters implements AutoCloseable {
     return all.isEmpty() ? main : all.iterator().next();
   }
 
-  private ClientCore of(Operation operation) {
+  private ClientContext of(Operation operation) {
     if (operation instanceof Read read) {
       return of(read.range());
     } else if (operation instanceof Delete delete) {
@@ -198,7 +199,7 @@ public final class KeyClusters implements AutoCloseable {
 
   /** Returns the combined statistics of all clusters. */
   public ClientStatistics statistics() {
-    return cores().map(ClientCore::statistics).reduce(KeyClusters::sum).orElseThrow();
+    return cores().map(ClientContext::statistics).reduce(KeyClusters::sum).orElseThrow();
   }
 
   private static ClientStatistics sum(ClientStatistics one, ClientStatistics other) {

@@ -11,6 +11,7 @@ import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.ClientContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,15 +32,15 @@ final class MultiClusterKeys implements KeyValue {
   }
 
   /** Returns the corresponding lease in a given cluster. */
-  private CompletableFuture<Long> leaseAt(ClientCore cluster, long leaseId) {
-    ClientCore main = clusters.main();
+  private CompletableFuture<Long> leaseAt(ClientContext cluster, long leaseId) {
+    ClientContext main = clusters.main();
     return leaseId == 0 || cluster.equals(main)
         ? CompletableFuture.completedFuture(leaseId)
         : main.sessions().leaseAt(cluster, leaseId);
   }
 
   /** Returns a transaction whose keys are attached to leases of their cluster. */
-  private CompletableFuture<Txn> leasedAt(ClientCore cluster, Txn txn) {
+  private CompletableFuture<Txn> leasedAt(ClientContext cluster, Txn txn) {
     Map<Long, CompletableFuture<Long>> leases = new HashMap<>();
     Stream.concat(txn.then().stream(), txn.otherwise().stream())
         .forEach(
@@ -99,13 +100,13 @@ final class MultiClusterKeys implements KeyValue {
 
   @Override
   public CompletableFuture<Long> putAsync(Bytes key, Bytes value, long leaseId) {
-    ClientCore cluster = clusters.of(key);
+    ClientContext cluster = clusters.of(key);
     return then(leaseAt(cluster, leaseId), lease -> cluster.keys().putAsync(key, value, lease));
   }
 
   @Override
   public long put(Bytes key, Bytes value, long leaseId) {
-    ClientCore cluster = clusters.of(key);
+    ClientContext cluster = clusters.of(key);
     return cluster.keys().put(key, value, CallFutures.await(leaseAt(cluster, leaseId)));
   }
 
@@ -121,13 +122,13 @@ final class MultiClusterKeys implements KeyValue {
 
   @Override
   public CompletableFuture<TxnResult> commitAsync(Txn txn) {
-    ClientCore cluster = clusters.of(txn);
+    ClientContext cluster = clusters.of(txn);
     return then(leasedAt(cluster, txn), leased -> cluster.keys().commitAsync(leased));
   }
 
   @Override
   public TxnResult commit(Txn txn) {
-    ClientCore cluster = clusters.of(txn);
+    ClientContext cluster = clusters.of(txn);
     return cluster.keys().commit(CallFutures.await(leasedAt(cluster, txn)));
   }
 }

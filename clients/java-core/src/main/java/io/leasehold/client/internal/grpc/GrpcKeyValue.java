@@ -12,27 +12,30 @@ import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.ClientContext.DirectKeys;
+import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Implements {@link KeyValue} over gRPC. */
-public final class GrpcKeyValue implements DirectKeys {
+/** Implements {@link KeyValue} over gRPC, within a {@link Namespace}. */
+public final class GrpcKeyValue implements KeyValue {
   private final Calls calls;
+  private final Namespace namespace;
   private final Executor callbacks;
 
-  public GrpcKeyValue(Calls calls, Executor callbacks) {
+  public GrpcKeyValue(Calls calls, Namespace namespace, Executor callbacks) {
+    this.namespace = namespace;
     this.calls = calls;
     this.callbacks = callbacks;
   }
 
-  @Override
+  /** Returns a direct future. */
   public CompletableFuture<Found> found(Read read) {
     return calls
-        .call(KVGrpc.getRangeMethod(), ClientMessages.range(read), Repeat.READ)
-        .thenApply(a -> ClientMessages.found(a.answer(), a.answer().getHeader().getRevision()));
+        .call(KVGrpc.getRangeMethod(), ClientMessages.range(namespace.inside(read)), Repeat.READ)
+        .thenApply(a -> ClientMessages.found(a.answer(), a.answer().getHeader().getRevision()))
+        .thenApply(namespace::outside);
   }
 
   private CompletableFuture<Optional<KeyEntry>> entry(Bytes key) {
@@ -40,25 +43,27 @@ public final class GrpcKeyValue implements DirectKeys {
   }
 
   private CompletableFuture<Long> written(Bytes key, Bytes value, long leaseId) {
+    Put put = new Put(namespace.inside(key), value, leaseId);
     return calls
-        .call(KVGrpc.getPutMethod(), ClientMessages.put(new Put(key, value, leaseId)), Repeat.NEVER)
+        .call(KVGrpc.getPutMethod(), ClientMessages.put(put), Repeat.NEVER)
         .thenApply(a -> a.answer().getHeader().getRevision());
   }
 
   private CompletableFuture<Long> deleted(KeyRange range) {
+    Delete delete = new Delete(namespace.inside(range));
     return calls
-        .call(KVGrpc.getDeleteRangeMethod(), ClientMessages.delete(new Delete(range)), Repeat.NEVER)
+        .call(KVGrpc.getDeleteRangeMethod(), ClientMessages.delete(delete), Repeat.NEVER)
         .thenApply(a -> a.answer().getDeleted());
   }
 
-  @Override
+  /** Returns a direct future. */
   public CompletableFuture<TxnResult> committed(Txn txn) {
     return calls
         .call(
             KVGrpc.getTxnMethod(),
-            ClientMessages.txn(txn),
+            ClientMessages.txn(namespace.inside(txn)),
             txn.isRepeatable() ? Repeat.SAFE : Repeat.NEVER)
-        .thenApply(a -> ClientMessages.result(a.answer()));
+        .thenApply(a -> namespace.outside(ClientMessages.result(a.answer())));
   }
 
   @Override

@@ -16,7 +16,6 @@ import io.leasehold.client.LeaseListener;
 import io.leasehold.client.LeaseNotFoundException;
 import io.leasehold.client.Leases;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.ClientContext.DirectLeases;
 import io.leasehold.client.internal.grpc.Calls.Answered;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
@@ -30,7 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
 /** Implements {@link Leases} over gRPC. */
-public final class GrpcLeases implements DirectLeases {
+public final class GrpcLeases implements Leases {
   private final Calls calls;
   private final Executor callbacks;
   private final DeadlineRule rule;
@@ -74,7 +73,7 @@ public final class GrpcLeases implements DirectLeases {
     return id;
   }
 
-  @Override
+  /** Returns a direct future. */
   public CompletableFuture<GrantedLease> granted(Duration ttl) {
     return granted(ttl, 0, Repeat.SAFE);
   }
@@ -99,7 +98,7 @@ public final class GrpcLeases implements DirectLeases {
     return CallFutures.await(granted(ttl, requireId(id), Repeat.NEVER));
   }
 
-  @Override
+  /** Returns a direct future. */
   public CompletableFuture<Void> revoked(long id) {
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
     return calls

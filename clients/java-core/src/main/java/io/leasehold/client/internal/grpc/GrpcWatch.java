@@ -11,7 +11,6 @@ import io.leasehold.client.Watch;
 import io.leasehold.client.WatchEvent;
 import io.leasehold.client.WatchListener;
 import io.leasehold.client.Watcher;
-import io.leasehold.client.internal.ClientContext.DirectWatch;
 import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.Waits;
@@ -25,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements {@link Watch} over gRPC, with one stream per watch. Any thread. */
-public final class GrpcWatch implements DirectWatch {
+public final class GrpcWatch implements Watch {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcWatch.class);
 
   private final Transport transport;
@@ -51,7 +50,7 @@ public final class GrpcWatch implements DirectWatch {
     return watcher;
   }
 
-  @Override
+  /** Starts a watch for the client itself, from a revision of the given history. */
   public Watcher watch(
       KeyRange range, long history, long fromRevision, WatchObserver observer, Executor executor) {
     return open(range, history, fromRevision, new OwnWatch(observer, executor));

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>A new client with several endpoints surveys them before its first request. {@link HistoryPin}
  * has the rules. Any thread; surveys run on the owner thread, one at a time.
  */
-public final class HistoryTracker implements ClientContext.Histories {
+public final class HistoryTracker {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryTracker.class);
 
   /** How long a survey waits for the other endpoints after the first report. */
@@ -86,17 +86,21 @@ public final class HistoryTracker implements ClientContext.Histories {
     return pin;
   }
 
-  @Override
+  /**
+   * Returns the number of moves so far, which identifies the current history. If it is the same
+   * before a request and after its response, the response is of that history.
+   */
   public long moves() {
     return pin.moves();
   }
 
-  @Override
+  /**
+   * Adds a listener that runs on the owner thread, before it handles a response of a new history.
+   */
   public void addListener(Runnable listener) {
     listeners.add(listener);
   }
 
-  @Override
   public void removeListener(Runnable listener) {
     listeners.remove(listener);
   }

@@ -11,7 +11,6 @@ import io.leasehold.api.v1.LockResponses;
 import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.UnavailableException;
-import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.lock.LockProtocol;
@@ -60,7 +59,7 @@ public final class LockExchange implements LockProtocol.Service {
   private final Transport transport;
   private final Platform platform;
   private final MonotonicClock clock;
-  private final ClientContext.Histories histories;
+  private final HistoryTracker histories;
   private final Namespace namespace;
   private final DeadlineRule rule;
   private final LongSupplier leaseIds;

@@ -163,7 +163,7 @@ public final class Acquisition implements OpenSessions.Open {
     Duration ttl = round.lease == null ? leases.ttl() : null;
     var request =
         new LockProtocol.Request(lock, entry.leaseId, entry.key, ttl, waits(), round.history);
-    LockProtocol protocol = round.isByService ? core.locks() : new Recipe(core);
+    LockProtocol protocol = round.isByService ? core.locks() : Recipe.protocol(core);
     entry.ticket = protocol.acquire(request, round);
     return State.ASKING;
   }

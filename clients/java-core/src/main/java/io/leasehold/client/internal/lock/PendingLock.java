@@ -49,8 +49,7 @@ public final class PendingLock {
       var unused = core.within(timeout.leftNanos(), result).thenRun(stop);
     }
     return result
-        .handle((held, failure) -> core.within(REMOVAL_MAX.toNanos(), undone))
-        .thenCompose(removal -> removal)
+        .exceptionally(failure -> Optional.empty()).thenCompose(held -> core.within(REMOVAL_MAX.toNanos(), undone))
         .thenCompose(isRemoved -> result);
   }
 

@@ -1,28 +1,284 @@
 package io.leasehold.client.internal.lock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.client.Bytes;
+import io.leasehold.client.Condition;
+import io.leasehold.client.KeyChange;
+import io.leasehold.client.KeyEntry;
+import io.leasehold.client.KeyRange;
+import io.leasehold.client.Operation.Order;
+import io.leasehold.client.Operation.Put;
+import io.leasehold.client.Operation.Read;
+import io.leasehold.client.OutcomeUnknownException;
+import io.leasehold.client.Txn;
+import io.leasehold.client.TxnResult;
+import io.leasehold.client.UnavailableException;
+import io.leasehold.client.Watcher;
+import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.WatchObserver;
+import io.leasehold.client.internal.lock.LockProtocol.HoldListener;
 import io.leasehold.client.internal.lock.LockProtocol.Listener;
+import io.leasehold.client.internal.lock.LockProtocol.Removal;
 import io.leasehold.client.internal.lock.LockProtocol.Request;
-import io.leasehold.client.internal.lock.LockProtocol.Ticket;
+import io.leasehold.client.internal.retry.Retry;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements etcd's recipe for clusters without the lock service: creates a key, and watches the
- * older keys until they are gone.
+ * Follows etcd's recipe where a cluster lacks the lock service: creates a key, and watches the
+ * older keys until they are gone. Any thread.
  */
-record Recipe(ClientContext core) implements LockProtocol {
+final class Recipe implements LockProtocol.Ticket {
   private static final Logger LOG = LoggerFactory.getLogger(Recipe.class);
 
-  @Override
-  public Ticket acquire(Request request, Listener listener) {
+  /** A key that is held only briefly needs no watch. */
+  private static final long WATCH_AFTER_NANOS = Duration.ofMillis(50).toNanos();
+
+  private final ClientContext core;
+  private final Request request;
+  private final WaitQueue queue;
+  private final Listener listener;
+
+  private final Retry retry;
+
+  /** Completes with the request that creates the key, which a removal must not overtake. */
+  private final CompletableFuture<Removal> removal = new CompletableFuture<>();
+
+  private volatile long token;
+  private volatile boolean isForgotten;
+
+  @GuardedBy("this")
+  private @Nullable Watcher watcher;
+
+  private Recipe(ClientContext core, Request request, Listener listener) {
+    this.core = core;
+    this.request = request;
+    this.queue = request.lock().queue();
+    this.listener = listener;
+    this.retry = new Retry(core, "to watch the queue of " + queue.name());
+  }
+
+  static LockProtocol protocol(ClientContext core) {
+    return (request, listener) -> new Recipe(core, request, listener).join();
+  }
+
+  /** Adds the key to the end of the queue, or finds the one of an earlier attempt. */
+  private Recipe join() {
+    Bytes key = request.key();
     if (request.lock().priority() != 0) {
-      LOG.warn(
-          "{} waits without its priority: the cluster is etcd, or has members of 0.2",
-          request.key());
+      LOG.warn("{} waits without its priority: the cluster is etcd, or has members of 0.2", key);
     }
-    RecipeTicket ticket = new RecipeTicket(core, request, listener);
-    ticket.join();
-    return ticket;
+    Read oldest = Read.of(queue.range()).order(Order.OLDEST_FIRST).limit(queue.permits());
+    Txn txn =
+        Txn.when(Condition.missing(key))
+            .then(new Put(key, request.lock().value(), request.leaseId()), oldest)
+            .otherwise(Read.of(KeyRange.of(key)), oldest);
+    long inDoubt = core.writesInDoubt();
+    var unused =
+        core.keys()
+            .committed(txn.repeatable())
+            .whenComplete(
+                (result, failure) -> {
+                  if (core.writesInDoubt() != inDoubt) {
+                    listener.mayCreateLate();
+                  }
+                  if (failure == null) {
+                    joined(result);
+                  } else {
+                    boolean mayExist =
+                        CallFutures.unwrapped(failure) instanceof OutcomeUnknownException;
+                    removal.complete(mayExist ? Removal.BY_DELETE : Removal.NOT_NEEDED);
+                    listener.failed(failure);
+                  }
+                });
+    return this;
+  }
+
+  private void joined(TxnResult result) {
+    token =
+        result.succeeded() ? result.revision() : result.found(0).entries().get(0).createRevision();
+    removal.complete(Removal.BY_DELETE);
+    List<KeyEntry> oldest = result.found(1).entries();
+    boolean isBehind =
+        oldest.stream()
+                .filter(one -> one.createRevision() < token && queue.isRival(one.key()))
+                .count()
+            >= queue.permits();
+    // Keys of nested names may have filled the read limit and hidden competing entries.
+    boolean isComplete =
+        oldest.size() < queue.permits()
+            || oldest.stream().allMatch(one -> queue.isRival(one.key()));
+    if (!isBehind && isComplete) {
+      held(result.revision());
+    } else if (isBehind && !request.waits()) {
+      listener.decided(Outcome.TAKEN);
+    } else {
+      look();
+    }
+  }
+
+  private void look() {
+    if (isForgotten) {
+      return;
+    }
+    QueueReader reader = new QueueReader(core, queue, request.key(), token);
+    whenRead(
+        reader.ahead(),
+        ahead -> {
+          if (reader.admits(ahead)) {
+            whenRead(
+                reader.existsAt(),
+                revision ->
+                    revision.ifPresentOrElse(this::held, () -> listener.decided(Outcome.KEY_LOST)));
+          } else if (request.waits()) {
+            // A waiter with a single predecessor must not be notified of all other entries.
+            KeyRange range =
+                queue.permits() == 1 ? KeyRange.of(ahead.keys().get(0)) : queue.range();
+            watch(range, request.history(), ahead.revision(), new Predecessors(ahead.keys()));
+          } else {
+            listener.decided(Outcome.TAKEN);
+          }
+        });
+  }
+
+  private <A> void whenRead(CompletableFuture<A> read, Consumer<A> next) {
+    var unused =
+        read.whenComplete(
+            (answer, failure) -> {
+              if (request.history() != core.histories().moves()) {
+                listener.decided(Outcome.FORMER_HISTORY);
+              } else if (failure == null) {
+                next.accept(answer);
+              } else if (request.waits()
+                  && CallFutures.unwrapped(failure) instanceof UnavailableException) {
+                // The key keeps its place for as long as its lease lives.
+                retry.failed(failure, this::look);
+              } else {
+                listener.failed(failure);
+              }
+            });
+  }
+
+  private void held(long revision) {
+    retry.succeeded();
+    var unused =
+        core.after(
+            WATCH_AFTER_NANOS,
+            () -> watch(KeyRange.of(request.key()), request.history(), revision, new OwnKey()));
+    listener.decided(Outcome.DONE);
+  }
+
+  private synchronized void watch(
+      KeyRange range, long history, long afterRevision, WatchObserver observer) {
+    if (watcher == null && !isForgotten) {
+      watcher = core.watches().watch(range, history, afterRevision + 1, observer, Runnable::run);
+    }
+  }
+
+  private synchronized void closeWatch() {
+    if (watcher != null) {
+      watcher.close();
+      watcher = null;
+    }
+  }
+
+  @Override
+  public long token() {
+    return token;
+  }
+
+  @Override
+  public void followAgain(long revision) {
+    watch(KeyRange.of(request.key()), core.histories().moves(), revision, new OwnKey());
+  }
+
+  @Override
+  public void forget() {
+    isForgotten = true;
+    retry.close();
+    closeWatch();
+  }
+
+  @Override
+  public CompletableFuture<Removal> release() {
+    forget();
+    return removal;
+  }
+
+  /** Reads the queue again, once, when enough keys are gone or the watch cannot tell. */
+  private final class Predecessors implements WatchObserver {
+    private final Set<Bytes> left;
+    private boolean isOver;
+
+    Predecessors(List<Bytes> keys) {
+      left = new HashSet<>(keys);
+    }
+
+    @Override
+    public void created() {
+      retry.succeeded();
+    }
+
+    @Override
+    public void changed(List<KeyChange> changes) {
+      changes.stream()
+          .filter(KeyChange::isDeletion)
+          .forEach(change -> left.remove(change.entry().key()));
+      if (left.size() < queue.permits()) {
+        end(Recipe.this::look);
+      }
+    }
+
+    @Override
+    public void missed() {
+      end(Recipe.this::look);
+    }
+
+    @Override
+    public void failed(Throwable why) {
+      end(() -> retry.failed(why, Recipe.this::look));
+    }
+
+    private void end(Runnable next) {
+      if (!isOver) {
+        isOver = true;
+        closeWatch();
+        next.run();
+      }
+    }
+  }
+
+  /** Follows the held key. A new value, as when a leader proclaims one, changes nothing. */
+  private final class OwnKey implements WatchObserver {
+    @Override
+    public void created() {
+      listener.toHolder(HoldListener::followed);
+    }
+
+    @Override
+    public void changed(List<KeyChange> changes) {
+      if (changes.stream().anyMatch(KeyChange::isDeletion)) {
+        listener.toHolder(HoldListener::gone);
+      }
+    }
+
+    @Override
+    public void missed() {
+      listener.toHolder(HoldListener::missed);
+    }
+
+    @Override
+    public void failed(Throwable why) {
+      closeWatch();
+      listener.toHolder(holder -> holder.unfollowed(why));
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.leasehold.client.Condition;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Txn;
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the routing of keys to clusters, without sending requests. */
 @Timeout(60)
 final class KeyClustersTest {
-  private final Map<String, ClientCore> cores = new HashMap<>();
+  private final Map<String, ClientContext> cores = new HashMap<>();
 
   @AutoClose
   private KeyClusters clusters = start("", Set.of("orders/", "orders/archive/", "billing/"));
@@ -31,9 +32,9 @@ final class KeyClustersTest {
         namespace,
         prefixes,
         prefix -> {
-          ClientCore core =
-              ClientCore.start(
-                  new ClientCore.Settings(
+          ClientContext core =
+              ClientContext.start(
+                  new ClientContext.Settings(
                       "",
                       namespace,
                       List.of("127.0.0.1:1"),

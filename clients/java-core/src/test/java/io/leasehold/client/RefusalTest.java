@@ -1,40 +1,22 @@
-package io.leasehold.client.internal.grpc;
+package io.leasehold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
-import io.leasehold.api.etcdserverpb.KVGrpc;
-import io.leasehold.api.etcdserverpb.PutRequest;
-import io.leasehold.api.etcdserverpb.PutResponse;
-import io.leasehold.api.etcdserverpb.TxnRequest;
-import io.leasehold.api.etcdserverpb.TxnResponse;
-import io.leasehold.client.Bytes;
-import io.leasehold.client.Condition;
-import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Put;
-import io.leasehold.client.OutcomeUnknownException;
-import io.leasehold.client.RefusedException;
-import io.leasehold.client.Txn;
-import io.leasehold.client.UnavailableException;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.leasehold.client.sim.Request.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.event.Level;
 
 /**
  * Tests how error statuses are reported to the caller, using a member that receives every request.
@@ -43,54 +25,11 @@ import org.junit.jupiter.api.Timeout;
 final class RefusalTest {
   private static final Bytes KEY = Bytes.of("k");
 
-  /** What requests are answered with, one after the other; then all of them succeed. */
-  private final Queue<Status> statuses = new ConcurrentLinkedQueue<>();
-
-  private final AtomicInteger asked = new AtomicInteger();
-  private Server server;
-  private LeaseClient client;
-
-  private final class Keys extends KVGrpc.KVImplBase {
-    private <A> void answer(StreamObserver<A> observer, A success) {
-      asked.incrementAndGet();
-      Status status = statuses.poll();
-      if (status != null) {
-        observer.onError(status.asRuntimeException());
-        return;
-      }
-      observer.onNext(success);
-      observer.onCompleted();
-    }
-
-    @Override
-    public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-      answer(observer, PutResponse.getDefaultInstance());
-    }
-
-    @Override
-    public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
-      answer(observer, TxnResponse.getDefaultInstance());
-    }
-  }
-
-  @BeforeEach
-  void start() throws IOException {
-    server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(new Keys())
-            .build()
-            .start();
-    client = LeaseClient.connect("127.0.0.1:" + server.getPort());
-  }
-
-  @AfterEach
-  void stop() {
-    client.close();
-    server.shutdownNow();
-  }
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
+  private final KeyValue keys = cluster.core.keys();
 
   private void put() {
-    long unused = client.keys().put(KEY, KEY, 0);
+    long unused = keys.put(KEY, KEY, 0);
   }
 
   @Test
@@ -106,14 +45,14 @@ final class RefusalTest {
             Status.UNAVAILABLE.withDescription("etcdserver: request timed out"),
             Status.INTERNAL.withDescription("leasehold: internal error, see the member's log"));
     for (Status end : ends) {
-      statuses.add(end);
+      cluster.fail(Kind.COMMIT, end);
       assertThatThrownBy(this::put)
           .as(end.toString())
           .isInstanceOf(OutcomeUnknownException.class)
-          .hasMessageContaining("127.0.0.1:" + server.getPort())
+          .hasMessageContaining(":1 may have taken effect")
           .hasMessageContaining(end.getDescription());
     }
-    assertThat(asked).as("none is made twice").hasValue(ends.size());
+    assertThat(cluster.asked(Kind.COMMIT)).as("none is made twice").isEqualTo(ends.size());
   }
 
   @Test
@@ -126,7 +65,7 @@ final class RefusalTest {
                 "grpc: received message larger than max (3 vs. 2)"),
             Status.UNIMPLEMENTED.withDescription("unknown service etcdserverpb.KV"));
     for (Status refusal : refusals) {
-      statuses.add(refusal);
+      cluster.fail(Kind.COMMIT, refusal);
       assertThatThrownBy(this::put)
           .isInstanceOf(RefusedException.class)
           .hasMessage(refusal.getDescription());
@@ -135,21 +74,23 @@ final class RefusalTest {
 
   @Test
   void aTemporarilyRejectedRequestIsRetried() {
-    statuses.add(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
-    statuses.add(Status.UNAVAILABLE.withDescription("there is no connection available"));
+    cluster.fail(
+        Kind.COMMIT, Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
+    cluster.fail(
+        Kind.COMMIT, Status.UNAVAILABLE.withDescription("there is no connection available"));
     put();
-    assertThat(asked).hasValue(3);
+    assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(3);
   }
 
   /** The first attempt may have written what the second one found no room for. */
   @Test
   void rejectedRetryLeavesTheEarlierAttemptUnknown() {
     Txn repeatable = Txn.when(Condition.missing(KEY)).then(new Put(KEY, KEY, 0)).repeatable();
-    statuses.add(Status.UNAVAILABLE.withDescription("lost"));
-    statuses.add(
+    cluster.fail(Kind.COMMIT, Status.UNAVAILABLE.withDescription("lost"));
+    cluster.fail(
+        Kind.COMMIT,
         Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded"));
-    assertThatThrownBy(() -> client.keys().commit(repeatable))
-        .isInstanceOf(OutcomeUnknownException.class);
+    assertThatThrownBy(() -> keys.commit(repeatable)).isInstanceOf(OutcomeUnknownException.class);
   }
 
   private static void assertNamed(String endpoint, String reason) {
@@ -186,5 +127,21 @@ final class RefusalTest {
       transport.removeHandler(handler);
     }
     assertThat(logged).isEmpty();
+  }
+
+  @Test
+  void anOutageIsLoggedWhenItBeginsAndWhenItIsOver() {
+    cluster.fallSilent();
+    LeaderElection election =
+        LeaderElection.start(
+            cluster.core, "e", KEY, Duration.ofSeconds(5), Priority.NONE, event -> {});
+    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT.multipliedBy(3));
+    assertThat(RecordedLogs.lines(Level.WARN, "does not answer"))
+        .singleElement()
+        .asString()
+        .contains("a:1");
+    cluster.speak();
+    cluster.passUntil("it leads", election::isLeader);
+    assertThat(RecordedLogs.lines(Level.INFO, "answers again")).hasSize(1);
   }
 }
