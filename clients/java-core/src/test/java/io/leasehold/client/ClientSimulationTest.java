@@ -28,7 +28,7 @@ final class ClientSimulationTest {
   /** How soon an undisturbed client learns that its key is gone. */
   private static final long NOTICE_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /** The stream repeats the six locks of a user up to 15 times a second. */
+  /** A user begins about one acquisition a second, and has about ten background tasks. */
   private static final int REQUESTS_PER_SECOND_MAX = 100;
 
   /** Three members in turn, at least 160 ms apart. */

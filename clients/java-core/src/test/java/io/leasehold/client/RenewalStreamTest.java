@@ -44,14 +44,17 @@ final class RenewalStreamTest {
 
   /** Keeps leases of which half the time is over: all are due, and wait for the stream. */
   private void keepDue(List<Long> ids, long seconds) {
-    cluster.network.setReady(false); Duration ttl = Duration.ofSeconds(seconds);
+    cluster.network.setReady(false);
+    Duration ttl = Duration.ofSeconds(seconds);
     long untilNanos = cluster.time.nanoTime() + ttl.toNanos() / 2;
     ids.forEach(
         id -> cluster.core.leases().keepAlive(new GrantedLease(id, ttl, untilNanos), events::add));
   }
 
   private void renew() {
-    cluster.always(Kind.RENEW, this::serve); cluster.settle(); cluster.network.setReady(true);
+    cluster.always(Kind.RENEW, this::serve);
+    cluster.settle();
+    cluster.network.setReady(true);
     cluster.pass(Duration.ofSeconds(2));
   }
 

@@ -1,8 +1,9 @@
 package io.leasehold.client.sim;
 
 import io.grpc.Status;
+import io.leasehold.api.v1.LockRequest;
 import java.util.EnumMap;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -33,8 +34,7 @@ public final class RandomFaults implements Consumer<Request> {
   private double chance;
   private long disturbedUntilNanos;
 
-  /** A repeated call sends the very same message. */
-  private final IdentityHashMap<Object, Integer> attempts = new IdentityHashMap<>();
+  private final Map<Object, Integer> attempts = new HashMap<>();
 
   public RandomFaults(Random random, VirtualTime time) {
     this.random = random;
@@ -75,14 +75,27 @@ public final class RandomFaults implements Consumer<Request> {
 
   /** Returns the number of attempts of each request since the last call. */
   public List<Integer> takeAttempts() {
-List<Integer> counts = List.copyOf(attempts.values());
+    List<Integer> counts = List.copyOf(attempts.values());
     attempts.clear();
     return counts;
   }
 
+  /**
+   * A repeated call sends the very same message, and a stream of locks an equal one with new
+   * numbers.
+   */
+  private static Object identity(Object message) {
+    if (!(message instanceof LockRequest lock)) {
+      return System.identityHashCode(message);
+    }
+    return lock.hasAcquire()
+        ? lock.getAcquire().toBuilder().clearAttempt().build()
+        : lock.toBuilder().clearId().build();
+  }
+
   @Override
   public void accept(Request request) {
-    attempts.merge(request.message(), 1, Integer::sum);
+    attempts.merge(identity(request.message()), 1, Integer::sum);
     Fault fault = random.nextDouble() < chance ? any(Fault.values()) : spell.get(request.kind());
     if (fault == null) {
       time.after(1_000_000, request::serve);

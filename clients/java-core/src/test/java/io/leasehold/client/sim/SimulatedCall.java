@@ -116,5 +116,8 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
   @Override
   public void halfClose() {}
 
-@Override public boolean isReady() { return network.isReady; }
+  @Override
+  public boolean isReady() {
+    return network.isReady;
+  }
 }

@@ -43,7 +43,7 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   public volatile boolean hasLockService = true;
 
   volatile boolean isReady = true;
-final VirtualTime time;
+  final VirtualTime time;
   final Set<SimulatedCall<?, ?>> calls = Collections.synchronizedSet(new LinkedHashSet<>());
   private final SimulatedMember member;
   private final Executor thread;
@@ -144,9 +144,12 @@ final VirtualTime time;
   }
 
   /** Sets whether streams take messages. */
-public void setReady(boolean is) { isReady = is; List.copyOf(calls).forEach(call -> execute(call.listener::onReady)); }
+  public void setReady(boolean is) {
+    isReady = is;
+    List.copyOf(calls).forEach(call -> execute(call.listener::onReady));
+  }
 
-/** Ends all calls, as the restart of a member does. */
+  /** Ends all calls, as the restart of a member does. */
   public void breakStreams() {
     List.copyOf(calls).forEach(call -> call.end(Status.UNAVAILABLE));
   }

@@ -49,7 +49,8 @@ public final class PendingLock {
       var unused = core.within(timeout.leftNanos(), result).thenRun(stop);
     }
     return result
-        .exceptionally(failure -> Optional.empty()).thenCompose(held -> core.within(REMOVAL_MAX.toNanos(), undone))
+        .exceptionally(failure -> Optional.empty())
+        .thenCompose(held -> core.within(REMOVAL_MAX.toNanos(), undone))
         .thenCompose(isRemoved -> result);
   }
 
