@@ -5,6 +5,7 @@ import io.leasehold.harness.Cluster;
 import io.leasehold.harness.Machine;
 import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -45,5 +46,11 @@ public final class Neighbours extends Cluster<MemberProcess> {
     Machine own =
         Machine.at(name, ours.peer().host().replaceFirst("1$", "2"), ours.client().port());
     return new Machine(name, own.client(), ours.peer(), own.metrics(), own.client(), own.peer());
+  }
+
+  /** Up to five JVMs start beside a cluster under load, and no promise depends on how soon. */
+  @Override
+  protected Duration startMax() {
+    return Duration.ofMinutes(5);
   }
 }

@@ -65,7 +65,11 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
       long term = termOf(leader);
       boolean mustStay =
           kind.reach.spares(leader, hit) && fleet.leaderNow().equals(Optional.of(leader));
+      boolean wasIdle = expect.isIdle;
+      // The neighbours' JVMs need the processors to start.
+      expect.isIdle = wasIdle || kind.effect == Effect.NEIGHBOUR;
       faults.begin(kind.effect, hit);
+      expect.isIdle = wasIdle;
       var unused = Probe.write(leader, "pending");
       Duration slowest = renewThroughout(kind, lease);
       if (mustStay

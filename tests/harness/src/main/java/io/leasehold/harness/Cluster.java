@@ -110,7 +110,7 @@ public class Cluster<M extends MemberProcess> implements AutoCloseable {
       // A member that has exited never gets ready.
       Conditions.await(
           "all members follow one leader",
-          READY_MAX,
+          startMax(),
           () -> !running().containsAll(some) || isReady());
       requireRunning(some);
     } catch (IOException | RuntimeException e) {
@@ -219,5 +219,10 @@ public class Cluster<M extends MemberProcess> implements AutoCloseable {
       all.attempt(resources.pop()::close);
     }
     all.finish("the cluster left something behind");
+  }
+
+  /** Returns how long members may take from their start until they follow a leader. */
+  protected Duration startMax() {
+    return READY_MAX;
   }
 }
