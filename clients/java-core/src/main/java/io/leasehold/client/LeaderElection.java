@@ -54,7 +54,7 @@ public final class LeaderElection implements AutoCloseable {
   /** Ends the current pause, wait or leadership, for a close. */
   private volatile Runnable interruption = () -> {};
 
-  private volatile @Nullable Term leading;
+  private volatile @Nullable Leadership leading;
 
   /** Set while the listener runs. */
   private volatile @Nullable Thread listenerThread;
@@ -62,7 +62,7 @@ public final class LeaderElection implements AutoCloseable {
   private volatile boolean isClosed;
 
   /** Holds one period of leadership; {@code over} completes with the reason for its end. */
-  private record Term(HeldKey key, Hold hold, CompletableFuture<String> over) {}
+  private record Leadership(HeldKey key, Hold hold, CompletableFuture<String> over) {}
 
   /** Starts to campaign; {@code executor} runs the listener. */
   LeaderElection(
@@ -153,7 +153,7 @@ public final class LeaderElection implements AutoCloseable {
             });
     CompletableFuture<Void> listening = new CompletableFuture<>();
     key.addWork(listening, thread -> thread.equals(listenerThread));
-    leading = new Term(key, hold, over);
+    leading = new Leadership(key, hold, over);
     turns.signal();
     tell(new Elected(key.fencingToken()));
     LeaseListener risks =
@@ -233,7 +233,7 @@ public final class LeaderElection implements AutoCloseable {
 
   /** Returns whether this candidate leads, as far as this process knows. */
   public boolean isLeader() {
-    Term term = leading;
+    Leadership term = leading;
     return term != null && term.key.isHeld();
   }
 
@@ -247,7 +247,7 @@ public final class LeaderElection implements AutoCloseable {
    * @throws LeaseholdException if the cluster is unreachable
    */
   public boolean confirmLeader() {
-    Term term = leading;
+    Leadership term = leading;
     return term != null && term.key.confirm();
   }
 
@@ -257,7 +257,7 @@ public final class LeaderElection implements AutoCloseable {
    * @throws IllegalStateException if this candidate does not lead
    */
   public long fencingToken() {
-    Term term = leading;
+    Leadership term = leading;
     if (term == null) {
       throw new IllegalStateException("this candidate does not lead");
     }
@@ -271,7 +271,7 @@ public final class LeaderElection implements AutoCloseable {
    * ended. Closing it is equivalent to {@link #resign}.
    */
   public Optional<Hold> leadership() {
-    return Optional.ofNullable(leading).map(Term::hold).filter(Hold::isHeld);
+    return Optional.ofNullable(leading).map(Leadership::hold).filter(Hold::isHeld);
   }
 
   /**
@@ -286,7 +286,7 @@ public final class LeaderElection implements AutoCloseable {
   }
 
   private boolean isSafeLeader() {
-    Term term = leading;
+    Leadership term = leading;
     return term != null && term.key.state() == LeaseState.ALIVE;
   }
 
@@ -296,7 +296,7 @@ public final class LeaderElection implements AutoCloseable {
    * lease would have ended without renewals.
    */
   public void resign() {
-    Term term = leading;
+    Leadership term = leading;
     if (term != null) {
       term.over.complete("resigned");
     }
@@ -317,7 +317,9 @@ public final class LeaderElection implements AutoCloseable {
     session.lease().ifPresent(lease -> lease.work().leaveOutCaller());
     stop();
     if (Waits.await(stopped, CLOSE_MAX)) {
-      session.close();
+      if (!core.isClosed()) {
+        session.close();
+      }
     } else if (!Thread.currentThread().isInterrupted()) {
       LOG.warn("candidate for {} does not end", candidate.queue().own());
     }

@@ -117,9 +117,7 @@ final class PartitionWorker {
     Hold hold = Hold.of(key, key::release);
 
     while (!stop.isDone() && key.isHeld()) {
-      isConsuming = true;
       consume(hold);
-      isConsuming = false;
       boolean unused = key.isLost() || Waits.await(stop, RESTART);
       // The consumer may have preserved an interrupt, which its next run must not see.
       boolean unusedInterrupt = Thread.interrupted();
@@ -145,7 +143,12 @@ final class PartitionWorker {
       boolean unused =
           hold.runWhileHeld(
               () -> {
-                consumer.consume(partition, hold);
+                isConsuming = true;
+                try {
+                  consumer.consume(partition, hold);
+                } finally {
+                  isConsuming = false;
+                }
                 return true;
               });
     } catch (Exception | Error e) {
@@ -165,8 +168,8 @@ final class PartitionWorker {
   }
 
   /** Postpones the release until a future has completed. */
-  void releaseAfter(CompletableFuture<Void> gate) {
-    mayRelease = gate;
+  void releaseAfter(CompletableFuture<Void> earlier) {
+    mayRelease = earlier;
   }
 
   boolean isHeld() {

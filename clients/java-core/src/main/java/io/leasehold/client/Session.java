@@ -30,7 +30,7 @@ public final class Session implements AutoCloseable {
   private final ClientContext core;
   private final OnLoss onLoss;
 
-  /** Monitor that is notified when there is a new lease, or there will be none. */
+  /** Notified when there is a new lease, or there will be none. */
   private final ChangeSignal grants = new ChangeSignal();
 
   private final List<LeaseListener> listeners = new CopyOnWriteArrayList<>();

@@ -87,4 +87,15 @@ final class ClientLayersTest {
     assertThat(foreign).isEmpty();
     assertThat(checked).isGreaterThan(50);
   }
+
+  @Test
+  void theAcquisitionKnowsNoneOfItsUsers() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.leasehold.client.internal..")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(Hold.class, Session.class, DistributedLock.class)
+        .check(PRODUCT);
+  }
 }

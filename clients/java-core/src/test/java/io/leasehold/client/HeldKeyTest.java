@@ -2,6 +2,7 @@ package io.leasehold.client;
 
 import static io.leasehold.client.DistributedLockTest.assertLost;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.ElectionEvent.Deposed;
 import io.leasehold.client.ElectionEvent.Elected;
@@ -250,5 +251,22 @@ final class HeldKeyTest {
     cluster.member.delete(holds.get(3).key().text());
     cluster.settle();
     assertThat(holds.get(3).isHeld()).isFalse();
+  }
+
+  @Test
+  void aHoldThatCanBeNeitherFollowedNorReadIsLostWithinATtl() throws Exception {
+    Hold hold = session.semaphore("s", 1).acquire();
+    cluster.fallSilent();
+    cluster.network.breakStreams();
+    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT.plusSeconds(5));
+    cluster.always(Kind.WATCH, Request::refuse);
+    cluster.always(Kind.READ, Request::refuse);
+    cluster.network.breakStreams();
+    cluster.speak();
+    cluster.pass(TTL.dividedBy(2));
+    assertThat(hold.isHeld()).isTrue();
+    assertThat(RecordedLogs.lines(Level.WARN, "refuses to follow held locks")).hasSize(1);
+    cluster.pass(TTL.dividedBy(2).plusSeconds(1));
+    assertThatThrownBy(hold::requireHeld).hasMessageContaining("cannot be read");
   }
 }

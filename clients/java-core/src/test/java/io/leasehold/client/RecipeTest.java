@@ -110,7 +110,8 @@ final class RecipeTest {
           cluster.member.endLease(holder.leaseId());
         });
     BackgroundCall<Boolean> waiting = BackgroundCall.run(unlucky.lock("l")::lockInterruptibly);
-    assertThat(waiting.failure(LeaseLostException.class)).hasMessageContaining("place in line");
+    assertThat(waiting.failure(LeaseLostException.class))
+        .hasMessageContaining("deleted in the queue");
     assertThat(unlucky.lock("l").isHeld()).isFalse();
   }
 

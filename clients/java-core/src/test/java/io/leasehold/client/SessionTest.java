@@ -3,6 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.client.internal.lock.OwnedLease;
 import io.leasehold.client.sim.Request.Kind;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -348,5 +351,22 @@ final class SessionTest {
     cluster.member.endLease(session.leaseId());
     session.close();
     assertThat(session.state()).isEqualTo(LeaseState.LOST);
+  }
+
+  /** Each partition is one piece of work, and asks at its end whether it was the last. */
+  @Test
+  void closingLooksAtEachPieceOfWorkAFewTimesOnly() {
+    OwnedLease lease = Session.open(cluster.core, TTL, OnLoss.STAY_LOST).lease().orElseThrow();
+    AtomicInteger looks = new AtomicInteger();
+    List<CompletableFuture<Void>> all =
+        Stream.generate(CompletableFuture<Void>::new).limit(3000).toList();
+    all.forEach(work -> lease.work().add(work, thread -> looks.incrementAndGet() < 0));
+    CompletableFuture<Void> revoked = lease.end();
+    for (CompletableFuture<Void> work : all) {
+      assertThat(lease.isWorking()).isTrue();
+      work.complete(null);
+    }
+    assertThat(revoked).succeedsWithin(REAL_WAIT_MAX);
+    assertThat(looks).hasValueLessThan(3 * all.size());
   }
 }

@@ -68,4 +68,12 @@ final class WatchTest {
     reconnect();
     assertThat(events).containsExactly(new WatchEvent.Ended("PERMISSION_DENIED"));
   }
+
+  @Test
+  void aSilentMemberIsLeftWithinTheRequestTimeout() {
+    cluster.script(Kind.WATCH).add(request -> {});
+    reconnect();
+    assertThat(cluster.watchCount()).isOne();
+    assertThat(RecordedLogs.lines(Level.WARN, "a watch")).isEmpty();
+  }
 }

@@ -199,7 +199,7 @@ public final class InsightPrinter {
               holder(end.getHold()),
               number(end.getHold().getFencingToken()),
               time(end.getMillis()),
-              end.getCause().name().toLowerCase(Locale.ROOT),
+              end.getReleased() ? "released" : end.getCause().name().toLowerCase(Locale.ROOT),
               by(end.getByUser(), end.getByAddress())));
     }
     return table.text();

@@ -46,6 +46,7 @@ public final class HolderMessages {
         .setHold(hold(end.leased(), seen))
         .setCause(cause(end.cause()))
         .setMillis(end.millis())
+        .setReleased(end.wasReleased())
         .setByUser(end.by().user())
         .setByAddress(end.by().address())
         .setByHolder(end.isByHolder(seen.latest().get(end.leased().leaseId())))

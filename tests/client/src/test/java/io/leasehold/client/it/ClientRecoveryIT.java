@@ -204,7 +204,7 @@ final class ClientRecoveryIT {
   @Test
   void whyTellsAReleaseFromADeletionEvenBeforeTheFirstRenewal() throws Exception {
     client.tryHold("a/why", SOON, LONG).orElseThrow().close();
-    assertThat(leasectl("why a/why")).contains("released it at");
+    assertThat(leasectl("why a/why")).contains("released it at").doesNotContain("deleted");
     assertThat(client.tryHold("a/why", SOON, LONG)).isPresent();
     assertThat(client.breakLock("a/why")).isTrue();
     assertThat(leasectl("why a/why")).contains("key was deleted");

@@ -23,14 +23,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class ResumedWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ResumedWatch.class);
-  private static final long READ_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+  private static final long ATTEMPT_NANOS = Duration.ofSeconds(3).toNanos();
 
   /** Lists why a watch has no stream. */
   public enum Problem {
     /** The member has canceled the watch by a message, whose reason is the status's description. */
     CANCELED,
     REFUSED,
-    /** No member has created it for a request timeout. */
+    /** No member has created it for a request timeout, although each was tried. */
     UNANSWERED
   }
 
@@ -159,7 +159,7 @@ public final class ResumedWatch {
                 from.endpoint,
                 KVGrpc.getRangeMethod(),
                 read,
-                READ_NANOS_MAX,
+                ATTEMPT_NANOS,
                 Status::asRuntimeException)
             .whenComplete(
                 (response, failure) ->
@@ -191,7 +191,8 @@ public final class ResumedWatch {
   }
 
   private void reportIfOverdue(Incoming from, Status status) {
-    if (platform.clock().nanoTime() - failingSinceNanos >= transport.requestTimeout.toNanos()) {
+    if (failures > transport.endpoints.size()
+        && platform.clock().nanoTime() - failingSinceNanos >= transport.requestTimeout.toNanos()) {
       report(Problem.UNANSWERED, from, status);
     }
   }
@@ -268,7 +269,9 @@ public final class ResumedWatch {
       call = endpoint.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
       creationTimer =
           platform.after(
-              transport.requestTimeout.toNanos(), () -> ended(this, Status.DEADLINE_EXCEEDED));
+              Math.max(
+                  ATTEMPT_NANOS, transport.requestTimeout.toNanos() / transport.endpoints.size()),
+              () -> ended(this, Status.DEADLINE_EXCEEDED));
     }
 
     void ifOpen(Runnable task) {

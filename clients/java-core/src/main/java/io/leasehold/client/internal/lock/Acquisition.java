@@ -50,7 +50,7 @@ public final class Acquisition implements OpenSessions.Open {
   private final long firstHistory;
   private final EventQueue<Runnable> events = new EventQueue<>(Runnable::run, Runnable::run);
   private final CompletableFuture<Optional<HeldKey>> result = new CompletableFuture<>();
-  private final CompletableFuture<Void> settled = new CompletableFuture<>();
+  private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
   private State state = State.PAUSED;
   private Round round;
@@ -77,7 +77,7 @@ public final class Acquisition implements OpenSessions.Open {
     core.sessions().add(acquisition);
     first.decided(Outcome.DONE);
     return new PendingLock(
-        core, timeout, acquisition.result, acquisition.settled, acquisition::stop);
+        core, timeout, acquisition.result, acquisition.finished, acquisition::stop);
   }
 
   private State next(Outcome outcome, @Nullable Throwable failure) {
@@ -214,7 +214,7 @@ public final class Acquisition implements OpenSessions.Open {
         undone.thenRun(
             () -> {
               core.sessions().remove(this);
-              settled.complete(null);
+              finished.complete(null);
             });
     if (failure == null) {
       result.complete(Optional.ofNullable(held));
@@ -238,7 +238,7 @@ public final class Acquisition implements OpenSessions.Open {
     return outcome == Outcome.LEASE_LOST
         ? requireNonNull(round.lease).lost(likely)
         : new LeaseLostException(
-            "the place in line is gone: " + requireNonNull(round.entry).key, likely);
+            "the key was deleted in the queue: " + requireNonNull(round.entry).key, likely);
   }
 
   private LeaseholdException closed() {
@@ -254,7 +254,7 @@ public final class Acquisition implements OpenSessions.Open {
   @Override
   public CompletableFuture<Void> end() {
     stop();
-    return settled;
+    return finished;
   }
 
   /** Holds the lease and key of one try, whose events count only until it is over. */
@@ -352,7 +352,7 @@ public final class Acquisition implements OpenSessions.Open {
     @Override
     public void mayCreateLate() {
       if (!ownsLease()) {
-        requireNonNull(lease).keys().sweepLater();
+        requireNonNull(lease).keys().scanLater();
       }
     }
   }

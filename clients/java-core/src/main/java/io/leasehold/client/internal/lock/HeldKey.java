@@ -114,6 +114,8 @@ public final class HeldKey {
     }
     if (reason == LossReason.HISTORY_CHANGED) {
       LOG.warn("{} is lost: it is not held in the cluster's new history", entry.key);
+    } else if (monitor.isUnreadable) {
+      LOG.warn("{} is lost: the cluster refuses to follow it and to read it", entry.key);
     }
     if (reason != LossReason.CLOSED || lease.isLost()) {
       // The holder may never release what it has lost.
@@ -242,9 +244,10 @@ public final class HeldKey {
           "the lock is not held in the cluster's new history: " + entry.key, reason);
     }
 
+    String what = monitor.isUnreadable ? "cannot be read: " : "was deleted: ";
     return lease.kept().lossReason().equals(Optional.of(reason))
         ? lease.lost(reason)
-        : new LeaseLostException("the key of the lock was deleted: " + entry.key, reason);
+        : new LeaseLostException("the key of the lock " + what + entry.key, reason);
   }
 
   /** Returns what to throw when this is lost, or at risk. */

@@ -2,6 +2,8 @@ package io.leasehold.client.internal.lock;
 
 import io.leasehold.client.HandOverRequest;
 import io.leasehold.client.LossReason;
+import io.leasehold.client.RefusedException;
+import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.ClientContext;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +30,9 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener {
   private volatile boolean isFollowed = true;
   private volatile boolean mayHaveMissed;
   private volatile boolean isClosed;
+
+  /** Whether the key was lost because it could not be read in time. */
+  volatile boolean isUnreadable;
 
   HeldKeyMonitor(
       ClientContext core,
@@ -103,8 +108,16 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener {
             (revision, failure) -> {
               if (failure == null && revision.isEmpty()) {
                 gone();
+              } else if (failure != null && isRefusedRead(failure)) {
+                distrust();
               }
             });
+  }
+
+  /** A new password ends no hold, and an outage ends the renewals too. */
+  private static boolean isRefusedRead(Throwable failure) {
+    return CallFutures.unwrapped(failure) instanceof RefusedException refusal
+        && !refusal.code().equals("UNAUTHENTICATED");
   }
 
   void followAgain(long revision) {
@@ -158,6 +171,7 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener {
   /** Reports the loss if the key was not verified in time, so that it stays lost. */
   void loseIfOverdue() {
     if (!isClosed && leftNanos() == 0) {
+      isUnreadable = true;
       gone();
     }
   }

@@ -36,9 +36,13 @@ public final class HoldChecker {
         .execute(
             () -> {
               mayFollow = 0;
-              if (hold.needsCheck() && holds.add(hold) && !isRunning) {
-                isRunning = true;
-                retry.failed(why, this::beginRound);
+              if (hold.needsCheck()) {
+                holds.add(hold);
+                retry.warn(why);
+                if (!isRunning) {
+                  isRunning = true;
+                  retry.later(this::beginRound);
+                }
               }
             });
   }
@@ -72,7 +76,9 @@ public final class HoldChecker {
             hold.check()
                 .whenCompleteAsync(
                     (revision, failure) -> {
-                      if (failure == null && revision.isPresent() && mayFollow > 0) {
+                      if (failure != null) {
+                        retry.warn(failure);
+                      } else if (revision.isPresent() && mayFollow > 0) {
                         mayFollow--;
                         holds.remove(hold);
                         holds.add(hold);

@@ -63,9 +63,9 @@ public final class OwnedLease implements OpenSessions.Open {
   public static OwnedLease ofSession(
       ClientContext core, GrantedLease granted, LeaseListener listener) {
     OwnedLease lease = new OwnedLease(core, granted, listener);
-    Runnable sweep = lease.keys()::sweep;
-    core.histories().addListener(sweep);
-    var unused = lease.whenLost().thenRun(() -> core.histories().removeListener(sweep));
+    Runnable scan = lease.keys()::scan;
+    core.histories().addListener(scan);
+    var unused = lease.whenLost().thenRun(() -> core.histories().removeListener(scan));
     return lease;
   }
 

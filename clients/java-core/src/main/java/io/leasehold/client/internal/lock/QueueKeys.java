@@ -25,16 +25,16 @@ public final class QueueKeys {
   /** Beyond this many names, the form of a key and its value alone identify a queue entry. */
   public static final int PREFIXES_MAX = 1024;
 
-  private static final long LATE_SWEEP_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long LATE_SCAN_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** Covers far more time than a member holds a request. */
-  private static final int LATE_SWEEPS = 6;
+  private static final int LATE_SCANS = 6;
 
   final FailureLog removals = new FailureLog("to release a lock");
 
   private final ClientContext core;
   private final OwnedLease lease;
-  private final FailureLog sweeps;
+  private final FailureLog scans;
 
   @GuardedBy("this")
   private final Map<Bytes, QueueEntry> claims = new HashMap<>();
@@ -44,16 +44,16 @@ public final class QueueKeys {
   private final Set<Bytes> prefixes = new HashSet<>();
 
   /** The last history in which all stray keys were found. */
-  private volatile long sweptHistory;
+  private volatile long scannedHistory;
 
-  /** The sweeps that are still to come; a timer or a sweep is under way unless this is 0. */
-  private final AtomicInteger lateSweeps = new AtomicInteger();
+  /** The scans that are still to come; a timer or a scan is under way unless this is 0. */
+  private final AtomicInteger lateScans = new AtomicInteger();
 
   QueueKeys(ClientContext core, OwnedLease lease) {
     this.core = core;
     this.lease = lease;
-    sweeps = new FailureLog("to find the locks that a restore or a late request has brought back");
-    sweptHistory = core.histories().moves();
+    scans = new FailureLog("to find the locks that a restore or a late request has brought back");
+    scannedHistory = core.histories().moves();
   }
 
   /**
@@ -70,7 +70,7 @@ public final class QueueKeys {
         prefixes.add(queue.own());
       }
       former = claims.putIfAbsent(entry.key, entry);
-      if (former == null && sweptHistory == history) {
+      if (former == null && scannedHistory == history) {
         return CompletableFuture.completedFuture(null);
       }
     }
@@ -89,30 +89,30 @@ public final class QueueKeys {
   }
 
   /** Deletes the keys that late requests may create, once they are not in use. */
-  void sweepLater() {
-    if (lateSweeps.getAndSet(LATE_SWEEPS) == 0) {
-      planLateSweep();
+  void scanLater() {
+    if (lateScans.getAndSet(LATE_SCANS) == 0) {
+      planLateScan();
     }
   }
 
-  private void planLateSweep() {
+  private void planLateScan() {
     Runnable done =
         () -> {
-          if (lateSweeps.decrementAndGet() > 0) {
-            planLateSweep();
+          if (lateScans.decrementAndGet() > 0) {
+            planLateScan();
           }
         };
-    var unused = core.after(LATE_SWEEP_NANOS, () -> sweep(new Retry(core, sweeps), done));
+    var unused = core.after(LATE_SCAN_NANOS, () -> scan(new Retry(core, scans), done));
   }
 
   /**
    * Deletes the entries that are attached to the lease in a new history, once they are not in use.
    */
-  void sweep() {
-    sweep(new Retry(core, sweeps), () -> {});
+  void scan() {
+    scan(new Retry(core, scans), () -> {});
   }
 
-  private void sweep(Retry retry, Runnable done) {
+  private void scan(Retry retry, Runnable done) {
     long history = core.histories().moves();
     if (lease.isLost()) {
       return;
@@ -129,7 +129,7 @@ public final class QueueKeys {
         attached.whenComplete(
             (keys, failure) -> {
               if (failure != null) {
-                retry.failed(failure, () -> sweep(retry, done));
+                retry.failed(failure, () -> scan(retry, done));
                 return;
               }
               retry.succeeded();
@@ -137,14 +137,14 @@ public final class QueueKeys {
                 WaitQueue.prefixOf(key, lease.id())
                     .map(joined::contains)
                     .filter(isJoined -> isJoined || joined.size() == PREFIXES_MAX)
-                    .ifPresent(isJoined -> sweep(key, isJoined));
+                    .ifPresent(isJoined -> deleteWhenUnused(key, isJoined));
               }
-              sweptHistory = Math.max(sweptHistory, history);
+              scannedHistory = Math.max(scannedHistory, history);
               done.run();
             });
   }
 
-  private void sweep(Bytes key, boolean isCertainlyEntry) {
+  private void deleteWhenUnused(Bytes key, boolean isCertainlyEntry) {
     QueueEntry stray = new QueueEntry(core, key, lease.id(), false, lease);
     stray.needsOwnValue = !isCertainlyEntry;
     synchronized (this) {
