@@ -251,7 +251,7 @@ final class LifeCycleRun {
         sessions.rest(true);
         sessions.requireLocksFree();
       }
-      recording.finish();
+      sessions.whileStill(recording::finish);
       isFinished = true;
     } finally {
       for (Verdict verdict : recording.judge(plan.bound().dividedBy(4), excused)) {

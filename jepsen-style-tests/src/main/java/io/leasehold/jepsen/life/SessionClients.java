@@ -52,6 +52,7 @@ final class SessionClients implements AutoCloseable {
 
   private final List<RuntimeException> failures = new CopyOnWriteArrayList<>();
   private volatile boolean isResting;
+  private volatile boolean isStill;
 
   SessionClients(Fleet fleet, Expectations expect, RunClock clock) {
     this.fleet = fleet;
@@ -80,7 +81,7 @@ final class SessionClients implements AutoCloseable {
 
   private void takeTurn(String name, Session session, Random random) throws InterruptedException {
     Thread.sleep(5 * LOOK_MILLIS);
-    if (isResting || expect.isIdle) {
+    if (isResting || isStill || expect.isIdle) {
       return;
     }
     String lockName = LOCK_PREFIX + random.nextInt(LOCKS);
@@ -107,7 +108,7 @@ final class SessionClients implements AutoCloseable {
       for (long now = fromNanos; lock.isHeld(); now = clock.nowNanos()) {
         heldNanos = now;
 
-        if (now > untilNanos || isResting) {
+        if ((now > untilNanos && !isStill) || isResting) {
           break;
         }
         Thread.sleep(LOOK_MILLIS);
@@ -180,5 +181,15 @@ final class SessionClients implements AutoCloseable {
     isResting = true;
     holders.forEach(RepeatingTask::close);
     clients.parallelStream().forEach(LeaseClient::close);
+  }
+
+  /** Runs a check that needs a log without new entries. Meanwhile no lock changes hands. */
+  void whileStill(Runnable check) {
+    isStill = true;
+    try {
+      check.run();
+    } finally {
+      isStill = false;
+    }
   }
 }
