@@ -43,6 +43,11 @@
       </dependency>
       <dependency>
         <groupId>io.leasehold</groupId>
+        <artifactId>lease-client-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.leasehold</groupId>
         <artifactId>lease-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
