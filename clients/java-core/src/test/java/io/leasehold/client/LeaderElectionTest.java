@@ -190,8 +190,7 @@ final class LeaderElectionTest {
   @Test
   void leaderIsDeposedEvenIfCloseIsInterrupted() {
     LeaderElection leader = leader();
-    // From then on the leader watches its key, and needs the cluster's monitor to stop that.
-    cluster.pass(Duration.ofMillis(100));
+    // The release needs the cluster's monitor, so the close cannot end by itself.
     synchronized (cluster) {
       BackgroundCall<Boolean> closing = BackgroundCall.run(leader::close);
       while (!closing.isDone()) {

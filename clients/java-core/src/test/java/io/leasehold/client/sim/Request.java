@@ -10,7 +10,8 @@ import io.leasehold.api.v1.LockResponse;
 import io.leasehold.api.v1.LockResponses;
 
 /** Represents one request on its way to a member, with what a test may do to it. */
-public record Request(SimulatedCall<?, ?> call, Message message, SimulatedMember member) {
+public record Request(
+    SimulatedCall<?, ?> call, Message message, SimulatedMember member, long history) {
   /** Lists the kinds of requests. Acquires and releases are commits. */
   public enum Kind {
     GRANT,
@@ -34,6 +35,11 @@ public record Request(SimulatedCall<?, ?> call, Message message, SimulatedMember
   }
 
   public void serve() {
+    // A member refuses a request of another history.
+    if (history != member.history.get()) {
+      fail(Status.UNAVAILABLE);
+      return;
+    }
     try {
       member.serve(message, call);
     } catch (StatusRuntimeException e) {
@@ -43,7 +49,7 @@ public record Request(SimulatedCall<?, ?> call, Message message, SimulatedMember
 
   /** Lets the request take effect without a response, as a copy on a broken connection does. */
   public void serveUnheard() {
-    new Request(SimulatedCall.closed(), message, member).serve();
+    new Request(SimulatedCall.closed(), message, member, history).serve();
   }
 
   /** Refuses the request as a member does that enforces a limit. */

@@ -47,6 +47,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -66,6 +67,7 @@ public final class SimulatedMember {
   private long lastLease = 0x100;
   private long lastIndex;
   private boolean isSuspended;
+  final AtomicLong history = new AtomicLong();
   MemoryStore store;
   LeaseStateMachine machine;
 
@@ -108,6 +110,7 @@ public final class SimulatedMember {
    */
   public synchronized void restore(MemoryStore backup, long revision) {
     subscriptions.clear();
+    history.incrementAndGet();
     store = backup.copy();
     store.restored(new RestoreMarker(0, 0));
     machine = new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE);

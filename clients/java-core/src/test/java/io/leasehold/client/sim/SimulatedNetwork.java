@@ -137,9 +137,11 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   void sent(SimulatedCall<?, ?> call, Message message) {
     if (call.isOpen() && message instanceof LockRequests batch) {
       batches.add(batch);
-      batch.getRequestsList().forEach(one -> fate.accept(new Request(call, one, member)));
+      batch
+          .getRequestsList()
+          .forEach(one -> fate.accept(new Request(call, one, member, member.history.get())));
     } else if (call.isOpen()) {
-      fate.accept(new Request(call, message, member));
+      fate.accept(new Request(call, message, member, member.history.get()));
     }
   }
 
