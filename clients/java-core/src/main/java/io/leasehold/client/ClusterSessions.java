@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,12 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
-import io.leasehold.client.internal.lock.LockSpec;
 import io.leasehold.client.internal.lock.PendingLock;
-import io.leasehold.client.internal.lock.WaitQueue;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -145,7 +144,7 @@ public final class DistributedLock implements Lock {
       HeldKey key = held;
       if (key == null) {
         PendingLock pending =
-            Acquisition.start(core, LockSpec.of(core, queue, 0), leases.get(), timeout);
+            Acquisition.start(core, core.lockSpec(queue, 0), leases.get(), timeout);
         held = waiter.await(pending).orElse(null);
       } else if (!key.isHeld()) {
         throw key.lost();

@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.lock.WaitQueue;
-import io.leasehold.client.internal.lock.WaitQueue.Mode;
+import io.leasehold.client.internal.protocol.WaitQueue;
+import io.leasehold.client.internal.protocol.WaitQueue.Mode;
 import java.time.Duration;
 import java.util.Optional;
 

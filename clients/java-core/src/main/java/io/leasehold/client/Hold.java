@@ -1,12 +1,12 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
-import io.leasehold.client.internal.lock.LockSpec;
-import io.leasehold.client.internal.lock.WaitQueue;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.protocol.LockSpec;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -76,7 +76,7 @@ public final class Hold implements AutoCloseable {
   private static Optional<Hold> take(Session session, WaitQueue queue, WaitTimeout timeout)
       throws InterruptedException {
     ClientContext core = session.core();
-    LockSpec lock = LockSpec.of(core, queue, session.nextHold());
+    LockSpec lock = core.lockSpec(queue, session.nextHold());
     return Acquisition.start(core, lock, session.currentLease(), timeout)
         .await()
         .map(held -> new Hold(held, held::release, Kind.OWN_KEY));

@@ -7,7 +7,7 @@ import io.leasehold.api.partition.PartitionMap.Partition;
 import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.ClientContext;
-import io.leasehold.client.internal.lock.WaitQueue;
+import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.Comparator;
 import java.util.Optional;
 

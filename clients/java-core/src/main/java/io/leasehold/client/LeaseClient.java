@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.LockTimes;
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.KeyClusters;
 import io.leasehold.client.internal.grpc.Transport;
 import io.leasehold.client.internal.keepalive.DeadlineRule;

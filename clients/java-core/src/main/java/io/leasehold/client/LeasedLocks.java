@@ -1,14 +1,13 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
-import io.leasehold.client.internal.lock.LockSpec;
 import io.leasehold.client.internal.lock.PendingLock;
-import io.leasehold.client.internal.lock.WaitQueue;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +51,7 @@ final class LeasedLocks {
   private static PendingLock start(ClientContext core, String name, Duration wait, Duration ttl) {
     return Acquisition.start(
         core,
-        LockSpec.of(core, WaitQueue.of(name), 0),
+        core.lockSpec(WaitQueue.of(name), 0),
         LeaseSource.own(core, ttl),
         WaitTimeout.of(core.clock(), wait));
   }

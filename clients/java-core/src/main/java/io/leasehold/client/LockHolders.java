@@ -3,8 +3,8 @@ package io.leasehold.client;
 import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Order;
 import io.leasehold.client.Operation.Read;
-import io.leasehold.client.internal.ClientContext;
-import io.leasehold.client.internal.lock.WaitQueue;
+import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.List;
 import java.util.Optional;
 

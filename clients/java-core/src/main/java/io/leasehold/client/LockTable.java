@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.leasehold.client.internal.lock.WaitQueue;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;

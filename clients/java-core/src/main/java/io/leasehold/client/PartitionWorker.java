@@ -1,14 +1,14 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.Waits;
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
-import io.leasehold.client.internal.lock.LockSpec;
 import io.leasehold.client.internal.lock.OwnedLease;
-import io.leasehold.client.internal.lock.WaitQueue;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.protocol.LockSpec;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -59,7 +59,7 @@ final class PartitionWorker {
    * @param starter starts threads, which takes too long for the thread of the network
    */
   CompletableFuture<Boolean> start(Executor starter) {
-    LockSpec spec = LockSpec.of(core, WaitQueue.of(lock), 0);
+    LockSpec spec = core.lockSpec(WaitQueue.of(lock), 0);
     return Acquisition.start(
             core, spec, LeaseSource.only(lease), WaitTimeout.of(core.clock(), Duration.ZERO))
         .future()

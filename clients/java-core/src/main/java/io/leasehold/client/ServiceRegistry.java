@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
 import java.time.Duration;
 
 /** Registers and discovers service instances under a common key prefix. */

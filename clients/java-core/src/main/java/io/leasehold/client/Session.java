@@ -1,12 +1,13 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.EventQueue;
-import io.leasehold.client.internal.OpenSessions;
+import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.OpenSessions;
+import io.leasehold.client.internal.cluster.Retry;
+import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.OwnedLease;
 import io.leasehold.client.internal.lock.WaitTimeout;
-import io.leasehold.client.internal.retry.Retry;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -90,7 +91,7 @@ public final class Session implements AutoCloseable {
    * Starts a session in the lost state, and obtains a lease as soon as the cluster is reachable.
    */
   static Session start(ClientContext core, Duration ttl) {
-    OwnedLease.requireTtl(ttl);
+    DeadlineRule.requireTtl(ttl);
     Session session = new Session(core, ttl, OnLoss.GRANT_ANEW).endingWithClient();
     session.grantAnew();
     return session;

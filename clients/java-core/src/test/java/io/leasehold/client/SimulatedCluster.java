@@ -3,7 +3,7 @@ package io.leasehold.client;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.sim.Request;
 import io.leasehold.client.sim.Request.Kind;
 import io.leasehold.client.sim.SimulatedMember;

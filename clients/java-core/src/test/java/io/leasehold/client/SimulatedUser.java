@@ -2,14 +2,14 @@ package io.leasehold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
-import io.leasehold.client.internal.lock.LockSpec;
-import io.leasehold.client.internal.lock.WaitQueue;
-import io.leasehold.client.internal.lock.WaitQueue.Mode;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.protocol.LockSpec;
+import io.leasehold.client.internal.protocol.WaitQueue;
+import io.leasehold.client.internal.protocol.WaitQueue.Mode;
 import io.leasehold.client.sim.RandomFaults;
 import io.leasehold.client.sim.Request;
 import io.leasehold.client.sim.SimulatedMember;
@@ -126,7 +126,7 @@ final class SimulatedUser {
     var result =
         Acquisition.start(
                 core,
-                LockSpec.of(core, queue, isExclusive ? 0 : session.nextHold()),
+                core.lockSpec(queue, isExclusive ? 0 : session.nextHold()),
                 leases,
                 WaitTimeout.of(core.clock(), wait))
             .future();

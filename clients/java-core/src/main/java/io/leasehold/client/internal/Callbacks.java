@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * <p>Lease events have dedicated threads, so that no busy listener or future delays the notice that
  * a lease is at risk or lost.
  */
-public final class Callbacks implements ClientContext.Workers {
+public final class Callbacks implements Workers {
   private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
 
   private final @Nullable Executor given;
@@ -23,8 +23,7 @@ public final class Callbacks implements ClientContext.Workers {
   private final @Nullable FallbackExecutor givenForLeases;
 
   /** {@code name} is the prefix of the client's thread names. */
-  public Callbacks(
-      @Nullable Executor given, String name, ClientContext.Owner owner, MonotonicClock clock) {
+  public Callbacks(@Nullable Executor given, String name, Owner owner, MonotonicClock clock) {
     this.given = given;
     this.waiting = CallbackThreads.unbounded(name + "-waiting");
     this.own = new CallbackThreads(name + "-callback");

@@ -20,7 +20,7 @@ final class FallbackExecutor implements Executor, AutoCloseable {
 
   private final Executor given;
   private final Executor reserve;
-  private final ClientContext.Owner owner;
+  private final Owner owner;
   private final MonotonicClock clock;
 
   /** Tasks submitted since the last check that did not start at once. */
@@ -32,8 +32,7 @@ final class FallbackExecutor implements Executor, AutoCloseable {
   private boolean isLooking;
   private boolean isClosed;
 
-  FallbackExecutor(
-      Executor given, Executor reserve, ClientContext.Owner owner, MonotonicClock clock) {
+  FallbackExecutor(Executor given, Executor reserve, Owner owner, MonotonicClock clock) {
     this.given = given;
     this.reserve = reserve;
     this.owner = owner;

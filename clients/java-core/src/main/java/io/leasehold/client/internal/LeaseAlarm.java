@@ -14,13 +14,13 @@ public final class LeaseAlarm implements KeepAliveEngine.Alarm {
   /** The maximum delay in detecting a lost lease after the machine resumes. */
   static final long SLEEP_MAX_NANOS = Duration.ofMillis(250).toNanos();
 
-  private final ClientContext.Owner owner;
+  private final Owner owner;
   private final MonotonicClock clock;
   private final Runnable wake;
   private @Nullable Future<?> sleeping;
   private long atNanos;
 
-  public LeaseAlarm(ClientContext.Owner owner, MonotonicClock clock, Runnable wake) {
+  public LeaseAlarm(Owner owner, MonotonicClock clock, Runnable wake) {
     this.owner = owner;
     this.clock = clock;
     this.wake = wake;

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Runs tasks on the single thread that owns a client's state and timers. Tasks must not block.
  * Tasks submitted after close are dropped.
  */
-public final class OwnerThread implements ClientContext.Owner, AutoCloseable {
+public final class OwnerThread implements Owner, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OwnerThread.class);
   private static final long END_SECONDS_MAX = 5;
 

@@ -14,7 +14,7 @@ final class LeaseAlarmTest {
   private record Sleep(long untilNanos, FutureTask<Void> task) {}
 
   /** Its timers run when a test says so, whatever the clock does. */
-  private static final class Sleeper implements ClientContext.Owner {
+  private static final class Sleeper implements Owner {
     final Deque<Sleep> sleeps = new ArrayDeque<>();
 
     @Override

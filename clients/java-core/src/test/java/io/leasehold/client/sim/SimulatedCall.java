@@ -7,7 +7,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.leasehold.client.internal.lock.LockProtocol.Listener;
+import io.leasehold.client.internal.protocol.LockProtocol.Listener;
 import java.util.ArrayDeque;
 import java.util.Queue;
 

@@ -9,7 +9,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LocksGrpc;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.Owner;
+import io.leasehold.client.internal.Workers;
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.grpc.Network;
 import io.leasehold.client.internal.grpc.Platform;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
@@ -59,7 +61,7 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
 
   /** Holds the executors of a client. */
   public record Threads(Executor owner, Executor callbacks, Executor leaseEvents, Executor waiting)
-      implements ClientContext.Workers {
+      implements Workers {
     @Override
     public void execute(Runnable task) {
       callbacks.execute(task);
@@ -88,7 +90,7 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
         settings, new Platform(time, jitter, new Timers(threads.owner), this), threads, leaseIds);
   }
 
-  private final class Timers implements ClientContext.Owner {
+  private final class Timers implements Owner {
     private final Executor owner;
     private volatile boolean isClosed;
 

@@ -12,7 +12,6 @@ import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Txn;
 import io.leasehold.client.Watch;
-import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.Namespace;
 import java.time.Duration;

@@ -11,7 +11,6 @@ import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.ClientContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -20,7 +20,6 @@ import io.leasehold.client.internal.grpc.Calls.Answered;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.keepalive.KeptLeases;
-import io.leasehold.client.internal.lock.OwnedLease;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +61,7 @@ public final class GrpcLeases implements Leases {
   }
 
   static long secondsUp(Duration ttl) {
-    OwnedLease.requireTtl(ttl);
+    DeadlineRule.requireTtl(ttl);
     return ttl.toNanosPart() == 0 ? ttl.toSeconds() : Math.addExact(ttl.toSeconds(), 1);
   }
 

@@ -8,7 +8,7 @@ import io.leasehold.api.history.HistoryPin;
 import io.leasehold.api.history.HistoryPin.Verdict;
 import io.leasehold.api.history.HistoryReport;
 import io.leasehold.api.history.HistorySurvey;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class HistoryTracker {
   /** The pause between two surveys. */
   private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
-  private final ClientContext.Owner owner;
+  private final Owner owner;
   private final MonotonicClock clock;
   private final long stragglersNanos;
   private final boolean surveysFirst;

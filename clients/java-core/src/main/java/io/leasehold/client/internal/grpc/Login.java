@@ -17,7 +17,7 @@ import io.leasehold.api.etcdserverpb.AuthenticateResponse;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.history.HistoryHeaders;
 import io.leasehold.api.history.HistoryPin;
-import io.leasehold.client.internal.lock.LockProtocol.Listener;
+import io.leasehold.client.internal.protocol.LockProtocol.Listener;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

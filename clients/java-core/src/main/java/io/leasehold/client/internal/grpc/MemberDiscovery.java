@@ -7,7 +7,7 @@ import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.StatusRequest;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
 import io.leasehold.tls.net.Address;
@@ -42,18 +42,14 @@ public final class MemberDiscovery {
 
   private final Calls calls;
   private final Endpoints endpoints;
-  private final ClientContext.Owner owner;
+  private final Owner owner;
   private final MonotonicClock clock;
   private final JitterSource random;
   private final Set<String> underTest = new HashSet<>();
   private @Nullable Future<?> nextLook;
 
   public MemberDiscovery(
-      Calls calls,
-      Endpoints endpoints,
-      ClientContext.Owner owner,
-      MonotonicClock clock,
-      JitterSource random) {
+      Calls calls, Endpoints endpoints, Owner owner, MonotonicClock clock, JitterSource random) {
     this.calls = calls;
     this.endpoints = endpoints;
     this.owner = owner;

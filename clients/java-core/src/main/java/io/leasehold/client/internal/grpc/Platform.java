@@ -1,6 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.OwnerThread;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
@@ -12,8 +12,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the sources of time, chance and I/O of a client, which a simulation replaces. */
-public record Platform(
-    MonotonicClock clock, JitterSource jitter, ClientContext.Owner owner, Network network) {
+public record Platform(MonotonicClock clock, JitterSource jitter, Owner owner, Network network) {
 
   /**
    * Returns the platform of this process.

@@ -50,4 +50,10 @@ public record DeadlineRule(double driftShare) {
   static long riskNanos(long ttlNanos) {
     return ttlNanos / 3 * 2;
   }
+
+  public static void requireTtl(Duration ttl) {
+    if (ttl.isNegative() || ttl.isZero()) {
+      throw new IllegalArgumentException("a TTL must be longer than nothing: " + ttl);
+    }
+  }
 }

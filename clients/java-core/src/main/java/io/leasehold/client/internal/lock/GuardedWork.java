@@ -2,7 +2,7 @@ package io.leasehold.client.internal.lock;
 
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

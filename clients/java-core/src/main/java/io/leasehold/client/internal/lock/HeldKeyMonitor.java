@@ -4,7 +4,9 @@ import io.leasehold.client.HandOverRequest;
 import io.leasehold.client.LossReason;
 import io.leasehold.client.RefusedException;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.HoldChecker;
+import io.leasehold.client.internal.protocol.LockProtocol;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Detects that the key of a holder was deleted, or is not first in a history to which the client
  * has moved. Any thread.
  */
-final class HeldKeyMonitor implements LockProtocol.HoldListener {
+final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Polled {
   private final ClientContext core;
   private final HeldKey held;
   private final LockProtocol.Ticket ticket;
@@ -96,13 +98,13 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener {
                 });
   }
 
-  /** Returns whether only a read would show that the key is gone. */
-  boolean needsCheck() {
+  @Override
+  public boolean needsCheck() {
     return !isClosed && (!isFollowed || mayHaveMissed);
   }
 
-  /** Reads the key and reports its loss; returns the revision at which it was held. */
-  CompletableFuture<OptionalLong> check() {
+  @Override
+  public CompletableFuture<OptionalLong> check() {
     return verify(false)
         .whenComplete(
             (revision, failure) -> {
@@ -120,7 +122,8 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener {
         && !refusal.code().equals("UNAUTHENTICATED");
   }
 
-  void followAgain(long revision) {
+  @Override
+  public void followAgain(long revision) {
     if (!isFollowed) {
       ticket.followAgain(revision);
     }

@@ -1,6 +1,7 @@
 package io.leasehold.client.internal.lock;
 
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.keepalive.DeadlineRule;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -27,7 +28,7 @@ public record LeaseSource(
   }
 
   public static LeaseSource own(ClientContext core, Duration ttl) {
-    OwnedLease.requireTtl(ttl);
+    DeadlineRule.requireTtl(ttl);
     return new LeaseSource(
         ttl,
         () -> core.leases().granted(ttl).thenApply(lease -> OwnedLease.ofOneLock(core, lease)),

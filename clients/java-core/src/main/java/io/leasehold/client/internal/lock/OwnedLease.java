@@ -9,9 +9,8 @@ import io.leasehold.client.LeaseNotFoundException;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LossReason;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.ClientContext;
-import io.leasehold.client.internal.OpenSessions;
-import java.time.Duration;
+import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.OpenSessions;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,12 +74,6 @@ public final class OwnedLease implements OpenSessions.Open {
     core.sessions().add(lease);
     var unused = lease.ended.thenRun(() -> core.sessions().remove(lease));
     return lease;
-  }
-
-  public static void requireTtl(Duration ttl) {
-    if (ttl.isNegative() || ttl.isZero()) {
-      throw new IllegalArgumentException("a TTL must be longer than nothing: " + ttl);
-    }
   }
 
   /** Runs on the owner thread, or on the thread that closes this. */

@@ -1,8 +1,8 @@
 package io.leasehold.client.internal.lock;
 
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.Waits;
+import io.leasehold.client.internal.cluster.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

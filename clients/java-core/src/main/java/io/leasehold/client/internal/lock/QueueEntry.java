@@ -11,10 +11,11 @@ import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
-import io.leasehold.client.internal.ClientContext;
-import io.leasehold.client.internal.lock.LockProtocol.Removal;
-import io.leasehold.client.internal.lock.LockProtocol.Ticket;
-import io.leasehold.client.internal.retry.Retry;
+import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.Retry;
+import io.leasehold.client.internal.protocol.LockProtocol.Removal;
+import io.leasehold.client.internal.protocol.LockProtocol.Ticket;
+import io.leasehold.client.internal.protocol.LockSpec;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -226,7 +227,7 @@ final class QueueEntry {
               for (KeyEntry stored : found.entries()) {
                 if (stored.leaseId() == leaseId
                     && !removed.isDone()
-                    && (!needsOwnValue || LockSpec.isOwnValue(core, stored.value()))) {
+                    && (!needsOwnValue || LockSpec.isOwnValue(core.name(), stored.value()))) {
                   LOG.info(
                       "deleting {}, which is left over from an earlier request or history", key);
                   return delete(stored.createRevision());

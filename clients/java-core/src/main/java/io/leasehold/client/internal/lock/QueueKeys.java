@@ -2,9 +2,10 @@ package io.leasehold.client.internal.lock;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Bytes;
-import io.leasehold.client.internal.ClientContext;
-import io.leasehold.client.internal.retry.FailureLog;
-import io.leasehold.client.internal.retry.Retry;
+import io.leasehold.client.internal.FailureLog;
+import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.Retry;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

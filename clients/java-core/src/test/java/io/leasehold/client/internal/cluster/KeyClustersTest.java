@@ -8,7 +8,6 @@ import io.leasehold.client.Condition;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Txn;
-import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import java.time.Duration;
 import java.util.HashMap;

@@ -13,7 +13,7 @@ import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.time.SystemMonotonicClock;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -45,7 +45,7 @@ final class MemberDiscoveryTest {
   private Endpoints endpoints;
 
   /** Runs what is handed to it when the test says so, whenever it was to run. */
-  private static final class ManualOwner implements ClientContext.Owner {
+  private static final class ManualOwner implements Owner {
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final List<Runnable> looks = new ArrayList<>();
 

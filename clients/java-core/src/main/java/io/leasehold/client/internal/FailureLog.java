@@ -1,8 +1,7 @@
-package io.leasehold.client.internal.retry;
+package io.leasehold.client.internal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.RefusedException;
-import io.leasehold.client.internal.CallFutures;
 import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;

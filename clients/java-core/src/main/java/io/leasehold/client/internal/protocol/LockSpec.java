@@ -1,7 +1,7 @@
-package io.leasehold.client.internal.lock;
+package io.leasehold.client.internal.protocol;
 
 import io.leasehold.client.Bytes;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.time.TimeOfDay;
 
 /**
  * Describes the lock, permit or leadership that a caller wants.
@@ -11,16 +11,13 @@ import io.leasehold.client.internal.ClientContext;
  */
 public record LockSpec(WaitQueue queue, long number, Bytes value, int priority, long afterMillis) {
   /** Describes a key whose value has the time and the client's name; none if it has no name. */
-  public static LockSpec of(ClientContext core, WaitQueue queue, long number) {
-    Bytes value =
-        core.name().isEmpty()
-            ? Bytes.empty()
-            : Bytes.of(core.wallClock().now() + " " + core.name());
+  public static LockSpec of(String client, TimeOfDay clock, WaitQueue queue, long number) {
+    Bytes value = client.isEmpty() ? Bytes.empty() : Bytes.of(clock.now() + " " + client);
     return new LockSpec(queue, number, value, 0, 0);
   }
 
   /** Returns whether {@link #of} may have made a value. */
-  static boolean isOwnValue(ClientContext core, Bytes value) {
-    return core.name().isEmpty() ? value.size() == 0 : value.text().endsWith("Z " + core.name());
+  public static boolean isOwnValue(String client, Bytes value) {
+    return client.isEmpty() ? value.size() == 0 : value.text().endsWith("Z " + client);
   }
 }

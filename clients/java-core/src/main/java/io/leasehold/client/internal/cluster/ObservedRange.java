@@ -1,4 +1,4 @@
-package io.leasehold.client.internal;
+package io.leasehold.client.internal.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.KeyChange;
@@ -6,7 +6,7 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.Watcher;
-import io.leasehold.client.internal.retry.Retry;
+import io.leasehold.client.internal.WatchObserver;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

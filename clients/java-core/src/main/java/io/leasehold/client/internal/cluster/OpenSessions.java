@@ -1,5 +1,6 @@
-package io.leasehold.client.internal;
+package io.leasehold.client.internal.cluster;
 
+import io.leasehold.client.internal.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

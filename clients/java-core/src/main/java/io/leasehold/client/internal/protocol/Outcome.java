@@ -1,10 +1,10 @@
-package io.leasehold.client.internal.lock;
+package io.leasehold.client.internal.protocol;
 
 import io.leasehold.client.LeaseNotFoundException;
 import io.leasehold.client.OutcomeUnknownException;
 import io.leasehold.client.UnavailableException;
 
-/** Lists how a step of an {@link Acquisition} ends. */
+/** Lists how a step of an acquisition ends. */
 public enum Outcome {
   /** The step has succeeded. For an acquire, the key holds the lock. */
   DONE,
@@ -24,7 +24,7 @@ public enum Outcome {
   /** The caller waits no longer. */
   STOPPED;
 
-  static Outcome of(Throwable failure) {
+  public static Outcome of(Throwable failure) {
     if (failure instanceof UnavailableException || failure instanceof OutcomeUnknownException) {
       return UNANSWERED;
     }

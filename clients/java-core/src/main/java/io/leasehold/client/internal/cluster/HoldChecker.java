@@ -1,11 +1,11 @@
-package io.leasehold.client.internal.lock;
+package io.leasehold.client.internal.cluster;
 
-import io.leasehold.client.internal.ClientContext;
-import io.leasehold.client.internal.retry.Retry;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Polls the held keys that the cluster does not follow, until it does again. State is confined to
@@ -15,11 +15,22 @@ import java.util.Set;
  * again, or for all after a success.
  */
 public final class HoldChecker {
+  /** Represents a held key. */
+  public interface Polled {
+    /** Returns whether only a read would show that the key is gone. */
+    boolean needsCheck();
+
+    /** Reads the key and reports its loss; returns the revision at which it was held. */
+    CompletableFuture<OptionalLong> check();
+
+    void followAgain(long revision);
+  }
+
   private final ClientContext core;
   private final Retry retry;
 
   /** The first is the next to be followed again. */
-  private final Set<HeldKeyMonitor> holds = new LinkedHashSet<>();
+  private final Set<Polled> holds = new LinkedHashSet<>();
 
   private boolean isRunning;
   private int mayFollow;
@@ -31,7 +42,7 @@ public final class HoldChecker {
             core, "to follow held locks, so they are polled and get no requests to hand over");
   }
 
-  void add(HeldKeyMonitor hold, Throwable why) {
+  public void add(Polled hold, Throwable why) {
     core.owner()
         .execute(
             () -> {
@@ -47,7 +58,7 @@ public final class HoldChecker {
             });
   }
 
-  void followed(HeldKeyMonitor hold) {
+  public void followed(Polled hold) {
     core.owner()
         .execute(
             () -> {
@@ -68,9 +79,9 @@ public final class HoldChecker {
     checkNext(List.copyOf(holds).iterator());
   }
 
-  private void checkNext(Iterator<HeldKeyMonitor> round) {
+  private void checkNext(Iterator<Polled> round) {
     while (round.hasNext()) {
-      HeldKeyMonitor hold = round.next();
+      Polled hold = round.next();
       if (hold.needsCheck()) {
         var unused =
             hold.check()

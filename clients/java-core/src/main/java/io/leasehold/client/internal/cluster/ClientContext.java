@@ -1,9 +1,15 @@
-package io.leasehold.client.internal;
+package io.leasehold.client.internal.cluster;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.ClientStatistics;
 import io.leasehold.client.LossReason;
-import io.leasehold.client.internal.cluster.KeyClusters;
+import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.Callbacks;
+import io.leasehold.client.internal.LeaseAlarm;
+import io.leasehold.client.internal.LockTimes;
+import io.leasehold.client.internal.Namespace;
+import io.leasehold.client.internal.Owner;
+import io.leasehold.client.internal.Workers;
 import io.leasehold.client.internal.grpc.Calls;
 import io.leasehold.client.internal.grpc.ClientTransportLogs;
 import io.leasehold.client.internal.grpc.Endpoints;
@@ -24,8 +30,9 @@ import io.leasehold.client.internal.keepalive.KeepAliveEngine;
 import io.leasehold.client.internal.keepalive.KeepAliveState;
 import io.leasehold.client.internal.keepalive.KeptLeases;
 import io.leasehold.client.internal.keepalive.RenewalCounters;
-import io.leasehold.client.internal.lock.HoldChecker;
-import io.leasehold.client.internal.lock.LockProtocol;
+import io.leasehold.client.internal.protocol.LockProtocol;
+import io.leasehold.client.internal.protocol.LockSpec;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
 import io.leasehold.client.internal.time.SecureLeaseIds;
@@ -76,24 +83,6 @@ public final class ClientContext implements AutoCloseable {
 
   /** Null for a single-cluster client. Written once, before this object is published. */
   private volatile @Nullable KeyClusters clusters;
-
-  /** Runs timers and events on a single thread; tasks must not block. */
-  public interface Owner extends Executor {
-    /** Runs a task at an instant, unless the client is closed before; the result cancels it. */
-    Future<?> executeAt(long nanos, Runnable task);
-
-    /** Runs the submitted tasks, but no timers, and drops later ones. */
-    void close();
-  }
-
-  /** Runs the callbacks of users, and other tasks that may block. */
-  public interface Workers extends Executor {
-    Executor leaseEvents();
-
-    Executor waiting();
-
-    void close();
-  }
 
   /** Holds the settings from the client's builder. */
   public record Settings(
@@ -325,8 +314,8 @@ public final class ClientContext implements AutoCloseable {
     return name;
   }
 
-  public TimeOfDay wallClock() {
-    return wallClock;
+  public LockSpec lockSpec(WaitQueue queue, long number) {
+    return LockSpec.of(name, wallClock, queue, number);
   }
 
   public GrpcCluster cluster() {

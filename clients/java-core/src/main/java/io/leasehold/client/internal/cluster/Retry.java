@@ -1,10 +1,10 @@
-package io.leasehold.client.internal.retry;
+package io.leasehold.client.internal.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseNotFoundException;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.FailureLog;
 import io.leasehold.client.internal.time.Backoff;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;

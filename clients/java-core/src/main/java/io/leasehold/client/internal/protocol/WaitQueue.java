@@ -1,4 +1,4 @@
-package io.leasehold.client.internal.lock;
+package io.leasehold.client.internal.protocol;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
@@ -73,7 +73,7 @@ public record WaitQueue(Bytes name, Mode mode, Bytes own, List<Bytes> rivals, in
   }
 
   /** Returns the key of a lease's entry; {@code number} is 0 where a lease has only one. */
-  Bytes key(long leaseId, long number) {
+  public Bytes key(long leaseId, long number) {
     Bytes last = Bytes.of(Long.toHexString(leaseId) + (number == 0 ? "" : "-" + number));
     return own.plus(last);
   }
@@ -81,7 +81,7 @@ public record WaitQueue(Bytes name, Mode mode, Bytes own, List<Bytes> rivals, in
   /**
    * Returns the prefix of a key that has the form of a lease's queue entry; empty for other keys.
    */
-  static Optional<Bytes> prefixOf(Bytes key, long leaseId) {
+  public static Optional<Bytes> prefixOf(Bytes key, long leaseId) {
     String text = key.text();
     int end = text.lastIndexOf('/') + 1;
     boolean isEntry =

@@ -1,4 +1,4 @@
-package io.leasehold.client.internal.lock;
+package io.leasehold.client.internal.protocol;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.GrantedLease;
@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one key through the queue of a lock, by the lock service or by etcd's {@link Recipe}. Any
- * thread calls it and its listeners; nothing blocks.
+ * Takes one key through the queue of a lock, by the lock service or by etcd's recipe. Any thread
+ * calls it and its listeners; nothing blocks.
  */
 public interface LockProtocol {
   /** Sends an acquire, and repeats it on other members as needed. */

@@ -1,8 +1,7 @@
-package io.leasehold.client.internal;
+package io.leasehold.client.internal.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.RefusedException;
-import io.leasehold.client.internal.retry.Retry;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
