@@ -50,7 +50,7 @@ final class RpcRules {
     READ,
     /** A call that may change state; it is written to the audit log. */
     CHANGE,
-    /** A stream that authorizes each message itself. */
+    /** A stream or batch that authorizes each of its requests itself. */
     STREAM,
     /** A renewal stream, which accepts an expired token. */
     RENEWALS
@@ -199,6 +199,7 @@ final class RpcRules {
     // The streams authorize each key.
     add(LocksGrpc.getFollowMethod(), Kind.READ, USER);
     add(LocksGrpc.getExchangeMethod(), Kind.STREAM, NOTHING);
+    add(LocksGrpc.getBatchMethod(), Kind.STREAM, NOTHING);
     add(
         LockGrpc.getLockMethod(),
         Kind.CHANGE,

@@ -38,6 +38,7 @@ public final class HolderInterceptor implements ServerInterceptor {
       Set.of(
           LeaseGrpc.getLeaseGrantMethod().getFullMethodName(),
           LocksGrpc.getAcquireMethod().getFullMethodName(),
+          LocksGrpc.getBatchMethod().getFullMethodName(),
           LocksGrpc.getExchangeMethod().getFullMethodName());
 
   /** Returns the description that came with the call being started. */

@@ -11,13 +11,10 @@ import io.leasehold.api.v1.LockResponse;
 import io.leasehold.api.v1.LockResponses;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.ReleaseRequest;
-import io.leasehold.core.command.Command;
-import io.leasehold.core.command.Description;
 import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyView;
-import io.leasehold.core.state.CommandPermissions;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
@@ -27,12 +24,9 @@ import io.leasehold.server.call.PendingCall;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.keys.HandOverMessages;
 import io.leasehold.server.keys.KeyMessages;
-import io.leasehold.server.keys.KeyRequestPermissions;
-import io.leasehold.server.lease.HolderInterceptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -52,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * the client reads and few requests are unanswered. When it ends, its claims go and its keys stay.
  */
 final class LockStream implements StreamObserver<LockRequests>, OpenStreams.OpenStream {
-  static final int REQUESTS_MAX = 4096;
+
   private static final int RESPONSE_BYTES = 16 << 10;
   private static final long HEARTBEAT_MILLIS = 1000;
 
@@ -60,7 +54,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
   private final ServerCallStreamObserver<LockResponses> call;
   private final Executor loop;
   private final Caller caller = Caller.current();
-  private final Description holder = HolderInterceptor.current();
+  private final BatchedRequests requests;
   private final StreamGuard guard;
   private final EventLoopWriter<LockResponses> writer;
   private final Consumer<LockStream> closed;
@@ -81,6 +75,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       Consumer<LockStream> closed) {
     this.context = context;
     this.guard = new StreamGuard(context, caller);
+    this.requests = new BatchedRequests(context);
     this.call = call;
     this.loop = loop;
     this.closed = closed;
@@ -96,11 +91,9 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
   @Override
   public void onNext(LockRequests batch) {
-    EtcdError noUser = guard.refusalOfTheUser();
-    if (noUser != null) {
-      cut(noUser);
-    } else if (batch.getRequestsCount() > REQUESTS_MAX) {
-      end(EtcdError.BAD_LOCK_REQUEST.because("a batch has at most " + REQUESTS_MAX + " requests"));
+    Status refusal = requests.refusal(batch);
+    if (refusal != null) {
+      end(refusal);
     } else if (!isClosed) {
       List<Held> followed = new ArrayList<>();
       batch.getRequestsList().forEach(request -> serve(request, followed));
@@ -116,33 +109,19 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       answer.follow(request.getFollow(), followed);
       return;
     }
-    LockAnswer first = new FirstAnswer(answer, request);
-    if (request.hasAcquire()) {
-      Command.Acquire command = context.proposer().check(request.getAcquire(), holder, true, first);
-      if (command != null) {
-
-        guard.authorize(
-            first,
-            "Acquire",
-            () -> CommandPermissions.of(command),
-            new Acquisition(context, caller, command, request.getAcquire(), first, answer)::begin);
-      }
-    } else if (!request.hasRelease()) {
-      first.fail(
-          LockStatus.newBuilder(),
-          EtcdError.BAD_LOCK_REQUEST.because("it is empty, or of an unknown kind"));
-    } else {
-      ReleaseRequest release = request.getRelease();
-      if (claims.get(KeyMessages.bytes(release.getKey())) instanceof Held held
-          && held.token == release.getToken()) {
-        held.isReleasing = true;
-      }
-      guard.authorize(
-          first,
-          "Release",
-          () -> KeyRequestPermissions.readAndWrite(release.getKey()),
-          () -> context.proposer().release(caller, release, first));
+    ReleaseRequest release = request.getRelease();
+    if (request.hasRelease()
+        && claims.get(KeyMessages.bytes(release.getKey())) instanceof Held held
+        && held.token == release.getToken()) {
+      held.isReleasing = true;
     }
+    unanswered.incrementAndGet();
+    requests.serve(request, this::sendFirst, answer);
+  }
+
+  private void sendFirst(LockResponse.Builder response) {
+    unanswered.decrementAndGet();
+    send(response);
   }
 
   /** Follows the locks of a Follow stream, and sends its first response. */
@@ -197,7 +176,10 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
   }
 
   private void readOn() {
-    if (isPaused && !isClosed && unanswered.get() < REQUESTS_MAX && writer.hasRoom()) {
+    if (isPaused
+        && !isClosed
+        && unanswered.get() < BatchedRequests.REQUESTS_MAX
+        && writer.hasRoom()) {
       isPaused = false;
       call.request(1);
     }
@@ -277,20 +259,12 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
     @Override
     public void send(LockStatus.Builder status, long revision) {
-      if (revision > 0) {
-        status.setHeader(context.headers().at(revision));
-      }
-      LockStream.this.send(LockResponse.newBuilder().setId(id).setStatus(status));
+      LockStream.this.send(requests.response(id, status, revision));
     }
 
     @Override
     public void fail(LockStatus.Builder about, Status why) {
-      LockStream.this.send(
-          LockResponse.newBuilder()
-              .setId(id)
-              .setStatus(about)
-              .setErrorCode(why.getCode().value())
-              .setError(Objects.toString(why.getDescription(), "")));
+      LockStream.this.send(requests.error(id, about, why));
     }
 
     /** Sends the grant of a key, and reports the key's end. Apply thread. */
@@ -347,39 +321,6 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
     void untrack(Claim claim) {
       claims.remove(claim.key, claim);
-    }
-  }
-
-  /** Counts and audits the first answer to an acquire or a release. */
-  private final class FirstAnswer implements LockAnswer {
-    private final Request request;
-    private final LockRequest asked;
-
-    FirstAnswer(Request request, LockRequest asked) {
-      this.request = request;
-      this.asked = asked;
-      unanswered.incrementAndGet();
-    }
-
-    @Override
-    public void send(LockStatus.Builder status, long revision) {
-      answered(revision, Status.OK);
-      request.send(status, revision);
-    }
-
-    @Override
-    public void fail(LockStatus.Builder about, Status why) {
-      answered(0, why);
-      request.fail(about, why);
-    }
-
-    private void answered(long revision, Status result) {
-      unanswered.decrementAndGet();
-      guard.audit(
-          asked.hasAcquire() ? "Acquire" : "Release",
-          () -> LockMessages.describe(asked),
-          revision,
-          result);
     }
   }
 

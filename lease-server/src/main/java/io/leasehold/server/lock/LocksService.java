@@ -9,7 +9,9 @@ import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.FollowRequest;
 import io.leasehold.api.v1.HandOverRequest;
 import io.leasehold.api.v1.HandOverResponse;
+import io.leasehold.api.v1.LockRequest;
 import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LockResponse;
 import io.leasehold.api.v1.LockResponses;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.LocksGrpc;
@@ -20,7 +22,11 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.PendingCall;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.lease.HolderInterceptor;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -81,6 +87,52 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
   public void release(ReleaseRequest request, StreamObserver<LockStatus> observer) {
     Call call = new Call(observer);
     ifAvailable(() -> context.proposer().release(Caller.current(), request, call), call.pending);
+  }
+
+  @Override
+  public void batch(LockRequests batch, StreamObserver<LockResponses> observer) {
+    PendingCall<LockResponses> call =
+        new PendingCall<>(
+            (ServerCallStreamObserver<LockResponses>) observer, context.openStreams());
+    ifAvailable(() -> batch(batch, call), call);
+  }
+
+  private void batch(LockRequests batch, PendingCall<LockResponses> call) {
+    BatchedRequests requests = new BatchedRequests(context);
+    Status refusal = requests.refusal(batch);
+    if (refusal != null) {
+      call.fail(refusal);
+      return;
+    }
+    Map<Long, LockStream.Request> streams = new HashMap<>();
+    for (LockRequest request : batch.getRequestsList()) {
+      long id = request.getAcquire().getStream();
+      if (request.hasAcquire() && !streams.containsKey(id)) {
+        LockStream stream = followers.get(new StreamName(Caller.current().user(), id));
+        if (stream == null || !stream.hasRoom()) {
+          call.cut(stream == null ? EtcdError.NO_LOCK_STREAM : EtcdError.TOO_MANY_REQUESTS);
+          return;
+        }
+        streams.put(id, stream.new Request(0));
+      }
+    }
+    List<CompletableFuture<LockResponse.Builder>> answers = new ArrayList<>();
+    for (LockRequest request : batch.getRequestsList()) {
+      CompletableFuture<LockResponse.Builder> answer = new CompletableFuture<>();
+      answers.add(answer);
+      requests.serve(request, answer::complete, streams.get(request.getAcquire().getStream()));
+    }
+    Runnable respond =
+        () -> {
+          LockResponses.Builder all =
+              LockResponses.newBuilder().setHeader(context.headers().current());
+          answers.forEach(answer -> all.addResponses(answer.join()));
+          call.send(all.build());
+        };
+    // The last answer comes on the apply thread, which must not encode them all.
+    var unused =
+        CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+            .thenRunAsync(respond, loops.current());
   }
 
   @Override
