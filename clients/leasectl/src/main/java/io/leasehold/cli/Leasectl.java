@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
 public final class Leasectl {
   private static final String PREFIX = "LEASECTL";
   private static final String ETCD_PREFIX = "ETCDCTL";
+  private static final Set<String> TAKING_BYTES =
+      Set.of(
+          "put", "get", "del", "watch", "lock", "role grant-permission", "role revoke-permission");
 
   private final List<CliCommand> commands = CommandTable.all();
   private final Map<String, String> environment;
@@ -147,6 +151,9 @@ public final class Leasectl {
     if (flags.isSet("help")) {
       terminal.out().print(Help.of(command));
       return ExitCode.OK.number();
+    }
+    if (!TAKING_BYTES.contains(command.name())) {
+      words.forEach(CommandException::requireUtf8);
     }
     if (command.usesEngine() && !EngineProcess.isThis()) {
       terminal.out().flush();

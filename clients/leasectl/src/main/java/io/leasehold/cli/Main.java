@@ -1,13 +1,13 @@
 package io.leasehold.cli;
 
 import io.leasehold.cli.command.Terminal;
+import io.leasehold.cli.process.Caller;
 import io.leasehold.cli.time.Clocks;
 import io.leasehold.client.LeaseClock;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 
 /** Starts the {@code leasectl} program. */
 public final class Main {
@@ -21,7 +21,8 @@ public final class Main {
     Terminal terminal = new Terminal(System.in, out, stream(FileDescriptor.err));
     // A lock and its guard must use the same clock, even after the machine was suspended.
     Clocks clocks = Clocks.system(LeaseClock::nanoTime);
-    int code = new Leasectl(System.getenv(), terminal, clocks).run(List.of(arguments));
+    int code =
+        new Leasectl(Caller.environment(), terminal, clocks).run(Caller.arguments(arguments));
     out.flush();
     // Connection threads would delay the exit; ending them loses nothing.
     System.exit(code);

@@ -1,37 +1,32 @@
-# Ends a command when its lock does, whatever becomes of leasectl: also when that stands still, or was killed.
+# Ends a command when its lock does, whatever becomes of leasectl: also when that stands still, or was killed. It
+# follows processes.sh. The command waits at a gate, so that it never runs unguarded.
 #
-# $1             a directory of this run's own, which is removed
-# $2             where the system says for how long it has been up; /proc/uptime unless given
-# standard input the command's process ID; then, for each renewal, a line "TERM KILL": TERM is sent after so many
-#                seconds, and KILL after so many more; "done" once the command has ended. Its end without that: leasectl
-#                is gone
+# $1  a directory of this run's own, which is removed
+# $2  a variable that only the command's processes have; empty if the command gets a session of its own
+# $3  where the system says for how long it has been up; /proc/uptime unless given
 #
-# The command waits at a gate, so that it never runs unguarded.
-trap '' HUP INT QUIT TSTP TTIN TTOU
-uptime=${2:-/proc/uptime}
+# Standard input has the command's process ID, and then these lines. If it ends without "done", leasectl is gone.
+#
+# TERM KILL    send TERM after so many seconds, and KILL after so many more, unless another such line comes
+# signal NAME  send this signal now
+# list         print the IDs of the command's processes
+# done         exit
+# shellcheck disable=SC2154 # processes.sh sets child and found
+trap '' HUP INT QUIT TERM PIPE TSTP TTIN TTOU
+export LC_ALL=C
+directory=$1
+marker=$2
+uptime=${3:-/proc/uptime}
 timer=
-is_open=
 
 cancel() {
-  [ -n "$timer" ] || return 0
-  kill -s TERM "$timer"
-  wait "$timer"
-  timer=
-}
-
-# The whole group if the command leads one.
-end() { kill -s "$1" -- "-$child" || kill -s "$1" "$child"; }
-
-nap() {
-  sleep "$1" &
-  nap=$!
-  wait "$nap"
+  [ -z "$timer" ] || { kill -KILL "$timer"; wait "$timer"; }
 }
 
 # Sets now to hundredths of a second since the machine was started, in which it may have been suspended; fails where the
 # system does not tell them.
 look() {
-  IFS=' .' read -r now part rest <"$uptime" || return 1
+  IFS=' .' read -r now part _ <"$uptime" || return 1
   case $now-$part in
     *[!0-9-]* | -* | *-) return 1 ;;
     *-??) now=$((now * 100 + 1$part - 100)) ;;
@@ -43,7 +38,7 @@ look() {
 # long.
 pass() {
   if ! look; then
-    nap "$1"
+    sleep "$1"
     return
   fi
   decimals=${1#*.}000
@@ -56,45 +51,44 @@ pass() {
     [ "$step" -le 25 ] || step=25
     left=$((left - step))
     [ "$step" -ge 10 ] || step=0$step
-    nap "0.$step"
+    sleep "0.$step"
   done
 }
 
 arm() {
   cancel
   (
-    trap 'kill "$nap"; exit' TERM
     pass "$1"
-    end TERM
+    # In the background, so that its scan does not delay KILL. A second TERM could interrupt the command's clean-up.
+    [ -e "$directory/orphaned" ] || send TERM &
     pass "$2"
-    end KILL
-  ) </dev/null &
+    [ -n "$marker" ] || kill -KILL "-$child"
+    while send KILL; do sleep 0.01; done
+  ) </dev/null >/dev/null &
   timer=$!
 }
 
-mkfifo -m 600 "$1/gate" || exit 1
+mkfifo -m 600 "$directory/gate" || exit 1
 # Open in both directions, so that neither side waits for the other; closed when this process ends.
-exec 3<>"$1/gate"
+exec 3<>"$directory/gate"
+trap 'cancel; rm -rf "$directory"' EXIT
 echo ready
-exec >/dev/null 2>&1
-if IFS= read -r child; then
-  while IFS=' ' read -r first second; do
-    if [ "$first" = done ]; then
-      cancel
-      rm -rf "$1"
-      exit 0
-    fi
-    arm "$first" "$second"
-    if [ -z "$is_open" ]; then
-      echo go >&3
-      is_open=yes
-    fi
-  done
-fi
-rm -rf "$1"
-[ -n "$is_open" ] || exit 0
-end TERM
-while kill -0 "$child" || kill -0 -- "-$child"; do
-  sleep 0.1
+read -r child || exit 0
+adopt "$child"
+while read -r word argument; do
+  case $word in
+    done) exit 0 ;;
+    signal) send "$argument" ;;
+    list) any_left; echo "$found" ;;
+    *)
+      is_open=$timer
+      arm "$word" "$argument"
+      [ -n "$is_open" ] || echo go >&3
+      # Remembers descendants while their parents live.
+      [ -z "$marker" ] || scan
+      ;;
+  esac
 done
-cancel
+mkdir "$directory/orphaned"
+send TERM
+while any_left; do sleep 0.1; done

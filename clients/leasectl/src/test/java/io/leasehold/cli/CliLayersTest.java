@@ -26,6 +26,7 @@ final class CliLayersTest {
             "io.leasehold.cli.flag..",
             "io.leasehold.cli.lock..",
             "io.leasehold.cli.time..",
+            "io.leasehold.cli.process",
             "io.leasehold.core.text",
             "java..",
             "org.jspecify..")

@@ -8,6 +8,7 @@ import io.leasehold.api.etcdserverpb.RangeRequest.SortOrder;
 import io.leasehold.api.etcdserverpb.RangeRequest.SortTarget;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.flag.Flags;
+import io.leasehold.cli.process.RawText;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -62,7 +63,7 @@ final class KeyRequests {
     }
     ByteString value = ByteString.EMPTY;
     if (arguments.size() == 2) {
-      value = ByteString.copyFromUtf8(arguments.get(1));
+      value = RawText.bytes(arguments.get(1));
     } else if (!isValueIgnored) {
       value = input.get();
       if (value.isEmpty()) {
@@ -70,7 +71,7 @@ final class KeyRequests {
       }
     }
     return PutRequest.newBuilder()
-        .setKey(ByteString.copyFromUtf8(arguments.get(0)))
+        .setKey(RawText.bytes(arguments.get(0)))
         .setValue(value)
         .setPrevKv(flags.isSet("prev-kv"))
         .setIgnoreValue(isValueIgnored)
@@ -98,13 +99,13 @@ final class KeyRequests {
         throw CommandException.badArguments(
             command + " command needs one argument as key and an optional argument as range_end");
       }
-      ByteString key = ByteString.copyFromUtf8(arguments.get(0));
+      ByteString key = RawText.bytes(arguments.get(0));
       if (arguments.size() == 2) {
         if (isPrefix || isFromKey) {
           throw CommandException.badArguments(
               "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
         }
-        return new Range(key, ByteString.copyFromUtf8(arguments.get(1)));
+        return new Range(key, RawText.bytes(arguments.get(1)));
       }
       if (isPrefix) {
         return prefix(key);

@@ -75,7 +75,10 @@ final class LockCommand {
       throw CommandException.badArguments("--ttl must be greater than zero");
     }
     LockCommand command =
-        new LockCommand(call, arguments.get(0), arguments.subList(1, arguments.size()));
+        new LockCommand(
+            call,
+            CommandException.requireUtf8(arguments.get(0)),
+            arguments.subList(1, arguments.size()));
     Duration wait = waitMax(flags.text("wait"));
     Signals.hear(command::onSignal);
     try (LeaseClient client = call.client();
@@ -195,7 +198,8 @@ final class LockCommand {
     Ending ending;
     try {
       GuardedCommand command =
-          GuardedCommand.start(words, environment, () -> remaining(lock), ttl, call.clocks());
+          GuardedCommand.start(
+              words, environment, () -> remaining(lock), ttl, call.clocks(), call::note);
       running = command;
       Signal early = signalled.get();
       if (early != null) {

@@ -2,6 +2,7 @@ package io.leasehold.cli.command;
 
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.lock.Signals;
+import io.leasehold.cli.process.CommandLines;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.OutcomeUnknownException;
 import io.leasehold.client.Registration;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +96,7 @@ final class RegisterCommand {
     Process check;
     try {
       check =
-          new ProcessBuilder("sh", "-c", script)
+          new ProcessBuilder(CommandLines.of(List.of("sh", "-c", script), Map.of()))
               .redirectOutput(Redirect.DISCARD)
               .redirectError(Redirect.INHERIT)
               .start();

@@ -14,6 +14,7 @@ import io.leasehold.api.etcdserverpb.AuthRoleRevokePermissionRequest;
 import io.leasehold.cli.command.KeyRequests.Range;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.flag.Flags;
+import io.leasehold.cli.process.RawText;
 import java.util.List;
 import java.util.Locale;
 
@@ -176,13 +177,13 @@ final class RoleCommands {
     if (isPrefix && isFromKey) {
       throw CommandException.badArguments("--from-key and --prefix flags are mutually exclusive");
     }
-    ByteString key = ByteString.copyFromUtf8(keys.get(0));
+    ByteString key = RawText.bytes(keys.get(0));
     if (keys.size() == 2) {
       if (isPrefix || isFromKey) {
         throw CommandException.badArguments(
             "unexpected endkey argument with --" + (isPrefix ? "prefix" : "from-key") + " flag");
       }
-      return new Range(key, ByteString.copyFromUtf8(keys.get(1)));
+      return new Range(key, RawText.bytes(keys.get(1)));
     }
     if (isPrefix) {
       return Range.prefix(key);

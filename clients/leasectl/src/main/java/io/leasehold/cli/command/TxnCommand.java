@@ -11,6 +11,7 @@ import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.flag.FlagException;
 import io.leasehold.cli.flag.Flags;
 import io.leasehold.cli.output.GoText;
+import io.leasehold.cli.process.RawText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -43,7 +44,8 @@ final class TxnCommand {
     call.arguments(0, 0, "txn command does not accept argument");
     boolean isAsking = call.flags().isSet("interactive");
     BufferedReader in =
-        new BufferedReader(new InputStreamReader(call.terminal().in(), StandardCharsets.UTF_8));
+        new BufferedReader(
+            new InputStreamReader(call.terminal().in(), StandardCharsets.ISO_8859_1));
     TxnRequest.Builder request = TxnRequest.newBuilder();
     prompt(call, isAsking, "compares:");
     part(in).forEach(line -> request.addCompare(comparison(line)));
@@ -82,7 +84,7 @@ final class TxnCommand {
         throw badInput(
             "unexpected end of input: each of the three parts of a transaction must end with an empty line");
       }
-      return line.strip();
+      return RawText.of(line.getBytes(StandardCharsets.ISO_8859_1)).strip();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -116,7 +118,7 @@ final class TxnCommand {
 
   private static Compare comparison(
       String line, String target, String key, String relation, String value) {
-    Compare.Builder compare = Compare.newBuilder().setKey(ByteString.copyFromUtf8(key));
+    Compare.Builder compare = Compare.newBuilder().setKey(RawText.bytes(key));
     compare.setResult(
         switch (relation) {
           case "=" -> CompareResult.EQUAL;
@@ -134,8 +136,7 @@ final class TxnCommand {
           compare.setTarget(CompareTarget.CREATE).setCreateRevision(number(line, value, 10));
       case "m", "mod" ->
           compare.setTarget(CompareTarget.MOD).setModRevision(number(line, value, 10));
-      case "val", "value" ->
-          compare.setTarget(CompareTarget.VALUE).setValue(ByteString.copyFromUtf8(value));
+      case "val", "value" -> compare.setTarget(CompareTarget.VALUE).setValue(RawText.bytes(value));
       case "lease" -> compare.setTarget(CompareTarget.LEASE).setLease(number(line, value, HEX));
       default ->
           throw badInput("malformed comparison: " + line + " (unknown target " + target + ")");

@@ -10,6 +10,8 @@ import io.leasehold.cli.flag.FlagException;
 import io.leasehold.cli.flag.Flags;
 import io.leasehold.cli.output.GoText;
 import io.leasehold.cli.output.Printer;
+import io.leasehold.cli.process.CommandLines;
+import io.leasehold.cli.process.RawText;
 import io.leasehold.cli.wire.ResumingWatch;
 import io.leasehold.cli.wire.WireException;
 import java.io.BufferedReader;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -52,10 +55,11 @@ final class WatchCommand {
   /** Runs each watch request in its own thread until standard input ends. */
   private static void interact(Invocation call) throws InterruptedException {
     BufferedReader in =
-        new BufferedReader(new InputStreamReader(call.terminal().in(), StandardCharsets.UTF_8));
+        new BufferedReader(
+            new InputStreamReader(call.terminal().in(), StandardCharsets.ISO_8859_1));
     try {
       for (String line; (line = in.readLine()) != null; ) {
-        List<String> words = GoText.words(line);
+        List<String> words = GoText.words(RawText.of(line.getBytes(StandardCharsets.ISO_8859_1)));
         if (words.isEmpty() || !words.get(0).equals("watch")) {
           throw new CommandException(
               ExitCode.BAD_INPUT, "Invalid command " + line + " (command must be 'watch')");
@@ -94,8 +98,8 @@ final class WatchCommand {
     if (arguments.isEmpty() || arguments.size() > (isPrefix ? 1 : 2)) {
       throw CommandException.badArguments("bad number of arguments");
     }
-    ByteString key = ByteString.copyFromUtf8(arguments.get(0));
-    ByteString end = ByteString.copyFromUtf8(arguments.size() == 2 ? arguments.get(1) : "");
+    ByteString key = RawText.bytes(arguments.get(0));
+    ByteString end = RawText.bytes(arguments.size() == 2 ? arguments.get(1) : "");
     Range range = isPrefix ? Range.prefix(key) : new Range(key, end);
     WatchCreateRequest request =
         WatchCreateRequest.newBuilder()
@@ -140,14 +144,14 @@ final class WatchCommand {
 
   private static void runFor(Invocation call, Event event, long revision, List<String> command)
       throws InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-    Map<String, String> environment = builder.environment();
+    Map<String, String> environment = new HashMap<>();
     environment.put("ETCD_WATCH_REVISION", Long.toString(revision));
     environment.put("ETCD_WATCH_EVENT_TYPE", "\"" + event.getType().name() + "\"");
     environment.put("ETCD_WATCH_KEY", GoText.quoted(event.getKv().getKey()));
     environment.put("ETCD_WATCH_VALUE", GoText.quoted(event.getKv().getValue()));
     try {
-      int code = builder.start().waitFor();
+      int code =
+          new ProcessBuilder(CommandLines.of(command, environment)).inheritIO().start().waitFor();
       if (code != 0) {
         call.terminal()
             .err()

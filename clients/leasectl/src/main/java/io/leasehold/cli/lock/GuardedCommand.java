@@ -2,22 +2,15 @@ package io.leasehold.cli.lock;
 
 import io.leasehold.cli.lock.Signals.Signal;
 import io.leasehold.cli.time.Clocks;
-import java.io.BufferedReader;
-import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Runs a command and ensures that it does not outlive its lock. A separate shell, the guard, holds
@@ -35,8 +28,6 @@ public final class GuardedCommand {
    */
   public record Ending(int code, boolean wasEnded) {}
 
-  private static final String SHELL = "sh";
-
   /** A message to the guard that took longer may set too late a deadline, and is resent. */
   private static final Duration STALE = Duration.ofMillis(50);
 
@@ -50,38 +41,31 @@ public final class GuardedCommand {
   private final GraceRule rule;
   private final Duration checkEvery;
   private final Clocks clocks;
-  private final Process guard;
-  private final Writer toGuard;
-  private final Process command;
-  private final boolean isOnTerminal;
+  private final Guard guard;
+  private final Consumer<String> notes;
+  private final Set<Signal> passed = ConcurrentHashMap.newKeySet();
 
   /** The time of TERM that the guard has. */
   private long termNanos;
 
+  private boolean wasEnded;
+
   private GuardedCommand(
-      LockValidity hold,
-      Duration ttl,
-      Clocks clocks,
-      Process guard,
-      Process command,
-      boolean isOnTerminal) {
+      LockValidity hold, Duration ttl, Clocks clocks, Guard guard, Consumer<String> notes) {
     this.hold = hold;
     this.rule = GraceRule.of(ttl);
     Duration share = ttl.dividedBy(CHECKS_PER_TTL);
     this.checkEvery = share.compareTo(CHECK_MOST) < 0 ? share : CHECK_MOST;
     this.clocks = clocks;
     this.guard = guard;
-    this.toGuard =
-        new BufferedWriter(
-            new OutputStreamWriter(guard.getOutputStream(), StandardCharsets.US_ASCII));
-    this.command = command;
-    this.isOnTerminal = isOnTerminal;
+    this.notes = notes;
   }
 
   /**
-   * Starts a command that inherits this process's input and output.
+   * Starts a command that inherits the caller's variables and descriptors.
    *
    * @param environment additional environment variables
+   * @param notes takes lines for the user
    * @throws IOException if there is no shell, or no directory for temporary files
    */
   public static GuardedCommand start(
@@ -89,63 +73,13 @@ public final class GuardedCommand {
       Map<String, String> environment,
       LockValidity hold,
       Duration ttl,
-      Clocks clocks)
+      Clocks clocks,
+      Consumer<String> notes)
       throws IOException, InterruptedException {
-    Path directory = Files.createTempDirectory("leasectl");
-    boolean hasSessions = succeeds("command -v setsid >/dev/null 2>&1");
-    List<String> guarding = new ArrayList<>(hasSessions ? List.of("setsid") : List.of());
-    // Uses a separate process group, so that the terminal's signals do not reach the guard.
-    guarding.addAll(
-        List.of(SHELL, "-c", script("guard.sh"), "leasectl-guard", directory.toString()));
-    Process guard =
-        new ProcessBuilder(guarding).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    BufferedReader said =
-        new BufferedReader(
-            new InputStreamReader(guard.getInputStream(), StandardCharsets.US_ASCII));
-    if (!"ready".equals(said.readLine())) {
-      guard.destroyForcibly();
-      throw new IOException("cannot supervise the command: cannot create a FIFO in " + directory);
-    }
-    List<String> gated =
-        new ArrayList<>(
-            List.of(
-                SHELL,
-                "-c",
-                script("gate.sh"),
-                "leasectl-gate",
-                directory.resolve("gate").toString()));
-    gated.addAll(words);
-    ProcessBuilder builder = new ProcessBuilder(gated).inheritIO();
-    builder.environment().putAll(environment);
     GuardedCommand started =
-        new GuardedCommand(hold, ttl, clocks, guard, builder.start(), succeeds("[ -t 0 ]"));
-    started.tell(Long.toString(started.command.pid()));
+        new GuardedCommand(hold, ttl, clocks, Guard.start(words, environment, notes), notes);
     started.renew();
     return started;
-  }
-
-  private static String script(String name) throws IOException {
-    try (InputStream in = GuardedCommand.class.getResourceAsStream("/io/leasehold/cli/" + name)) {
-      if (in == null) {
-        throw new IOException("no resource " + name);
-      }
-      return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
-    }
-  }
-
-  private static boolean succeeds(String script) throws IOException, InterruptedException {
-    return new ProcessBuilder(SHELL, "-c", script).inheritIO().start().waitFor() == 0;
-  }
-
-  private synchronized void tell(String line) {
-    try {
-      toGuard.write(line);
-      toGuard.write('\n');
-      toGuard.flush();
-    } catch (IOException e) {
-      // Without its guard the command must not go on.
-      command.destroyForcibly();
-    }
   }
 
   /** Sends the command's remaining time to the guard. */
@@ -156,67 +90,80 @@ public final class GuardedCommand {
       Duration remaining = hold.remaining();
       Duration untilTerm = rule.untilTerm(remaining);
       termNanos = begunNanos + untilTerm.toNanos();
-      tell(seconds(untilTerm) + " " + seconds(rule.fromTermToKill(remaining)));
+      guard.endAfter(untilTerm, rule.fromTermToKill(remaining));
       // If this process was paused in between, it sent a stale value.
     } while (clocks.nanoTime() - begunNanos > STALE.toNanos());
   }
 
-  private static String seconds(Duration duration) {
-    return String.format(Locale.ROOT, "%d.%03d", duration.toSeconds(), duration.toMillisPart());
-  }
-
   /**
-   * Waits until the command exits, and keeps the guard up to date. Once termination has begun, a
-   * renewal does not cancel it.
+   * Waits until the command exits. If it was told to stop, also waits for all that it has started.
    */
-  public Ending await() throws InterruptedException {
-    boolean wasEnded = false;
-    while (!command.waitFor(checkEvery.toMillis(), TimeUnit.MILLISECONDS)) {
-      long now = clocks.nanoTime();
-      Duration remaining = hold.remaining();
-      wasEnded |= now - termNanos >= 0;
-      if (wasEnded) {
-        if (remaining.isZero()) {
-          tell("0 0");
-        }
-        continue;
-      }
-      long laterNanos = now + rule.untilTerm(remaining).toNanos() - termNanos;
-      if (laterNanos > 0 && laterNanos >= checkEvery.toNanos()) {
-        renew();
-      } else if (laterNanos < -checkEvery.toNanos()) {
-        // It is lost before its time.
-        wasEnded = true;
-        renew();
-      }
+  public Ending await() throws IOException, InterruptedException {
+    CountDownLatch exited = new CountDownLatch(1);
+    var unused = guard.exit().whenComplete((code, failure) -> exited.countDown());
+    while (!exited.await(checkEvery.toMillis(), TimeUnit.MILLISECONDS)) {
+      updateGuard();
     }
     wasEnded |= clocks.nanoTime() + GUARD_EARLY_MAX.toNanos() - termNanos >= 0;
+    int code = guard.exit().join();
+    String left = guard.processes();
+    // The terminal's INT may end the command before it reaches this process.
+    boolean wasStopped = wasEnded || wasSignalled() || code == Signal.INT.exitCode();
+    if (!left.isEmpty() && wasStopped) {
+      awaitRest();
+    } else if (!left.isEmpty()) {
+      notes.accept("Warning: the command has left processes that go on without the lock: " + left);
+    }
+    guard.close();
+    return new Ending(code, wasEnded);
+  }
+
+  private void awaitRest() throws IOException, InterruptedException {
+    long overdueNanos = clocks.nanoTime() + rule.termAt().toNanos();
+    boolean isOverdue = false;
+    for (String left = guard.processes(); !left.isEmpty(); left = guard.processes()) {
+      if (!isOverdue && !wasEnded && clocks.nanoTime() - overdueNanos >= 0) {
+        isOverdue = true;
+        notes.accept(
+            "Note: keeping the lock until these processes of the command have ended: " + left);
+        // A script's background processes ignore INT, and those under nohup HUP.
+        if (!passed.contains(Signal.TERM)) {
+          pass(Signal.TERM);
+        }
+      }
+      clocks.pause(checkEvery);
+      updateGuard();
+    }
+  }
+
+  /** Once termination has begun, a renewal does not cancel it. */
+  private void updateGuard() {
+    long now = clocks.nanoTime();
+    Duration remaining = hold.remaining();
+    wasEnded |= now - termNanos >= 0;
+    long laterNanos = now + rule.untilTerm(remaining).toNanos() - termNanos;
     if (wasEnded) {
-      // The command has exited, but its child processes may still be running.
-      send("KILL", true);
+      if (remaining.isZero()) {
+        guard.kill();
+      }
+    } else if (laterNanos > 0 && laterNanos >= checkEvery.toNanos()) {
+      renew();
+    } else if (laterNanos < -checkEvery.toNanos()) {
+      // It is lost before its time.
+      wasEnded = true;
+      renew();
     }
-    tell("done");
-    int unused = guard.waitFor();
-    return new Ending(command.exitValue(), wasEnded);
   }
 
-  /** Forwards a signal to the command, unless its terminal has done so. */
+  /** Forwards a signal to the command's processes, unless their terminal has done so. */
   public void pass(Signal signal) {
-    if (!(isOnTerminal && signal == Signal.INT)) {
-      send(signal.name(), false);
-    }
+    passed.add(signal);
+    guard.send(signal);
   }
 
-  private void send(String signal, boolean isForGroupAlone) {
-    String toGroup = "kill -s " + signal + " -- -" + command.pid() + " 2>/dev/null";
-    String toCommand = isForGroupAlone ? "" : " || kill -s " + signal + " " + command.pid();
-    try {
-      boolean unused = succeeds(toGroup + toCommand);
-    } catch (IOException e) {
-      command.destroy();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  /** Returns whether a signal was forwarded. */
+  public boolean wasSignalled() {
+    return !passed.isEmpty();
   }
 
   /** Reports how long a command's lock remains valid. Any thread; polled repeatedly. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,9 +23,7 @@ final class GuardScriptTest {
   @TempDir Path home;
 
   private static String script() throws Exception {
-    try (InputStream in = GuardScriptTest.class.getResourceAsStream("/io/leasehold/cli/guard.sh")) {
-      return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
-    }
+    return Guard.script("processes.sh") + Guard.script("guard.sh");
   }
 
   private void say(Path uptime, long seconds) throws IOException {
@@ -43,7 +40,7 @@ final class GuardScriptTest {
     Process command = new ProcessBuilder("sleep", "7200").start();
     Process guard =
         new ProcessBuilder(
-                "sh", "-c", script(), "leasectl-guard", own.toString(), uptime.toString())
+                "sh", "-c", script(), "leasectl-guard", own.toString(), "MARKER", uptime.toString())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try (BufferedReader said = guard.inputReader(StandardCharsets.US_ASCII);

@@ -36,7 +36,8 @@ final class GuardedCommandTest {
         Map.of("HOME_OF_TEST", home.toString()),
         this::remaining,
         TTL,
-        clocks);
+        clocks,
+        System.err::println);
   }
 
   @Test
@@ -45,11 +46,23 @@ final class GuardedCommandTest {
     assertThat(start("exit 7").await()).isEqualTo(new Ending(7, false));
     assertThat(start("kill -9 $$").await()).isEqualTo(new Ending(137, false));
     assertThat(
-            GuardedCommand.start(List.of("no such program"), Map.of(), this::remaining, TTL, clocks)
+            GuardedCommand.start(
+                    List.of("no such program"),
+                    Map.of(),
+                    this::remaining,
+                    TTL,
+                    clocks,
+                    System.err::println)
                 .await())
         .isEqualTo(new Ending(127, false));
     assertThat(
-            GuardedCommand.start(List.of("/etc/passwd"), Map.of(), this::remaining, TTL, clocks)
+            GuardedCommand.start(
+                    List.of("/etc/passwd"),
+                    Map.of(),
+                    this::remaining,
+                    TTL,
+                    clocks,
+                    System.err::println)
                 .await())
         .isEqualTo(new Ending(126, false));
   }

@@ -1,0 +1,131 @@
+package io.leasehold.cli.lock;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.leasehold.cli.lock.Signals.Signal;
+import io.leasehold.cli.process.Child;
+import io.leasehold.cli.process.CommandLines;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Controls the shell that signals a command's processes, on request and at a deadline; see
+ * guard.sh. Any thread.
+ */
+final class Guard {
+  private final Process shell;
+  private final Child command;
+
+  private Guard(Process shell, Child command) {
+    this.shell = shell;
+    this.command = command;
+  }
+
+  /** Starts the guard, and the command's first process, which waits for the first deadline. */
+  static Guard start(List<String> words, Map<String, String> environment, Consumer<String> warnings)
+      throws IOException, InterruptedException {
+    Path directory = Files.createTempDirectory("leasectl");
+    boolean hasSetsid = succeeds("command -v setsid >/dev/null 2>&1");
+    // In a session of its own, the command would lose its terminal, or escape the guard of an outer
+    // lock.
+    boolean hasOwnSession =
+        hasSetsid && System.getenv("LEASE_LOCK_KEY") == null && !succeeds("[ -t 0 ]");
+    String marker = hasOwnSession ? "" : "LEASE_LOCK_" + directory.getFileName();
+
+    // The guard's own session protects it from a KILL to leasectl's process group.
+    List<String> guarding = new ArrayList<>(hasSetsid ? List.of("setsid") : List.of());
+    guarding.addAll(
+        CommandLines.shell(
+            script("processes.sh") + script("guard.sh"), List.of(directory.toString(), marker)));
+    Process shell =
+        new ProcessBuilder(guarding).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    if (!"ready".equals(shell.inputReader(US_ASCII).readLine())) {
+      shell.destroyForcibly();
+      throw new IOException("cannot supervise the command: cannot create a FIFO in " + directory);
+    }
+
+    List<String> gated =
+        new ArrayList<>(List.of(directory.resolve("gate").toString(), words.get(0)));
+    Map<String, String> variables = new HashMap<>(environment);
+    if (hasOwnSession) {
+      gated.add("setsid");
+    } else {
+      variables.put(marker, "1");
+    }
+    gated.addAll(CommandLines.withEnvironment(words, variables));
+    Guard guard =
+        new Guard(shell, Child.start(CommandLines.shell(script("gate.sh"), gated), warnings));
+    guard.tell(Long.toString(guard.command.pid()));
+    return guard;
+  }
+
+  static String script(String name) throws IOException {
+    try (InputStream in = Guard.class.getResourceAsStream("/io/leasehold/cli/" + name)) {
+      if (in == null) {
+        throw new IOException("no resource " + name);
+      }
+      return new String(in.readAllBytes(), US_ASCII);
+    }
+  }
+
+  private static boolean succeeds(String script) throws IOException, InterruptedException {
+    return new ProcessBuilder("sh", "-c", script).inheritIO().start().waitFor() == 0;
+  }
+
+  /** Returns the exit code of the command's first process. */
+  CompletableFuture<Integer> exit() {
+    return command.exit();
+  }
+
+  /** Replaces the deadline. */
+  void endAfter(Duration untilTerm, Duration fromTermToKill) {
+    tell(seconds(untilTerm) + " " + seconds(fromTermToKill));
+  }
+
+  private static String seconds(Duration duration) {
+    return String.format(Locale.ROOT, "%d.%03d", duration.toSeconds(), duration.toMillisPart());
+  }
+
+  void send(Signal signal) {
+    tell("signal " + signal);
+  }
+
+  void kill() {
+    tell("signal KILL");
+  }
+
+  /** Returns the IDs of the command's living processes, with spaces between them. One thread. */
+  String processes() throws IOException {
+    tell("list");
+    return Objects.requireNonNullElse(shell.inputReader(US_ASCII).readLine(), "").strip();
+  }
+
+  /** Ends the guard, and leaves the processes alone. */
+  void close() throws InterruptedException {
+    tell("done");
+    int unused = shell.waitFor();
+  }
+
+  private synchronized void tell(String line) {
+    try {
+      shell.outputWriter(US_ASCII).append(line).append('\n').flush();
+    } catch (IOException e) {
+      // Without its guard the command must not go on.
+      ProcessHandle.of(command.pid()).filter(first -> !exit().isDone()).stream()
+          .flatMap(first -> Stream.concat(Stream.of(first), first.descendants()))
+          .forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+}
