@@ -35,6 +35,7 @@ def _read(*patterns: str) -> dict[str, bytes]:
 def _wheel(directory: str, files: dict[str, bytes]) -> str:
     info, name = f"{NAME}.dist-info", f"{NAME}-py3-none-any.whl"
     files |= {f"{info}/METADATA": METADATA.encode(), f"{info}/WHEEL": WHEEL.encode()}
+    files[f"{info}/entry_points.txt"] = b"[pytest11]\nleasehold = leasehold.pytest_plugin\n"
     record = "".join(
         f"{path},sha256={base64.urlsafe_b64encode(hashlib.sha256(data).digest()).decode().rstrip('=')},{len(data)}\n"
         for path, data in files.items()

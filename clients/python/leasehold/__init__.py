@@ -3,6 +3,7 @@
 This is the blocking API; ``leasehold.aio`` has the same for asyncio.
 """
 
+from ._decorator import current_hold
 from ._errors import Error, LockLost, NotAcquired, Refused, Unavailable
 from ._leases import State
 from ._locks import HandOver
@@ -24,4 +25,5 @@ __all__ = [
     "Unavailable",
     "View",
     "connect",
+    "current_hold",
 ]

@@ -9,16 +9,21 @@ from contextlib import contextmanager, suppress
 from typing import TypeVar
 from urllib.parse import quote
 
-from ._errors import Refused, Unavailable
+from ._errors import Error, Refused, Unavailable
 from ._http import FAILURES, Connection, Json, Member, Pool
 from ._members import HISTORY, Members
-from ._settings import Settings
+from ._settings import Settings, parse_endpoints
 from ._tasks import clock, spawn, within
 
 T = TypeVar("T")
 
 # A member that does not answer for this long counts as failed.
 SILENCE_SECONDS = 3.0
+
+BATCH = "/leasehold/v1/locks/batch"
+
+# How often the client lists the members, and how often while no configured one works.
+_LIST_SECONDS, _RETURN_SECONDS = 60, 5
 
 # The gRPC codes of failures that another attempt may overcome.
 _TRANSIENT = {1, 4, 10, 13, 14}
@@ -34,6 +39,8 @@ class Cluster:
         self.calls = Pool(settings, 4)
         self.renewals = Pool(settings, 2)
         self._logins = Pool(settings, 1)
+        self._connecting: asyncio.Task[Error | None] | None = None
+        self.is_connected = False
         self._token = ""
         # When to log in again; 0 if requests must wait for that.
         self._login_due = 0.0
@@ -46,8 +53,43 @@ class Cluster:
         }
 
     async def connect(self) -> None:
-        await self.members.join()
-        await self._authorized()
+        """Choose a history and log in, once for all callers. After a failure, the next caller tries again."""
+        if not self.is_connected:
+            if not self._connecting or self._connecting.done():
+                self._connecting = spawn(self._connect())
+            if failure := await asyncio.shield(self._connecting):
+                raise failure
+
+    async def _connect(self) -> Error | None:
+        async def join() -> None:
+            await self.members.join()
+            await self._authorized()
+
+        try:
+            await self.in_time(join())
+        except Error as failure:
+            return failure
+        self.is_connected = True
+        if self.settings.discovers_members:
+            spawn(self._learn_members())
+        return None
+
+    async def _learn_members(self) -> None:
+        members = self.members
+        while True:
+            if members.spares:
+                await members.leave_spares()
+            with suppress(Error, ValueError):
+                async with self.calls.slots:
+                    answer = await self.send(
+                        self.calls, members.current, members.history, "/v3/cluster/member/list", {}
+                    )
+                voters = [member for member in answer.get("members", []) if not member.get("isLearner")]
+                members.advertised, _ = parse_endpoints(
+                    ",".join(url for it in voters for url in it.get("clientURLs", []))
+                )
+            await members.lost_one.wait(_RETURN_SECONDS if members.spares or members.is_failing else _LIST_SECONDS)
+            await asyncio.sleep(1)
 
     def key(self, name: str) -> bytes:
         return (self.settings.namespace + name).encode()
@@ -64,6 +106,7 @@ class Cluster:
 
     async def call(self, path: str, body: Json) -> Json:
         """Send a request that may run twice, to one member after the other, until one answers."""
+        await self.connect()
         while True:
             with suppress(Unavailable):
                 async with self.calls.slots:
@@ -78,6 +121,28 @@ class Cluster:
         with self._using(member):
             _, message = await within(seconds, pool.post(member, path, headers, body))
             return self._result(member, headers, message)
+
+    async def send_batch(self, member: Member, history: str, requests: list[Json]) -> list[Json | Exception] | None:
+        """Make one attempt, and return the status or error of each request; None if the member takes no batches."""
+        headers = {**await self._authorized(), HISTORY: history}
+        with self._using(member):
+            _, message = await within(SILENCE_SECONDS, self.calls.post(member, BATCH, headers, {"requests": requests}))
+            if message.get("error") == "Not Found":
+                return None
+            responses = self._result(member, headers, message).get("responses", [])
+            if len(responses) != len(requests):
+                raise ValueError("its answer does not match the batch")
+        return [self._outcome(member, headers, response) for response in responses]
+
+    def _outcome(self, member: Member, headers: Mapping[str, str], response: Json) -> Json | Exception:
+        if "error_code" not in response:
+            status: Json = response.get("status", {})
+            return status
+        try:
+            with self._using(member):
+                raise self.failure(headers, response["error_code"], response.get("error", ""))
+        except Error as error:
+            return error
 
     async def stream(
         self, member: Member, history: str, path: str, body: Json, seconds: float
@@ -147,6 +212,8 @@ class Cluster:
             headers = {**self._headers, HISTORY: self.members.history}
             try:
                 with suppress(Unavailable), self._using(member):
+                    if member in self.members.spares and not await self.members.serves(member):
+                        raise OSError("it no longer serves this cluster")
                     request = self._logins.post(member, "/v3/auth/authenticate", headers, body)
                     told, message = await within(SILENCE_SECONDS, request)
                     is_off = "authentication is not enabled" in str(message.get("error"))

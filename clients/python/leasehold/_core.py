@@ -1,21 +1,29 @@
 """Runs a client on a thread of its own, so that renewals do not depend on the program's threads or event loop."""
 
 import asyncio
+import atexit
 import os
-import selectors
-import threading
-from collections.abc import Callable, Coroutine, Mapping
-from concurrent.futures import Future
-from typing import Protocol, TypeVar
+import sys
+from collections.abc import Callable, Coroutine, Mapping, Sequence
+from typing import Generic, NoReturn, Protocol, TypeVar
 
-from ._cluster import Cluster
+from ._cluster import SILENCE_SECONDS, Cluster
 from ._errors import Error
-from ._leases import Leases, State
-from ._locks import Claim, HandOver, Locks
-from ._settings import Settings
-from ._views import Leader, Observer, Registrar, instances_of, leader_of, service_prefix
+from ._http import Json
+from ._leases import Leases
+from ._locks import Claim, Locks
+from ._settings import Duration, Options, Settings
+from ._tasks import spawn
+from ._threads import Inbox, Loop, Result, is_last_thread, start_thread
+from ._views import Observer, Registrar, service_prefix
 
 T = TypeVar("T")
+
+# Outlasts each release and close. A finalizer may hold a lock that the client's thread needs, such as that of a log.
+END_SECONDS = SILENCE_SECONDS + 1
+
+# Also keeps those of a parent process, whose finalizers would act on its connections.
+_cores: set["Core"] = set()
 
 
 class Resource(Protocol):
@@ -23,27 +31,34 @@ class Resource(Protocol):
     async def close(self) -> None: ...
 
 
-class Core:
-    """Holds the parts of a client, and accepts coroutines for its thread from any other."""
+def _closed() -> NoReturn:
+    raise Error("the client is closed")
 
-    def __init__(self, settings: Settings) -> None:
+
+class Core:
+    """Holds the parts of a client in one process, and accepts work for its thread from any other."""
+
+    def __init__(self, settings: Settings, is_lazy: bool) -> None:
         self.cluster = Cluster(settings)
         self.locks = Locks(self.cluster, Leases(self.cluster))
+        self.is_lazy = is_lazy
+        self.is_stopped = False
         self._resources: set[Resource] = set()
         self._process = os.getpid()
-        # Reentrant for signal handlers.
-        self._guard = threading.RLock()
-        self._is_stopped = False
-        # A forked child would share the state of epoll with its parent.
-        self._loop = asyncio.SelectorEventLoop(getattr(selectors, "PollSelector", selectors.SelectSelector)())
-        threading.Thread(target=self._run, name="leasehold", daemon=True).start()
+        self._inbox = Inbox(Loop())
+        _cores.add(self)
+        start_thread("leasehold", self._run)
+
+    @property
+    def is_inherited(self) -> bool:
+        return self._process != os.getpid()
 
     def _run(self) -> None:
-        loop = self._loop
+        loop = self._inbox.loop
         loop.run_forever()
-        with self._guard:
-            # Work that was submitted last must start before it can be cancelled.
-            loop.run_until_complete(asyncio.sleep(0))
+        # Work that was submitted last must start before it can be cancelled.
+        loop.call_soon(self._inbox.run)
+        loop.run_until_complete(asyncio.sleep(0))
         while tasks := asyncio.all_tasks(loop):
             for task in tasks:
                 task.cancel()
@@ -51,105 +66,173 @@ class Core:
         self.cluster.close()
         loop.run_until_complete(loop.shutdown_asyncgens())
         loop.close()
+        _cores.discard(self)
 
-    def submit(self, work: Coroutine[object, None, T], fallback: Callable[[], T] | None = None) -> Future[T]:
-        """Start work. If the client is closed, the result is that of ``fallback``, or else an Error."""
+    def submit(
+        self, work: Callable[[], Coroutine[object, None, T]], closed: Callable[[], T] = _closed, is_end: bool = False
+    ) -> Result[T]:
+        """Start work. If the client is closed, the result is that of ``closed``. An end outlasts its caller's wait."""
+        result: Result[T] = Result()
+        tasks: list[asyncio.Task[T]] = []
 
-        def closed() -> T:
-            if fallback:
-                return fallback()
-            raise Error("the client is closed" if os.getpid() == self._process else "connect again after a fork")
+        def start() -> None:
+            tasks.append(spawn(work()))
+            tasks[0].add_done_callback(finish)
 
-        async def guarded() -> T:
-            try:
-                return await work
-            except asyncio.CancelledError:
-                if not self._is_stopped:
-                    raise
-                return closed()
+        def finish(task: asyncio.Task[T]) -> None:
+            if not task.cancelled():
+                # Keeps asyncio from logging a failure whose caller has left.
+                task.exception()
+            result.finish(closed if task.cancelled() else task.result)
 
-        if os.getpid() == self._process:
-            with self._guard:
-                if not self._is_stopped:
-                    return asyncio.run_coroutine_threadsafe(guarded(), self._loop)
-        work.close()
-        result: Future[T] = Future()
-        result.set_result(closed())
+        if self.is_stopped or self.is_inherited or sys.is_finalizing():
+            result.finish(closed)
+            return result
+        if not is_end:
+            result.cancel = lambda: self._inbox.put(lambda: tasks[0].cancel())
+        self._inbox.put(start)
+        if self.is_stopped:
+            # The thread may have ended without seeing it.
+            result.finish(closed)
         return result
 
-    def release(self, claim: Claim) -> Future[None]:
+    def call(self, path: str, body: Json) -> Result[Json]:
+        return self.submit(lambda: self.cluster.in_time(self.cluster.call(path, body)))
+
+    def _end(self, work: Callable[[], Coroutine[object, None, None]]) -> Result[None]:
+        return self.submit(work, lambda: None, is_end=True)
+
+    def release(self, claim: Claim) -> Result[None]:
         claim.is_released = True
-        return self.submit(claim.release(), lambda: None)
+        return self._end(claim.release)
 
-    def open(self, resource: Resource) -> Future[None]:
-        """Open an observer or a registration. If this fails or is cancelled, the caller must end it."""
+    def open(self, resource: Resource) -> Result[None]:
+        """Open an observer or a registration. If this fails or is cancelled, it is ended."""
+
+        async def open_() -> None:
+            try:
+                await self.cluster.connect()
+                await resource.open()
+            except BaseException:
+                self.end(resource)
+                raise
+
         self._resources.add(resource)
-        return self.submit(resource.open())
+        result = self.submit(open_)
+        cancel = result.cancel
+        result.cancel = lambda: (cancel(), self.end(resource))
+        return result
 
-    def end(self, resource: Resource) -> Future[None]:
+    def end(self, resource: Resource) -> Result[None]:
         self._resources.discard(resource)
-        return self.submit(resource.close(), lambda: None)
+        return self._end(resource.close)
 
-    def observer(self, election: str) -> Observer[Leader | None]:
-        return Observer(self.cluster, election + "/", leader_of)
-
-    def directory(self, service: str) -> Observer[Mapping[str, str]]:
-        return Observer(self.cluster, service_prefix(service), instances_of)
-
-    def registrar(self, service: str, instance: str, value: str, ttl: float) -> Registrar:
+    def registrar(self, service: str, instance: str, value: str, ttl: Duration) -> Registrar:
         if not instance:
             raise ValueError("an instance needs a name")
         return Registrar(self.cluster, self.locks.leases, service_prefix(service) + instance, value, ttl)
 
-    def close(self) -> Future[None]:
+    def release_all(self) -> Result[None]:
+        async def release() -> None:
+            ends = [claim.release() for claim in self.locks.claims]
+            await asyncio.gather(*ends, *(resource.close() for resource in list(self._resources)))
+
+        return self._end(release)
+
+    def close(self) -> Result[None]:
         async def close() -> None:
             await asyncio.gather(self.locks.close(), *(resource.close() for resource in list(self._resources)))
-            if not self._is_stopped:
-                self._is_stopped = True
-                # Later, so that the caller gets its result first.
-                self._loop.call_soon(self._loop.call_soon, self._loop.stop)
+            if not self.is_stopped:
+                self.is_stopped = True
+                self._inbox.loop.stop()
 
-        return self.submit(close(), lambda: None)
+        return self._end(close)
 
 
-class BaseHold:
-    """Is a held lock, permit or leadership. Any thread may use it."""
+def running_cores() -> list[Core]:
+    return [core for core in list(_cores) if not core.is_inherited and not core.is_stopped]
 
-    def __init__(self, core: Core, claim: Claim) -> None:
-        self._core = core
-        self._claim = claim
+
+@atexit.register
+def _release_at_exit() -> None:
+    # A daemon thread works on until the process is gone, so its locks must expire instead.
+    if is_last_thread():
+        for result in [core.release_all() for core in running_cores()]:
+            result.wait(END_SECONDS)
+
+
+class Cores:
+    """Gives a client its core: at the first use, and a new one after each fork."""
+
+    def __init__(self, endpoints: str | Sequence[str] | None, options: Options, is_lazy: bool) -> None:
+        if unknown := options.keys() - Options.__annotations__.keys():
+            raise TypeError(f"unknown option {min(unknown)}")
+        self._read_settings: Callable[[], Settings] = lambda: Settings(endpoints, options)
+        self._settings = None if is_lazy else self._read_settings()
+        self._is_closed = False
+        self._current: Core | None = None
+        self._successors: dict[Core | None, Core] = {}
+
+    def get(self) -> Core:
+        core = self._current
+        while not core or core.is_inherited or core.is_stopped:
+            if self._is_closed or sys.is_finalizing():
+                _closed()
+            new = Core(self._settings or self._read_settings(), is_lazy=not self._settings)
+            # Threads that come at once agree on one. A lock might be held at a fork, and then for ever.
+            core = self._current = self._successors.setdefault(core, new)
+            if core is not new:
+                new.close()
+        return core
+
+    def close(self) -> Result[None]:
+        self._is_closed = True
+        if self._current:
+            return self._current.close()
+        nothing: Result[None] = Result()
+        nothing.finish(lambda: None)
+        return nothing
+
+
+class BaseView(Generic[T]):
+    """Follows the keys under a prefix. In a forked child, its first use reads them again."""
+
+    def __init__(self, cores: Cores, prefix: str, summarize: Callable[[Mapping[str, Json]], T]) -> None:
+        self._cores = cores
+        self._prefix = prefix
+        self._summarize = summarize
+        self._is_closed = False
+        self._opened = self._new_observer()
+
+    def _new_observer(self) -> tuple[Core, Observer[T]]:
+        core = self._cores.get()
+        return core, Observer(core.cluster, self._prefix, self._summarize)
+
+    def _open(self) -> Result[None]:
+        core, observer = self._opened
+        return core.open(observer)
+
+    def _here(self) -> tuple[Core, Observer[T]]:
+        inherited = self._opened
+        if inherited[0].is_inherited and not self._is_closed:
+            core, observer = self._new_observer()
+            core.open(observer).get()
+            if self._opened is inherited:
+                self._opened = core, observer
+            else:
+                core.end(observer)
+        return self._opened
 
     @property
-    def name(self) -> str:
-        return self._claim.name
+    def current(self) -> T:
+        """The last known value, which is stale while no member answers."""
+        return self._here()[1].current
 
-    @property
-    def token(self) -> int:
-        """The fencing token. Each later holder has a larger one."""
-        return self._claim.token
+    def _other_than(self, seen: list[T]) -> Result[list[T]]:
+        core, observer = self._here()
+        return core.submit(lambda: observer.other_than(seen), list)
 
-    @property
-    def state(self) -> State:
-        """The state by the clock. A lock is at risk after two thirds of its TTL without a renewal."""
-        return self._claim.state
-
-    @property
-    def hand_over(self) -> HandOver | None:
-        """The latest request to release the lock, if any. Finish the current step then, and release."""
-        return self._claim.hand_over
-
-    def require(self) -> int:
-        """Return the fencing token, or raise LockLost if the work must stop. Call it before each step."""
-        if not self._claim.is_safe:
-            raise self._claim.loss()
-        return self.token
-
-    def _begin_work(self) -> None:
-        self._claim.is_in_use = True
-        if self.state != "alive":
-            loss = self._claim.loss()
-            self._core.release(self._claim)
-            raise loss
-
-    def __repr__(self) -> str:
-        return f"<Hold {self.name!r} token={self.token} {self.state}>"
+    def _close(self) -> Result[None]:
+        self._is_closed = True
+        core, observer = self._opened
+        return core.end(observer)

@@ -3,12 +3,11 @@
 import asyncio
 import json
 import socket
-import threading
 from collections.abc import AsyncIterator, Mapping
-from concurrent.futures import Future
 from typing import Any, NamedTuple
 
 from ._settings import Endpoint, Settings
+from ._threads import Result, original, start_thread
 
 Json = dict[str, Any]
 
@@ -28,18 +27,21 @@ class Member(NamedTuple):
 
 async def resolve(endpoint: Endpoint) -> list[Member]:
     """Look up an endpoint's addresses. asyncio's own lookup fails once the program's main thread has ended."""
-    found: Future[list[Member]] = Future()
-    found.set_running_or_notify_cancel()
+    found: Result[list[Member] | Exception] = Result()
 
     def look_up() -> None:
+        outcome: list[Member] | Exception
         try:
-            addresses = socket.getaddrinfo(*endpoint, type=socket.SOCK_STREAM)
-            found.set_result([Member(endpoint, str(address[4][0])) for address in addresses])
+            addresses = original("socket", "getaddrinfo")(*endpoint, type=socket.SOCK_STREAM)
+            outcome = [Member(endpoint, str(address[4][0])) for address in addresses]
         except FAILURES as e:
-            found.set_exception(e)
+            outcome = e
+        found.finish(lambda: outcome)
 
-    threading.Thread(target=look_up, name="leasehold-dns", daemon=True).start()
-    return await asyncio.wrap_future(found)
+    start_thread("leasehold-dns", look_up)
+    if isinstance(members := await found, Exception):
+        raise members
+    return members
 
 
 class Response:

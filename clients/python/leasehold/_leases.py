@@ -2,7 +2,7 @@
 
 import math
 import os
-import secrets
+import random
 from typing import Literal
 
 from ._cluster import SILENCE_SECONDS, Cluster
@@ -15,23 +15,12 @@ State = Literal["alive", "at_risk", "lost"]
 _BATCH_MAX = 4096
 
 
-def whole_seconds(ttl: float) -> int:
-    if not 0 < ttl < math.inf:
-        raise ValueError(f"ttl must be more than 0 seconds: {ttl}")
-    return math.ceil(ttl)
-
-
-def millis(seconds: float) -> int:
-    if not 0 < seconds < math.inf:
-        raise ValueError(f"a duration must be more than 0 seconds: {seconds}")
-    return math.ceil(seconds * 1000)
-
-
 class Lease:
     """Tracks one lease with a new ID."""
 
-    def __init__(self, ttl: int) -> None:
-        self.id = 1 + secrets.randbelow(2**63 - 1)
+    def __init__(self, leases: "Leases", ttl: int) -> None:
+        self.id = leases.new_id()
+        self._leases = leases
         self.ttl = ttl
         self.is_granted = False
         # If it is set, only renewals in this history count.
@@ -43,10 +32,10 @@ class Lease:
         # The TTL counts from when the last acknowledged request was sent, since the cluster counts from a later time.
         self._sent = math.inf
 
-    def start(self, leases: "Leases") -> None:
+    def start(self) -> None:
         """Begin to count and to renew. Call it before each request that may grant the lease."""
         if not self._group:
-            self._sent, self._group = clock(), leases.group(self.ttl)
+            self._sent, self._group = clock(), self._leases.group(self.ttl)
             self._group.leases.add(self)
 
     @property
@@ -107,6 +96,11 @@ class Leases:
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         self._groups: dict[int, _Group] = {}
+        # Seeded by the system, whatever the program does with the module's generator.
+        self._random = random.Random()
+
+    def new_id(self) -> int:
+        return self._random.randrange(1, 2**63)
 
     def group(self, ttl: int) -> _Group:
         if ttl not in self._groups:

@@ -3,20 +3,21 @@
 import asyncio
 import itertools
 import math
-import secrets
 from collections import deque
-from concurrent.futures import Future
 from contextlib import aclosing, suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Literal
 
+from ._batches import Batches
 from ._cluster import SILENCE_SECONDS, Cluster, encode
 from ._errors import Error, LockLost, NotAcquired, Refused, Unavailable
 from ._http import Json
-from ._leases import Lease, Leases, State, millis, whole_seconds
+from ._leases import Lease, Leases, State
 from ._members import log
-from ._tasks import Signal, clock, spawn, within
+from ._settings import Duration, millis, seconds_of, whole_seconds
+from ._tasks import Latch, Signal, clock, spawn
+from ._threads import Result
 
 Mode = Literal["EXCLUSIVE", "READ", "WRITE", "PERMIT", "CANDIDATE"]
 
@@ -39,13 +40,13 @@ class _Stream:
     """Reads the grants and losses of all locks from one member. It ends when it is silent, or of no use."""
 
     def __init__(self, locks: "Locks") -> None:
-        self.id = str(secrets.randbits(63) + 1)
+        self.id = str(locks.leases.new_id())
         self.member = locks.cluster.members.current
         self.history = locks.cluster.members.history
         self.refusal: Refused | None = None
         # Both are set if it never opens.
-        self.opened = asyncio.Event()
-        self.ended = asyncio.Event()
+        self.opened = Latch()
+        self.ended = Latch()
         self._task = spawn(self._read(locks))
 
     async def _read(self, locks: "Locks") -> None:
@@ -64,7 +65,7 @@ class _Stream:
                             self.close()
                         elif entry:
                             entry.told(response["status"], self.history)
-                    if not locks.claims and "responses" not in message:
+                    if "responses" not in message and (not locks.claims or self.member not in cluster.members.all):
                         return
             cluster.members.failed(self.member, "its stream is silent")
         except Refused as refusal:
@@ -84,7 +85,8 @@ class _Entry:
     """Keeps one key in the queue of a lock, under a lease of its own."""
 
     def __init__(self, locks: "Locks", request: Json, name: bytes) -> None:
-        self.lease = Lease(request["ttl"])
+        self.lease = Lease(locks.leases, request["ttl"])
+        self.failures = 0
         self.token = 0
         self.state = ""
         self.refusal: Refused | None = None
@@ -102,31 +104,25 @@ class _Entry:
         cluster = self._locks.cluster
         try:
             while self.lease.state != "lost":
-                async with cluster.calls.slots:
-                    stream = await self._locks.stream()
-                    is_followed = not stream.ended.is_set() and not self.lease.loss and await self._acquire(stream)
-                if is_followed:
+                stream = await self._locks.stream()
+                if not stream.ended.is_set() and not self.lease.loss and await self._acquire(stream):
+                    self.failures = 0
                     await stream.ended.wait()
-                await cluster.members.pause()
+                self.failures += 1
+                await cluster.members.pause(self.failures)
         except Refused as refusal:
             self.refusal = refusal
             self.lease.end(str(refusal))
 
     async def _acquire(self, stream: _Stream) -> bool:
-        locks, cluster = self._locks, self._locks.cluster
         self._first_history = self._first_history or stream.history
         if stream.history != self._first_history and not self._granted_attempt:
             # The waiter joins again, so that its token exceeds all tokens of the former history.
             self.lease.end("the cluster was restored or set up again")
             return False
-        locks.attempts.pop(self._attempt, None)
-        self._attempt = next(locks.counter)
-        locks.attempts[self._attempt] = self
-        self.lease.start(locks.leases)
-        request = {**self._request, "attempt": self._attempt, "token": str(self.token), "stream": stream.id}
         try:
-            status = await cluster.send(
-                cluster.calls, stream.member, stream.history, "/leasehold/v1/locks/acquire", request
+            status = await self._locks.batches.send(
+                stream.member, stream.history, "acquire", lambda: self._next_attempt(stream)
             )
         except Unavailable as e:
             if e.__cause__:
@@ -134,6 +130,14 @@ class _Entry:
             return False
         self.told(status, stream.history)
         return True
+
+    def _next_attempt(self, stream: _Stream) -> Json:
+        locks = self._locks
+        locks.attempts.pop(self._attempt, None)
+        self._attempt = next(locks.counter)
+        locks.attempts[self._attempt] = self
+        self.lease.start()
+        return {**self._request, "attempt": self._attempt, "token": str(self.token), "stream": stream.id}
 
     def told(self, status: Json, history: str) -> None:
         """Take an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise."""
@@ -162,14 +166,21 @@ class _Entry:
         self.lease.end("it was released")
         if self._attempt and self.state != "NOT_ACQUIRED":
             self._locks.ended_leases.appendleft(self.lease.id)
-            with suppress(TimeoutError, Refused):
-                await within(self.lease.ttl, self._release())
+            with suppress(Refused):
+                await self._release()
 
     async def _release(self) -> None:
-        cluster = self._locks.cluster
+        members, deadline = self._locks.cluster.members, clock() + self.lease.ttl
         # Without the token, which may be of another history, this also covers an acquire that is on its way.
-        await cluster.call("/leasehold/v1/locks/release", {"key": self._key, "attempt": self._attempt})
-        if cluster.members.history != self._first_history:
+        request = {"key": self._key, "attempt": self._attempt}
+        for failures in itertools.count():
+            with suppress(Unavailable):
+                await self._locks.batches.send(members.current, members.history, "release", lambda: request)
+                break
+            if clock() >= deadline:
+                return
+            await members.pause(failures)
+        if members.history != self._first_history:
             # A restored key has no attempt, so the release does not match it.
             await self._locks.revoke([self.lease.id])
 
@@ -177,23 +188,26 @@ class _Entry:
 class Claim:
     """Waits for a lock and holds it. Any thread may create it and read it; its coroutines run on the client's."""
 
-    def __init__(self, locks: "Locks", mode: Mode, name: str, ttl: float, value: str = "", permits: int = 0) -> None:
+    def __init__(self, locks: "Locks", mode: Mode, name: str, ttl: Duration, value: str = "", permits: int = 0) -> None:
         if not name:
             raise ValueError("a lock needs a name")
         self.name = name
-        # Whether a with statement guards work with it.
-        self.is_in_use = False
+        # Has an item for each with statement that guards work with it; a list needs no lock.
+        self.uses: list[None] = []
         self.is_released = False
         # Completes when the work must first stop: see is_safe.
-        self.risk: Future[None] = Future()
-        self.risk.set_running_or_notify_cancel()
+        self.risk: Result[None] = Result()
         # Completes when the holder is asked to hand over, or the lock is lost or released.
-        self.notice: Future[None] = Future()
-        self.notice.set_running_or_notify_cancel()
+        self.notice: Result[None] = Result()
         holder = locks.cluster.settings.name
         if holder and mode != "CANDIDATE":
             value = f"{datetime.now(timezone.utc):%Y-%m-%dT%H:%M:%S.%fZ} {holder}"
-        self._request = {"mode": mode, "ttl": whole_seconds(ttl), "value": encode(value.encode()), "permits": permits}
+        self._request = {
+            "mode": mode,
+            "ttl": whole_seconds(ttl),
+            "value": encode(value.encode()),
+            "permits": str(permits),
+        }
         self._locks = locks
         self._entry: _Entry | None = None
         self._release: asyncio.Task[None] | None = None
@@ -201,6 +215,10 @@ class Claim:
     @property
     def token(self) -> int:
         return self._entry.token if self._entry else 0
+
+    @property
+    def lease_id(self) -> int:
+        return self._entry.lease.id if self._entry else 0
 
     @property
     def state(self) -> State:
@@ -215,8 +233,8 @@ class Claim:
         """Whether work may go on. A leader stops when it is asked to, so that priorities need no further code."""
         return self.state == "alive" and not (self.hand_over and self._request["mode"] == "CANDIDATE")
 
-    def with_priority(self, priority: int, after: float | None) -> "Claim":
-        self._request.update(priority=priority, priority_after_millis=0 if after is None else millis(after))
+    def with_priority(self, priority: int, after: Duration | None) -> "Claim":
+        self._request.update(priority=str(priority), priority_after_millis=0 if after is None else millis(after))
         return self
 
     def loss(self) -> LockLost:
@@ -225,18 +243,26 @@ class Claim:
         reason = self._entry.lease.loss if self._entry else ""
         return LockLost(f"lock {self.name} is " + (f"lost: {reason}" if reason else "at risk: a renewal is overdue"))
 
-    async def acquire(self, wait: float | None) -> None:
+    async def acquire(self, wait_for: Duration | None) -> None:
         """Wait for the lock. If this fails or is cancelled, the caller must release."""
+        wait = None if wait_for is None else seconds_of(wait_for)
         if wait is not None and not wait >= 0:
             raise ValueError(f"wait must be 0 or more seconds, or None: {wait}")
         cluster, begun = self._locks.cluster, clock()
         limit = math.inf if wait is None else wait
         # A short wait still gets the first answer.
         limit_unanswered = max(limit, 1) if limit else cluster.settings.timeout
+        if not cluster.is_connected:
+            await cluster.connect()
+            begun = clock()
+        if self.is_released:
+            return
         self._locks.claims.add(self)
         entry = self._join(wait)
         while entry.state != "HELD" or entry.lease.state != "alive":
             remaining = begun + (limit if entry.state == "QUEUED" else limit_unanswered) - clock()
+            if not entry.state and not entry.failures:
+                remaining = max(remaining, self._locks.batches.busy_until - clock())
             if self._locks.is_closed or self.is_released:
                 raise Error("the client is closed")
             if entry.refusal:
@@ -268,7 +294,7 @@ class Claim:
     def _notify(self, is_over: bool) -> None:
         for signal, is_due in ((self.risk, not self.is_safe), (self.notice, self.hand_over)):
             if (is_due or is_over) and not signal.done():
-                signal.set_result(None)
+                signal.finish(lambda: None)
 
     def lose(self, reason: str) -> None:
         if self._entry:
@@ -293,6 +319,7 @@ class Locks:
     def __init__(self, cluster: Cluster, leases: Leases) -> None:
         self.cluster = cluster
         self.leases = leases
+        self.batches = Batches(cluster)
         self.claims: set[Claim] = set()
         self.released = Signal()
         self.counter = itertools.count(1)
@@ -325,6 +352,6 @@ class Locks:
         for claim in self.claims:
             claim.lose("the client is closed")
         deadline = clock() + 1
-        await asyncio.gather(*(claim.release() for claim in self.claims if not claim.is_in_use))
+        await asyncio.gather(*(claim.release() for claim in self.claims if not claim.uses))
         while self.claims and clock() < deadline:
             await self.released.wait(deadline - clock())

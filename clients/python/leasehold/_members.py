@@ -4,12 +4,13 @@ import asyncio
 import logging
 import random
 from collections.abc import Callable
+from contextlib import suppress
 from typing import NamedTuple
 
 from ._errors import Refused
 from ._http import FAILURES, Member, Pool, resolve
 from ._settings import Endpoint, Settings
-from ._tasks import clock, spawn, within
+from ._tasks import Signal, clock, spawn, within
 
 HISTORY = "grpc-metadata-leasehold-history"
 
@@ -31,7 +32,12 @@ class _Report(NamedTuple):
 class Members:
     def __init__(self, settings: Settings) -> None:
         self.history = ""
-        self.all: list[Member] = []
+        # The addresses that the members advertise. From here they may lead nowhere, or to another cluster.
+        self.advertised: list[Endpoint] = []
+        # Those of them that are in use, because no configured one works.
+        self.spares: list[Member] = []
+        self.lost_one = Signal()
+        self._configured: list[Member] = []
         # Runs when the client has chosen a history, or moved to another.
         self.on_move: Callable[[], object] = lambda: None
         self._settings = settings
@@ -41,7 +47,12 @@ class Members:
         self._problems: dict[str, str] = {}
         self._surveying: asyncio.Task[None] | None = None
         self._candidate = ("", 0.0)
+        self._seeking: dict[Endpoint, asyncio.Task[None]] = {}
         self._has_warned = False
+
+    @property
+    def all(self) -> list[Member]:
+        return self._configured + self.spares
 
     @property
     def current(self) -> Member:
@@ -64,17 +75,24 @@ class Members:
         self._problems[str(member)] = problem
         if member != self.current:
             return
-        self._index += 1
+        self._index = self.all.index(member) + 1
+        if member in self.spares:
+            # Its address may be another cluster's by the time it answers again.
+            self.spares.remove(member)
+            self._index -= 1
         self._failures += 1
+        self.lost_one.notify()
+        if self._failures >= len(self._configured):
+            self._seek_spares()
         if self._failures >= len(self.all) and (not self._surveying or self._surveying.done()):
             self._surveying = spawn(self._survey())
         if self._failures >= 4 * len(self.all) and not self._has_warned:
             self._has_warned = True
             log.warning("no member serves requests: %s", self.problems())
 
-    async def pause(self) -> None:
+    async def pause(self, refusals: int = 0) -> None:
         """Wait before the next attempt."""
-        await asyncio.sleep(min(0.02 * (1 + self._failures), 0.3) * random.uniform(0.5, 1.5))
+        await asyncio.sleep(min(0.02 * (1 + self._failures + refusals), 0.3) * random.uniform(0.5, 1.5))
 
     async def join(self) -> None:
         """Wait until the client has chosen its first history."""
@@ -83,24 +101,54 @@ class Members:
             await asyncio.sleep(0.1)
             await self._survey()
 
-    async def _survey(self) -> None:
+    async def serves(self, member: Member) -> bool:
+        """Ask without credentials whether a member has the client's cluster and history, and a leader."""
+        report = await self._ask(member)
+        return bool(report and report.has_leader and report.history == self.history)
+
+    def _seek_spares(self) -> None:
+        for endpoint in {*self.advertised} - {*self._settings.endpoints, *self._seeking}:
+            self._seeking[endpoint] = spawn(self._try_spare(endpoint))
+
+    async def _try_spare(self, endpoint: Endpoint) -> None:
+        with suppress(*FAILURES):
+            for member in await within(3, resolve(endpoint)):
+                if member not in self.all and await self.serves(member) and self.is_failing:
+                    self.spares.append(member)
+                    self._index = len(self._configured)
+        del self._seeking[endpoint]
+
+    async def leave_spares(self) -> None:
+        """Return to the configured members if one of them works again."""
+        for member, report in (await self._ask_configured()).items():
+            if self.spares and report.has_leader and report.history == self.history and member in self._configured:
+                self.spares, self._index = [], self._configured.index(member)
+
+    async def _ask_configured(self) -> dict[Member, _Report]:
         await asyncio.gather(*map(self._resolve, self._settings.endpoints))
-        self.all = list(dict.fromkeys(member for found in self._addresses.values() for member in found))
+        members = list(dict.fromkeys(member for found in self._addresses.values() for member in found))
+        self._configured = members
         # A name may have addresses that never answer, such as localhost's for IPv6.
-        answers = dict(zip(self.all, await asyncio.gather(*map(self._ask, self.all)), strict=True))
-        reports = {member: report for member, report in answers.items() if report}
+        answers = zip(members, await asyncio.gather(*map(self._ask, members)), strict=True)
+        return {member: report for member, report in answers if report}
+
+    async def _survey(self) -> None:
+        reports = await self._ask_configured()
         led = {report.history: report for report in reports.values() if report.has_leader}
         found = "; ".join(f"{member} has history {report.history}" for member, report in reports.items())
         if len(led) > 1 and not self.history:
             raise Refused(f"the endpoints belong to different clusters: {found}. Name the members of one cluster only")
         chosen = self._choose(reports, led)
-        if chosen and chosen != self.history:
+        if chosen and self._seeking:
+            # The client's own cluster may live on at other addresses.
+            await asyncio.wait(list(self._seeking.values()))
+        if chosen and chosen != self.history and not self.spares:
             if self.history:
                 log.warning("the client moves from history %s to %s, and checks its locks", self.history, chosen)
             if any(report.history != chosen for report in reports.values()):
                 log.warning("the client uses history %s, but %s", chosen, found)
-            self.history = chosen
-            self._index = next(i for i, member in enumerate(self.all) if reports.get(member) == led[chosen])
+            self.history, self.advertised = chosen, []
+            self._index = list(map(reports.get, self.all)).index(led[chosen])
             self.on_move()
 
     def _choose(self, reports: dict[Member, _Report], led: dict[str, _Report]) -> str:

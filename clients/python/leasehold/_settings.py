@@ -1,12 +1,32 @@
 """Reads the settings of a client from its arguments and from the variables LEASE_CLIENT_*."""
 
+import math
 import os
 import re
 import ssl
 from collections.abc import Mapping, Sequence
+from datetime import timedelta
 from typing import NamedTuple, TypedDict, cast
 
 _ENDPOINT = re.compile(r"(?:(https?)://)?(?:\[([0-9a-f:.]+)\]|([\w.-]+))(?::([0-9]{1,5}))?/?", re.IGNORECASE)
+
+Duration = float | timedelta
+
+
+def seconds_of(duration: Duration) -> float:
+    return duration.total_seconds() if isinstance(duration, timedelta) else duration
+
+
+def whole_seconds(ttl: Duration) -> int:
+    if not 0 < (seconds := seconds_of(ttl)) < math.inf:
+        raise ValueError(f"ttl must be more than 0 seconds: {ttl}")
+    return math.ceil(seconds)
+
+
+def millis(duration: Duration) -> int:
+    if not 0 < (seconds := seconds_of(duration)) < math.inf:
+        raise ValueError(f"a duration must be more than 0 seconds: {duration}")
+    return math.ceil(seconds * 1000)
 
 
 class Options(TypedDict, total=False):
@@ -19,7 +39,8 @@ class Options(TypedDict, total=False):
     cacert: str | os.PathLike[str]
     cert: str | os.PathLike[str]
     key: str | os.PathLike[str]
-    timeout: float
+    timeout: Duration
+    discover_members: bool
 
 
 class Endpoint(NamedTuple):
@@ -32,21 +53,19 @@ class Endpoint(NamedTuple):
 
 class Settings:
     def __init__(self, endpoints: str | Sequence[str] | None, options: Options) -> None:
-        if unknown := options.keys() - Options.__annotations__.keys():
-            raise TypeError(f"unknown option {min(unknown)}")
-
         def text(name: str) -> str:
             given = cast("Mapping[str, str | None]", options).get(name)
             return os.environ.get(f"LEASE_CLIENT_{name.upper()}", "") if given is None else os.fspath(given)
 
         self.name, self.namespace, self.user, self.password = map(text, ("name", "namespace", "user", "password"))
         self._files = [text(name).strip() for name in ("cacert", "cert", "key")]
-        self.timeout = options.get("timeout", 10.0)
+        self.discovers_members = options.get("discover_members", True)
+        self.timeout = seconds_of(options.get("timeout", 10.0))
         if not self.timeout > 0:
             raise ValueError(f"timeout must be more than 0 seconds: {self.timeout}")
         if endpoints is None:
             endpoints = os.environ.get("LEASE_CLIENT_ENDPOINTS", "")
-        self.endpoints, schemes = _parse(endpoints if isinstance(endpoints, str) else ",".join(endpoints))
+        self.endpoints, schemes = parse_endpoints(endpoints if isinstance(endpoints, str) else ",".join(endpoints))
         self._has_tls = "https" in schemes or any(self._files)
         if self._has_tls and "http" in schemes:
             raise ValueError("an endpoint begins with http://, but another one or a certificate file asks for TLS")
@@ -74,7 +93,8 @@ class Settings:
         return context
 
 
-def _parse(text: str) -> tuple[list[Endpoint], set[str]]:
+def parse_endpoints(text: str) -> tuple[list[Endpoint], set[str]]:
+    """Return the endpoints of a list, and their schemes."""
     endpoints, schemes = [], set()
     for word in re.findall(r"""[^\s,"']+""", text):
         if "=" in word:

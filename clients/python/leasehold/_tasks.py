@@ -2,7 +2,8 @@
 
 import asyncio
 import time
-from collections.abc import Awaitable, Coroutine
+from collections.abc import Awaitable, Callable, Coroutine
+from functools import partial
 from typing import TypeVar
 
 T = TypeVar("T")
@@ -13,10 +14,8 @@ _CLOCK: int | None = getattr(time, "CLOCK_BOOTTIME", getattr(time, "CLOCK_MONOTO
 # The event loop keeps only weak references to its tasks.
 _tasks: set[object] = set()
 
-
-def clock() -> float:
-    """Return the seconds of a clock that never goes back and never stops."""
-    return time.monotonic() if _CLOCK is None else time.clock_gettime(_CLOCK)
+# Returns the seconds of a clock that never goes back and never stops. Inside a partial, freezegun cannot replace it.
+clock: Callable[[], float] = partial(time.monotonic) if _CLOCK is None else partial(time.clock_gettime, _CLOCK)
 
 
 def spawn(work: Coroutine[object, None, T]) -> "asyncio.Task[T]":
@@ -57,3 +56,29 @@ class Signal:
             await self._event.wait()
         finally:
             timer.cancel()
+
+
+class Latch:
+    """Is set once. Unlike with asyncio.Event, a waiter leaves in constant time, however many others wait."""
+
+    def __init__(self) -> None:
+        self._is_set = False
+        self._waiters: dict[asyncio.Future[None], None] = {}
+
+    def is_set(self) -> bool:
+        return self._is_set
+
+    def set(self) -> None:
+        self._is_set = True
+        for waiter in self._waiters:
+            if not waiter.done():
+                waiter.set_result(None)
+
+    async def wait(self) -> None:
+        if not self._is_set:
+            waiter = asyncio.get_running_loop().create_future()
+            self._waiters[waiter] = None
+            try:
+                await waiter
+            finally:
+                del self._waiters[waiter]

@@ -11,8 +11,9 @@ from typing import Generic, TypeVar
 from ._cluster import SILENCE_SECONDS, Cluster, decode, encode, under
 from ._errors import Refused, Unavailable
 from ._http import Json
-from ._leases import Lease, Leases, millis, whole_seconds
+from ._leases import Lease, Leases
 from ._members import log
+from ._settings import Duration, millis, whole_seconds
 from ._tasks import Signal, spawn, within
 
 T = TypeVar("T")
@@ -60,7 +61,7 @@ async def find_holder(cluster: Cluster, lock: str) -> Holder | None:
         limit *= 64
 
 
-async def ask_holder(cluster: Cluster, lock: str, reason: str, to: str, within: float | None, token: int) -> bool:
+async def ask_holder(cluster: Cluster, lock: str, reason: str, to: str, within: Duration | None, token: int) -> bool:
     request = {"reason": reason, "to": to, "within_millis": 0 if within is None else millis(within)}
     # The call may be repeated, and must not hit the next holder then.
     if not token:
@@ -78,7 +79,7 @@ def leader_of(entries: Mapping[str, Json]) -> Leader | None:
     return Leader(decode(first.get("value", "")), int(first["create_revision"])) if first else None
 
 
-def instances_of(entries: Mapping[str, Json]) -> dict[str, str]:
+def instances_of(entries: Mapping[str, Json]) -> Mapping[str, str]:
     return {name: decode(entry.get("value", "")) for name, entry in entries.items()}
 
 
@@ -159,7 +160,7 @@ class Observer(Generic[T]):
 class Registrar:
     """Keeps a key under a lease. It writes the key again when that is deleted or the lease is lost."""
 
-    def __init__(self, cluster: Cluster, leases: Leases, key: str, value: str, ttl: float) -> None:
+    def __init__(self, cluster: Cluster, leases: Leases, key: str, value: str, ttl: Duration) -> None:
         self._cluster = cluster
         self._leases = leases
         self._key = {"key": encode(cluster.key(key))}
@@ -175,8 +176,8 @@ class Registrar:
     async def _ensure(self) -> Lease:
         call, lease = self._cluster.call, self._lease
         if not lease or lease.state == "lost":
-            lease = self._lease = Lease(self._ttl)
-            lease.start(self._leases)
+            lease = self._lease = Lease(self._leases, self._ttl)
+            lease.start()
             try:
                 granted = await call("/v3/lease/grant", {"ID": str(lease.id), "TTL": self._ttl})
                 lease.granted(int(granted["TTL"]))

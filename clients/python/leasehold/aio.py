@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Generator, Mapping, Sequence
-from concurrent.futures import Future
+from collections.abc import AsyncIterator, Callable, Coroutine, Generator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
 
-from ._core import BaseHold, Core, Resource
+from ._core import BaseView, Core, Cores
+from ._decorator import BaseClient
 from ._errors import NotAcquired
-from ._locks import Claim, HandOver
-from ._settings import Options, Settings
-from ._views import Holder, Leader, Observer, ask_holder, find_holder
+from ._holds import AsyncHold as Hold
+from ._holds import acquire_async
+from ._locks import Claim, Locks
+from ._settings import Duration, Options
+from ._views import Holder, Leader, Registrar, ask_holder, find_holder, instances_of, leader_of, service_prefix
 
 if TYPE_CHECKING:
     from types import TracebackType
@@ -23,12 +24,6 @@ __all__ = ["Client", "Hold", "Opening", "Registration", "View", "connect"]
 
 T = TypeVar("T")
 C = TypeVar("C", bound=AbstractAsyncContextManager[Any])
-R = TypeVar("R", bound="_Opened")
-
-
-def _finished(future: Future[T]) -> Awaitable[T]:
-    """Await work on the client's thread that must go on if the caller is cancelled."""
-    return asyncio.shield(asyncio.wrap_future(future))
 
 
 class Opening(Generic[C]):
@@ -53,80 +48,38 @@ class Opening(Generic[C]):
         await self._opened.__aexit__(kind, error, trace)
 
 
-def connect(endpoints: str | Sequence[str] | None = None, **options: Unpack[Options]) -> Opening[Client]:
-    """Connect to a cluster, such as "n1:2379,n2:2379,n3:2379"; by default to LEASE_CLIENT_ENDPOINTS."""
+@overload
+def connect(
+    endpoints: str | Sequence[str] | None = None, *, lazy: Literal[True], **options: Unpack[Options]
+) -> Client: ...
+@overload
+def connect(
+    endpoints: str | Sequence[str] | None = None, *, lazy: Literal[False] = False, **options: Unpack[Options]
+) -> Opening[Client]: ...
+def connect(
+    endpoints: str | Sequence[str] | None = None, *, lazy: bool = False, **options: Unpack[Options]
+) -> Opening[Client] | Client:
+    """Connect to a cluster, such as "n1:2379,n2:2379,n3:2379"; by default to LEASE_CLIENT_ENDPOINTS.
+
+    A ``lazy`` client is returned without ``await``. It reads its settings and connects at its first use.
+    """
 
     async def open_() -> Client:
-        core = Core(Settings(endpoints, options))
+        cores = Cores(endpoints, options, is_lazy=False)
+        core = cores.get()
         try:
-            await asyncio.wrap_future(core.submit(core.cluster.in_time(core.cluster.connect())))
+            await core.submit(core.cluster.connect)
         except BaseException:
             core.close()
             raise
-        return Client(core)
+        return Client(cores)
 
-    return Opening(open_)
-
-
-class Hold(BaseHold):
-    """Is a held lock. ``async with`` cancels its task when the work must stop, and then raises LockLost."""
-
-    _task: asyncio.Task[object] | None = None
-    _has_cancelled = False
-
-    async def wait_for_risk(self) -> None:
-        """Wait until require() fails."""
-        if self._claim.is_safe:
-            await _finished(self._claim.risk)
-
-    async def wait_for_hand_over(self) -> HandOver | None:
-        """Wait for a request to release the lock. Return None once it is lost or released."""
-        if self.state != "lost":
-            await _finished(self._claim.notice)
-        return self.hand_over
-
-    async def release(self) -> None:
-        await _finished(self._core.release(self._claim))
-
-    async def __aenter__(self) -> Self:
-        self._begin_work()
-        self._task = asyncio.current_task()
-        asyncio.wrap_future(self._claim.risk).add_done_callback(self._cancel)
-        return self
-
-    def _cancel(self, _: object) -> None:
-        if self._task and not self._claim.is_released:
-            self._has_cancelled = self._task.cancel()
-
-    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        task, self._task = self._task, None
-        # From Python 3.11 on, a task counts its cancellations, and one from elsewhere must get through.
-        is_interrupted = self._has_cancelled and not getattr(task, "uncancel", int)()
-        is_lost = self._has_cancelled or (self.state == "lost" and not self._claim.is_released)
-        loss = self._claim.loss()
-        await self.release()
-        if is_lost and (not kind or (is_interrupted and kind is asyncio.CancelledError)):
-            raise loss from None
+    return Client(Cores(endpoints, options, is_lazy=True)) if lazy else Opening(open_)
 
 
-class _Opened:
-    def __init__(self, core: Core, resource: Resource) -> None:
-        self._core = core
-        self._resource = resource
-
-    def _opening(self: R) -> Opening[R]:
-        async def open_() -> R:
-            try:
-                await asyncio.wrap_future(self._core.open(self._resource))
-            except BaseException:
-                self._core.end(self._resource)
-                raise
-            return self
-
-        return Opening(open_)
-
+class _Closing:
     async def close(self) -> None:
-        await _finished(self._core.end(self._resource))
+        raise NotImplementedError
 
     async def __aenter__(self) -> Self:
         return self
@@ -135,99 +88,96 @@ class _Opened:
         await self.close()
 
 
-class Registration(_Opened):
+class Registration(_Closing):
     """Keeps an instance registered until it is closed."""
 
+    def __init__(self, core: Core, registrar: Registrar) -> None:
+        self._core = core
+        self._registrar = registrar
 
-class View(_Opened, Generic[T]):
+    async def _started(self) -> Self:
+        await self._core.open(self._registrar)
+        return self
+
+    async def close(self) -> None:
+        await self._core.end(self._registrar)
+
+
+class View(BaseView[T], _Closing):
     """Follows a leader or the instances of a service. Iteration yields the current value, and then each new one."""
 
-    def __init__(self, core: Core, observer: Observer[T]) -> None:
-        super().__init__(core, observer)
-        self._observer = observer
-
-    @property
-    def current(self) -> T:
-        """The last known value, which is stale while no member answers."""
-        return self._observer.current
+    async def _started(self) -> Self:
+        await self._open()
+        return self
 
     async def __aiter__(self) -> AsyncIterator[T]:
         seen: list[T] = []
-        while seen := await asyncio.wrap_future(self._core.submit(self._observer.other_than(seen), list)):
+        while seen := await self._other_than(seen):
             yield seen[0]
 
+    async def close(self) -> None:
+        await self._close()
 
-class Client:
+
+class Client(_Closing, BaseClient):
     """Takes locks and registers instances. One client serves all tasks of a process."""
 
-    def __init__(self, core: Core) -> None:
-        self._core = core
+    def lock(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Opening[Hold]:
+        return self._hold(lambda locks: Claim(locks, "EXCLUSIVE", name, ttl), wait)
 
-    def lock(self, name: str, *, ttl: float = 10, wait: float | None = None) -> Opening[Hold]:
-        return self._hold(Claim(self._core.locks, "EXCLUSIVE", name, ttl), wait)
-
-    async def try_lock(self, name: str, *, ttl: float = 10) -> Hold | None:
+    async def try_lock(self, name: str, *, ttl: Duration = 10) -> Hold | None:
         try:
             return await self.lock(name, ttl=ttl, wait=0)
         except NotAcquired:
             return None
 
-    def read_lock(self, name: str, *, ttl: float = 10, wait: float | None = None) -> Opening[Hold]:
-        return self._hold(Claim(self._core.locks, "READ", name, ttl), wait)
+    def read_lock(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Opening[Hold]:
+        return self._hold(lambda locks: Claim(locks, "READ", name, ttl), wait)
 
-    def write_lock(self, name: str, *, ttl: float = 10, wait: float | None = None) -> Opening[Hold]:
-        return self._hold(Claim(self._core.locks, "WRITE", name, ttl), wait)
+    def write_lock(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Opening[Hold]:
+        return self._hold(lambda locks: Claim(locks, "WRITE", name, ttl), wait)
 
-    def semaphore(self, name: str, permits: int, *, ttl: float = 10, wait: float | None = None) -> Opening[Hold]:
-        return self._hold(Claim(self._core.locks, "PERMIT", name, ttl, permits=permits), wait)
+    def semaphore(self, name: str, permits: int, *, ttl: Duration = 10, wait: Duration | None = None) -> Opening[Hold]:
+        return self._hold(lambda locks: Claim(locks, "PERMIT", name, ttl, permits=permits), wait)
 
     def campaign(
         self,
         name: str,
         value: str,
         *,
-        ttl: float = 10,
-        wait: float | None = None,
+        ttl: Duration = 10,
+        wait: Duration | None = None,
         priority: int = 0,
-        priority_after: float | None = None,
+        priority_after: Duration | None = None,
     ) -> Opening[Hold]:
-        claim = Claim(self._core.locks, "CANDIDATE", name, ttl, value)
-        return self._hold(claim.with_priority(priority, priority_after), wait)
+        return self._hold(
+            lambda locks: Claim(locks, "CANDIDATE", name, ttl, value).with_priority(priority, priority_after), wait
+        )
 
-    def _hold(self, claim: Claim, wait: float | None) -> Opening[Hold]:
-        async def open_() -> Hold:
-            try:
-                await asyncio.wrap_future(self._core.submit(claim.acquire(wait)))
-            except BaseException:
-                self._core.release(claim)
-                raise
-            return Hold(self._core, claim)
-
-        return Opening(open_)
+    def _hold(self, new_claim: Callable[[Locks], Claim], wait: Duration | None) -> Opening[Hold]:
+        core = self._cores.get()
+        claim = new_claim(core.locks)
+        return Opening(lambda: acquire_async(core, claim, wait))
 
     async def holder(self, name: str) -> Holder | None:
-        return await asyncio.wrap_future(self._core.submit(find_holder(self._core.cluster, name)))
+        core = self._cores.get()
+        return await core.submit(lambda: find_holder(core.cluster, name))
 
     async def hand_over(
-        self, name: str, *, reason: str = "", to: str = "", within: float | None = None, token: int = 0
+        self, name: str, *, reason: str = "", to: str = "", within: Duration | None = None, token: int = 0
     ) -> bool:
-        asked = ask_holder(self._core.cluster, name, reason, to, within, token)
-        return await asyncio.wrap_future(self._core.submit(asked))
+        core = self._cores.get()
+        return await core.submit(lambda: ask_holder(core.cluster, name, reason, to, within, token))
 
     def observe(self, name: str) -> Opening[View[Leader | None]]:
-        return View(self._core, self._core.observer(name))._opening()
+        return Opening(View(self._cores, name + "/", leader_of)._started)
 
-    def register(self, service: str, instance: str, value: str, *, ttl: float = 10) -> Opening[Registration]:
-        return Registration(self._core, self._core.registrar(service, instance, value, ttl))._opening()
+    def register(self, service: str, instance: str, value: str, *, ttl: Duration = 10) -> Opening[Registration]:
+        core = self._cores.get()
+        return Opening(Registration(core, core.registrar(service, instance, value, ttl))._started)
 
     def discover(self, service: str) -> Opening[View[Mapping[str, str]]]:
-        return View(self._core, self._core.directory(service))._opening()
+        return Opening(View(self._cores, service_prefix(service), instances_of)._started)
 
     async def close(self) -> None:
-        await _finished(self._core.close())
-
-    async def __aenter__(self) -> Self:
-        return self
-
-    async def __aexit__(self, *_: object) -> None:
-        await self.close()
+        await self._cores.close()

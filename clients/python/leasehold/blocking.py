@@ -2,74 +2,44 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from concurrent import futures
-from typing import TYPE_CHECKING, Generic, TypeVar
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, TypeVar
 
-from ._core import BaseHold, Core, Resource
+from ._core import END_SECONDS, BaseView, Core, Cores
+from ._decorator import BaseClient
 from ._errors import NotAcquired
-from ._locks import Claim, HandOver
-from ._settings import Options, Settings
-from ._views import Holder, Leader, Observer, ask_holder, find_holder
+from ._holds import Hold, acquire
+from ._locks import Claim, Locks
+from ._settings import Duration, Options
+from ._views import Holder, Leader, Registrar, ask_holder, find_holder, instances_of, leader_of, service_prefix
 
 if TYPE_CHECKING:
     from typing_extensions import Self, Unpack
 
+__all__ = ["Client", "Hold", "Registration", "View", "connect"]
+
 T = TypeVar("T")
 
 
-def connect(endpoints: str | Sequence[str] | None = None, **options: Unpack[Options]) -> Client:
-    """Connect to a cluster, such as "n1:2379,n2:2379,n3:2379"; by default to LEASE_CLIENT_ENDPOINTS."""
-    core = Core(Settings(endpoints, options))
-    try:
-        core.submit(core.cluster.in_time(core.cluster.connect())).result()
-    except BaseException:
-        core.close()
-        raise
-    return Client(core)
+def connect(endpoints: str | Sequence[str] | None = None, *, lazy: bool = False, **options: Unpack[Options]) -> Client:
+    """Connect to a cluster, such as "n1:2379,n2:2379,n3:2379"; by default to LEASE_CLIENT_ENDPOINTS.
 
-
-class Hold(BaseHold):
-    """Is a held lock. A with statement releases it, and raises LockLost if it was lost before."""
-
-    def wait_for_risk(self, timeout: float | None = None) -> bool:
-        """Wait until require() fails. Return False after the timeout."""
-        return not self._claim.is_safe or bool(futures.wait([self._claim.risk], timeout).done)
-
-    def wait_for_hand_over(self, timeout: float | None = None) -> HandOver | None:
-        """Wait for a request to release the lock. Return None after the timeout, or once it is lost."""
-        if self.state != "lost":
-            futures.wait([self._claim.notice], timeout)
-        return self.hand_over
-
-    def release(self) -> None:
-        self._core.release(self._claim).result()
-
-    def __enter__(self) -> Self:
-        self._begin_work()
-        return self
-
-    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        loss = self._claim.loss() if self.state == "lost" and not self._claim.is_released else None
-        self.release()
-        if loss and not kind:
-            raise loss
-
-
-class _Opened:
-    def __init__(self, core: Core, resource: Resource) -> None:
-        self._core = core
-        self._resource = resource
-        opened = core.open(resource)
+    A ``lazy`` client reads its settings and connects at its first use.
+    """
+    cores = Cores(endpoints, options, lazy)
+    if not lazy:
+        core = cores.get()
         try:
-            opened.result()
+            core.submit(core.cluster.connect).get()
         except BaseException:
-            opened.cancel()
-            core.end(resource)
+            core.close()
             raise
+    return Client(cores)
 
+
+class _Closing:
     def close(self) -> None:
-        self._core.end(self._resource).result()
+        raise NotImplementedError
 
     def __enter__(self) -> Self:
         return self
@@ -78,111 +48,108 @@ class _Opened:
         self.close()
 
 
-class Registration(_Opened):
+class Registration(_Closing):
     """Keeps an instance registered until it is closed."""
 
+    def __init__(self, core: Core, registrar: Registrar) -> None:
+        self._core = core
+        self._registrar = registrar
+        core.open(registrar).get()
 
-class View(_Opened, Generic[T]):
+    def close(self) -> None:
+        self._core.end(self._registrar).wait(END_SECONDS)
+
+
+class View(BaseView[T], _Closing):
     """Follows a leader or the instances of a service. Iteration yields the current value, and then each new one."""
 
-    def __init__(self, core: Core, observer: Observer[T]) -> None:
-        super().__init__(core, observer)
-        self._observer = observer
-
-    @property
-    def current(self) -> T:
-        """The last known value, which is stale while no member answers."""
-        return self._observer.current
+    def _started(self) -> Self:
+        self._open().get()
+        return self
 
     def __iter__(self) -> Iterator[T]:
         seen: list[T] = []
-        while seen := self._core.submit(self._observer.other_than(seen), list).result():
+        while seen := self._other_than(seen).get():
             yield seen[0]
 
+    def close(self) -> None:
+        self._close().wait(END_SECONDS)
 
-class Client:
+
+class Client(_Closing, BaseClient):
     """Takes locks and registers instances. One client serves all threads of a process.
 
     ``ttl`` is how many seconds a lock outlasts a dead holder. ``wait`` limits the wait, after which NotAcquired is
     raised; None waits for ever, also through outages.
     """
 
-    def __init__(self, core: Core) -> None:
-        self._core = core
-
-    def lock(self, name: str, *, ttl: float = 10, wait: float | None = None) -> Hold:
+    def lock(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Hold:
         """Wait for a lock. It is fair, and not reentrant."""
-        return self._hold(Claim(self._core.locks, "EXCLUSIVE", name, ttl), wait)
+        return self._hold(lambda locks: Claim(locks, "EXCLUSIVE", name, ttl), wait)
 
-    def try_lock(self, name: str, *, ttl: float = 10) -> Hold | None:
+    def try_lock(self, name: str, *, ttl: Duration = 10) -> Hold | None:
         """Take a lock if it is free."""
         try:
             return self.lock(name, ttl=ttl, wait=0)
         except NotAcquired:
             return None
 
-    def read_lock(self, name: str, *, ttl: float = 10, wait: float | None = None) -> Hold:
+    def read_lock(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Hold:
         """Wait until no earlier writer holds or awaits a read-write lock."""
-        return self._hold(Claim(self._core.locks, "READ", name, ttl), wait)
+        return self._hold(lambda locks: Claim(locks, "READ", name, ttl), wait)
 
-    def write_lock(self, name: str, *, ttl: float = 10, wait: float | None = None) -> Hold:
+    def write_lock(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Hold:
         """Wait until no earlier reader or writer holds or awaits a read-write lock."""
-        return self._hold(Claim(self._core.locks, "WRITE", name, ttl), wait)
+        return self._hold(lambda locks: Claim(locks, "WRITE", name, ttl), wait)
 
-    def semaphore(self, name: str, permits: int, *, ttl: float = 10, wait: float | None = None) -> Hold:
+    def semaphore(self, name: str, permits: int, *, ttl: Duration = 10, wait: Duration | None = None) -> Hold:
         """Wait for one of a number of permits. All clients must give the same number."""
-        return self._hold(Claim(self._core.locks, "PERMIT", name, ttl, permits=permits), wait)
+        return self._hold(lambda locks: Claim(locks, "PERMIT", name, ttl, permits=permits), wait)
 
     def campaign(
         self,
         name: str,
         value: str,
         *,
-        ttl: float = 10,
-        wait: float | None = None,
+        ttl: Duration = 10,
+        wait: Duration | None = None,
         priority: int = 0,
-        priority_after: float | None = None,
+        priority_after: Duration | None = None,
     ) -> Hold:
         """Wait to become the leader of an election. Observers see the value, and lower priorities give way."""
-        claim = Claim(self._core.locks, "CANDIDATE", name, ttl, value)
-        return self._hold(claim.with_priority(priority, priority_after), wait)
+        return self._hold(
+            lambda locks: Claim(locks, "CANDIDATE", name, ttl, value).with_priority(priority, priority_after), wait
+        )
 
-    def _hold(self, claim: Claim, wait: float | None) -> Hold:
-        try:
-            self._core.submit(claim.acquire(wait)).result()
-        except BaseException:
-            self._core.release(claim)
-            raise
-        return Hold(self._core, claim)
+    def _hold(self, claim: Callable[[Locks], Claim], wait: Duration | None) -> Hold:
+        core = self._cores.get()
+        return acquire(core, claim(core.locks), wait)
 
     def holder(self, name: str) -> Holder | None:
         """Return who holds a lock."""
-        return self._core.submit(find_holder(self._core.cluster, name)).result()
+        core = self._cores.get()
+        return core.submit(lambda: find_holder(core.cluster, name)).get()
 
     def hand_over(
-        self, name: str, *, reason: str = "", to: str = "", within: float | None = None, token: int = 0
+        self, name: str, *, reason: str = "", to: str = "", within: Duration | None = None, token: int = 0
     ) -> bool:
         """Ask the holder of a lock or leadership to release it. Return whether the holder can be told."""
-        return self._core.submit(ask_holder(self._core.cluster, name, reason, to, within, token)).result()
+        core = self._cores.get()
+        return core.submit(lambda: ask_holder(core.cluster, name, reason, to, within, token)).get()
 
     def observe(self, name: str) -> View[Leader | None]:
         """Follow the leader of an election."""
-        return View(self._core, self._core.observer(name))
+        return View(self._cores, name + "/", leader_of)._started()
 
-    def register(self, service: str, instance: str, value: str, *, ttl: float = 10) -> Registration:
+    def register(self, service: str, instance: str, value: str, *, ttl: Duration = 10) -> Registration:
         """Register an instance of a service, with a value such as its address."""
-        return Registration(self._core, self._core.registrar(service, instance, value, ttl))
+        core = self._cores.get()
+        return Registration(core, core.registrar(service, instance, value, ttl))
 
     def discover(self, service: str) -> View[Mapping[str, str]]:
         """Follow the values of a service's instances, by instance."""
-        return View(self._core, self._core.directory(service))
+        return View(self._cores, service_prefix(service), instances_of)._started()
 
     def close(self) -> None:
         """End all locks, registrations and views."""
-        self._core.close().result()
-
-    def __enter__(self) -> Self:
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.close()
+        self._cores.close().wait(END_SECONDS)

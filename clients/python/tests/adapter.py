@@ -1,16 +1,18 @@
 """Lets the conformance suite drive this client; docs/use/locks.md lists the commands."""
 
+import asyncio
 import functools
 import os
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import leasehold
+import leasehold.aio
 
 NAME = os.environ["LEASE_CLIENT_NAME"]
 threads = ThreadPoolExecutor(100)
 holds = {}
-client = functools.cache(leasehold.connect)
+client = functools.cache(lambda: leasehold.connect(discover_members="ADAPTER_DISCOVERS" in os.environ))
 observe = functools.cache(lambda name: client().observe(name))
 discover = functools.cache(lambda service: client().discover(service))
 
@@ -53,6 +55,31 @@ def asked(name):
 
 def register(service, ttl):
     client().register(service, NAME, f"at {NAME}", ttl=int(ttl))
+
+
+def burst(name, count):
+    async def take():
+        async with leasehold.aio.connect() as many:
+            calls = [many.lock(f"{name}/{i}", ttl=60, wait=1) for i in range(int(count))]
+            results = await asyncio.gather(*calls, many.campaign(name, ""), return_exceptions=True)
+            await asyncio.gather(*(it.release() for it in results if isinstance(it, leasehold.aio.Hold)))
+            return " ".join(type(it).__name__ for it in results if isinstance(it, Exception))
+
+    return asyncio.run(take())
+
+
+def enter(name):
+    holds[name].result().__enter__()
+
+
+def leave(name):
+    holds[name].result().__exit__(None)
+
+
+def fake(_timers):
+    import freezegun
+
+    freezegun.freeze_time("2020-01-01").start()
 
 
 def holder(name):

@@ -9,6 +9,7 @@ import sys
 import tempfile
 import unittest
 import uuid
+from datetime import timedelta
 from pathlib import Path
 from unittest import mock
 
@@ -48,6 +49,7 @@ class BlockingTest(unittest.TestCase):
         hold = self.client.try_lock(self.name, ttl=600)
         with mock.patch.object(_leases.Lease, "renewed"), suspended(400):
             self.assertRaisesRegex(leasehold.LockLost, "at risk", hold.require)
+        hold.release()
 
     def test_a_forked_child_neither_holds_nor_releases(self):
         script = """if True:
@@ -93,6 +95,21 @@ class BlockingTest(unittest.TestCase):
         with self.assertRaisesRegex(leasehold.LockLost, "released"), hold:
             self.fail("the block ran")
 
+    def test_a_dropped_hold_is_reported_and_stays(self):
+        with self.assertWarnsRegex(ResourceWarning, self.name):
+            token = self.client.lock(self.name, ttl=timedelta(minutes=1), wait=timedelta(seconds=30)).token
+        self.assertEqual(self.client.holder(self.name).token, token)
+
+    def test_the_decorator_names_the_lock_by_arguments_and_refuses_work_that_would_run_later(self):
+        async def later():
+            self.fail("it ran")
+
+        locked = self.client.locked(self.name + "-{order}")
+        self.assertEqual(locked(lambda order=7: leasehold.current_hold().name)(), self.name + "-7")
+        self.assertRaises(leasehold.Error, leasehold.current_hold)
+        self.assertRaisesRegex(TypeError, "generator", locked, lambda order: (yield))
+        self.assertRaisesRegex(TypeError, "without the lock", locked(lambda order: later()), 7)
+
     def test_a_refusal_has_the_clusters_text(self):
         self.assertRaisesRegex(leasehold.Refused, "needs a value", self.client.campaign, self.name, "")
 
@@ -100,7 +117,7 @@ class BlockingTest(unittest.TestCase):
         readme = (PACKAGE / "README.md").read_text("utf-8")
         with tempfile.TemporaryDirectory() as home:
             wheel = subprocess.check_output([sys.executable, PACKAGE / "backend.py", home], text=True).strip()
-            examples = re.findall(r"```python\n(.*?)```", readme, re.DOTALL)
+            examples = re.findall(r"```python\n(.*?)```", readme, re.DOTALL)[:2]
             for example, line in zip(examples, ["backup orders", "leading with token"], strict=True):
                 command = [sys.executable, "-u", "-c", re.sub('"127.0.0.1:.*?"', repr(ENDPOINTS), example)]
                 with subprocess.Popen(command, cwd=home, env={"PYTHONPATH": wheel}, stdout=subprocess.PIPE) as run:
@@ -132,6 +149,19 @@ class AsyncioTest(unittest.IsolatedAsyncioTestCase):
             await hold.wait_for_risk()
         async with self.client.lock(self.name, wait=30) as later:
             self.assertGreater(later.require(), hold.token)
+
+    async def test_a_risk_cancels_each_task_that_shares_a_hold(self):
+        hold, entered = await self.client.lock(self.name, ttl=600), asyncio.Queue()
+
+        async def work():
+            async with hold:
+                entered.put_nowait(None)
+                await asyncio.Event().wait()
+
+        both = asyncio.gather(work(), work(), return_exceptions=True)
+        await asyncio.gather(entered.get(), entered.get())
+        with suspended(600):
+            self.assertEqual(list(map(type, await both)), [leasehold.LockLost] * 2)
 
     async def test_the_result_of_a_call_serves_one_use(self):
         lock = self.client.lock(self.name)

@@ -1,0 +1,74 @@
+"""Runs each call of a function or coroutine under a lock."""
+
+import functools
+import inspect
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from typing import Any, TypeVar, cast
+
+from ._core import Core, Cores
+from ._errors import Error
+from ._holds import BaseHold, acquire, acquire_async
+from ._locks import Claim
+from ._settings import Duration, whole_seconds
+
+F = TypeVar("F", bound=Callable[..., Any])
+
+_current: ContextVar[BaseHold] = ContextVar("leasehold.hold")
+
+
+def current_hold() -> BaseHold:
+    """Return the hold of the innermost function that runs under ``@client.locked``."""
+    if not (hold := _current.get(None)):
+        raise Error("current_hold() works only within a function under @client.locked")
+    return hold
+
+
+@contextmanager
+def _being_current(hold: BaseHold) -> Iterator[None]:
+    outer = _current.set(hold)
+    try:
+        yield
+    finally:
+        _current.reset(outer)
+
+
+class BaseClient:
+    def __init__(self, cores: Cores) -> None:
+        self._cores = cores
+
+    def locked(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Callable[[F], F]:
+        """Decorate a function or coroutine. The name is a format of its arguments, such as "order-{order.id}"."""
+        if not isinstance(name, str):
+            raise TypeError('the decorator needs the name of a lock: @client.locked("name")')
+        whole_seconds(ttl)
+
+        def decorate(function: F) -> F:
+            if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+                raise TypeError("a generator runs after its call has returned; take the lock inside it")
+            signature = inspect.signature(function)
+
+            def claim(args: tuple[object, ...], kwargs: dict[str, object]) -> tuple[Core, Claim]:
+                bound, core = signature.bind(*args, **kwargs), self._cores.get()
+                bound.apply_defaults()
+                return core, Claim(core.locks, "EXCLUSIVE", name.format_map(bound.arguments), ttl)
+
+            def call(*args: object, **kwargs: object) -> object:
+                with acquire(*claim(args, kwargs), wait) as hold, _being_current(hold):
+                    result = function(*args, **kwargs)
+                if inspect.iscoroutine(result):
+                    result.close()
+                    raise TypeError(
+                        "the coroutine would run without the lock; put @client.locked right above async def"
+                    )
+                return result
+
+            async def call_async(*args: object, **kwargs: object) -> object:
+                async with await acquire_async(*claim(args, kwargs), wait) as hold:
+                    with _being_current(hold):
+                        return await function(*args, **kwargs)
+
+            return cast("F", functools.wraps(function)(call_async if inspect.iscoroutinefunction(function) else call))
+
+        return decorate

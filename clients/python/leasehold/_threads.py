@@ -1,0 +1,175 @@
+"""Passes work and results between the program and the client's threads.
+
+Nothing here holds a lock, because finalizers and signal handlers call it at any point. Under gevent, the client's
+threads are still those of the system, and a greenlet that waits for them lets the others run.
+"""
+
+import asyncio
+import selectors
+import sys
+import threading
+from collections import deque
+from collections.abc import Callable, Generator
+from contextlib import suppress
+from typing import Any, Generic, TypeVar
+
+from ._errors import Error
+from ._tasks import clock
+
+T = TypeVar("T")
+
+
+def _has_gevent() -> bool:
+    monkey = sys.modules.get("gevent.monkey")
+    return bool(monkey and monkey.is_module_patched("threading"))
+
+
+def original(module: str, name: str) -> Any:
+    """Return a function of the standard library as it is without gevent."""
+    monkey = sys.modules.get("gevent.monkey")
+    return monkey.get_original(module, name) if monkey else getattr(sys.modules[module], name)
+
+
+class _OwnThread(threading.Thread):
+    """Marks the threads of this package."""
+
+
+def start_thread(name: str, run: Callable[[], None]) -> None:
+    if _has_gevent():
+        # In a greenlet, an event loop would count as running in all other greenlets too.
+        original("_thread", "start_new_thread")(run, ())
+    else:
+        _OwnThread(target=run, name=name, daemon=True).start()
+
+
+def is_last_thread() -> bool:
+    """Return whether the program has no other thread, and no child of multiprocessing."""
+    processes = sys.modules.get("multiprocessing")
+    others = [it for it in threading.enumerate() if it is not threading.current_thread()]
+    return all(isinstance(it, _OwnThread) for it in others) and not (processes and processes.active_children())
+
+
+class Loop(asyncio.SelectorEventLoop):
+    """Runs a client, by a clock that the program's tests cannot stop."""
+
+    def __init__(self) -> None:
+        # A forked child would share the state of epoll with its parent.
+        selector = getattr(selectors, "PollSelector", selectors.SelectSelector)()
+        if _has_gevent():
+            # gevent's poll belongs to the thread that has created it.
+            vars(selector)["_selector"] = original("select", "poll")()
+        super().__init__(selector)
+
+    def time(self) -> float:
+        return clock()
+
+
+class Inbox:
+    """Runs functions on an event loop, which it wakes only once for all that are waiting."""
+
+    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
+        self.loop = loop
+        self._functions: deque[Callable[[], object]] = deque()
+        self._is_awake = False
+
+    def put(self, function: Callable[[], object]) -> None:
+        self._functions.append(function)
+        if not self._is_awake:
+            try:
+                self._is_awake = True
+                self.loop.call_soon_threadsafe(self.run)
+            except BaseException:
+                # Such as a KeyboardInterrupt, after which the next function must still wake the loop.
+                self._is_awake = False
+                if not self.loop.is_closed():
+                    raise
+
+    def run(self) -> None:
+        self._is_awake = False
+        while self._functions:
+            self._functions.popleft()()
+
+
+_latest_inbox: Inbox | None = None
+
+
+def _inbox_of(loop: asyncio.AbstractEventLoop) -> Inbox:
+    global _latest_inbox
+    inbox = _latest_inbox
+    if not inbox or inbox.loop is not loop:
+        inbox = _latest_inbox = Inbox(loop)
+    return inbox
+
+
+class Result(Generic[T]):
+    """Carries an outcome to the threads, greenlets and tasks that wait for it."""
+
+    def __init__(self) -> None:
+        # Stops the work when its caller is interrupted.
+        self.cancel: Callable[[], object] = lambda: None
+        self._outcome: Callable[[], T] | None = None
+        self._waiters: set[Callable[[], object]] = set()
+
+    def done(self) -> bool:
+        return self._outcome is not None
+
+    def finish(self, outcome: Callable[[], T]) -> None:
+        """Take a function that returns the value or raises the error. The first one counts."""
+        self._outcome = self._outcome or outcome
+        self._wake()
+
+    def _wake(self) -> None:
+        with suppress(KeyError):
+            while self._outcome and self._waiters:
+                self._waiters.pop()()
+
+    def wait(self, seconds: float | None = None) -> bool:
+        """Return whether the work has ended in time. A finalizer on a client's own thread must not wait."""
+        if self.done() or isinstance(asyncio._get_running_loop(), Loop) or sys.is_finalizing():
+            return self.done()
+        ended = threading.Lock()
+        ended.acquire()
+        hub = sys.modules["gevent"].get_hub() if _has_gevent() else None
+        wake = (lambda: hub.loop.run_callback_threadsafe(ended.release)) if hub else ended.release
+        self._waiters.add(wake)
+        try:
+            self._wake()
+            # Without any timeout, gevent takes the wait for a deadlock.
+            limit = threading.TIMEOUT_MAX / 2
+            ended.acquire(timeout=limit if seconds is None else min(max(seconds, 0), limit))
+        finally:
+            self._waiters.discard(wake)
+        return self.done()
+
+    def get(self) -> T:
+        try:
+            self.wait()
+        finally:
+            if not self.done():
+                self.cancel()
+        if not self._outcome:
+            raise Error("a finalizer cannot wait for the cluster")
+        return self._outcome()
+
+    def notify_loop(self, function: Callable[[], object]) -> Callable[[], None]:
+        """Run a function on the caller's event loop when the work has ended. Return how to withdraw that."""
+        inbox = _inbox_of(asyncio.get_running_loop())
+
+        def wake() -> None:
+            inbox.put(function)
+
+        self._waiters.add(wake)
+        self._wake()
+        return lambda: self._waiters.discard(wake)
+
+    def __await__(self) -> Generator[Any, None, T]:
+        if not self.done():
+            ended = asyncio.Event()
+            withdraw = self.notify_loop(ended.set)
+            try:
+                yield from ended.wait().__await__()
+            except BaseException:
+                withdraw()
+                self.cancel()
+                raise
+        return self.get()

@@ -1,0 +1,153 @@
+"""Tests the client and its examples in the programs that host it. Needs pytest, and leasehold-server on the PATH."""
+
+import os
+import re
+import socket
+import subprocess
+import sys
+import textwrap
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from urllib.request import urlopen
+
+import pytest
+
+import leasehold
+
+PACKAGE = Path(leasehold.__file__).parent.parent
+pytestmark = pytest.mark.usefixtures("leasehold_sandbox")
+shared = leasehold.connect(lazy=True)
+
+
+@pytest.fixture
+def start(tmp_path, monkeypatch):
+    monkeypatch.setenv("PYTHONPATH", f"{PACKAGE}:{PACKAGE.parent}/examples/python")
+    monkeypatch.chdir(tmp_path)
+    started = []
+
+    def start(*words, **options):
+        started.append(subprocess.Popen([sys.executable, "-B", *words], text=True, **options))
+        return started[-1]
+
+    yield start
+    for process in started:
+        process.terminate()
+        process.wait(60)
+
+
+@pytest.fixture
+def run(start):
+    def run(script):
+        process = start("-uc", textwrap.dedent(script), stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        return process.communicate(timeout=60)[0]
+
+    return run
+
+
+@pytest.mark.parametrize("turn", [1, 2])
+def test_a_client_in_a_module_has_each_tests_namespace_and_its_lock_can_be_lost(leasehold_sandbox, turn):
+    kept = shared.try_lock("kept")
+    assert leasehold_sandbox.client.holder("kept").token == kept.token
+    kept.__enter__()
+    with pytest.raises(leasehold.LockLost), shared.write_lock("job") as hold:
+        leasehold_sandbox.lose("job")
+        assert hold.state == "lost"
+    with pytest.raises(leasehold.Error, match="not held"):
+        leasehold_sandbox.lose("job")
+
+
+@pytest.mark.parametrize(
+    "server",
+    [
+        "gunicorn --bind fd://{} --workers 2 --preload django_site",
+        "gunicorn --bind fd://{} --worker-class gevent django_site",
+        "gunicorn --bind fd://{} --worker-class gevent --preload django_site",
+        "uvicorn --fd {} fastapi_app:app",
+    ],
+)
+def test_a_request_that_waits_for_a_lock_blocks_no_other(server, start, leasehold_sandbox):
+    with socket.create_server(("127.0.0.1", 0)) as port, ThreadPoolExecutor() as threads:
+        start("-m", *server.format(port.fileno()).split(), pass_fds=[port.fileno()])
+
+        def bill(order):
+            with urlopen(f"http://127.0.0.1:{port.getsockname()[1]}/orders/{order}/bill", b"", 60) as response:
+                return int(re.search(r"token (\d+)", response.read().decode())[1])
+
+        with leasehold_sandbox.client.lock("order-1") as hold:
+            waiting = threads.submit(bill, 1)
+            assert bill(2) < bill(2)
+            assert not waiting.done()
+        assert waiting.result() > hold.token
+
+
+def test_celerys_forked_workers_take_turns(start, run, monkeypatch):
+    os.mkdir("data_in")
+    os.symlink("data_in", "data_out")
+    monkeypatch.setenv("CELERY_BROKER_URL", "filesystem://")
+    monkeypatch.setenv("CELERY_RESULT_BACKEND", f"file://{os.getcwd()}")
+    start("-c", "from celery_tasks import *; client.holder('before the fork'); app.worker_main(['worker', '-c2'])")
+    output = run("""
+        from celery_tasks import import_feed
+        print([result.get() for result in [import_feed.delay("news") for _ in range(4)]])
+        """)
+    assert len(set(re.findall(r"imported news with token (\d+)", output))) == 4, output
+
+
+def test_a_forked_child_connects_again_and_its_views_go_on(run):
+    output = run("""
+        import os, sys, leasehold
+        client = leasehold.connect()
+        hold, view = client.lock("parent"), client.discover("web")
+        if not os.fork():
+            with client.register("web", "1", "a"):
+                print(hold.state, client.try_lock("parent"), view.current)
+            print(next(value for value in view if not value))
+            sys.exit()
+        os.wait()
+        print(client.holder("parent").token == hold.require())
+        """)
+    assert output.endswith("lost None {'1': 'a'}\n{}\nTrue\n")
+
+
+GENERATOR = """
+import gc, threading, leasehold
+client = leasehold.connect()
+def rows():
+    with client.lock("job", ttl=600):
+        yield
+generator = rows()
+next(generator)
+"""
+
+
+@pytest.mark.parametrize(
+    ("end", "is_released"),
+    [("", True), ("1 / 0", True), ("threading.Thread(target=threading.Event().wait, daemon=True).start()", False)],
+)
+def test_the_exit_releases_unless_a_thread_may_still_work(end, is_released, run, leasehold_sandbox):
+    assert "Exception ignored" not in run(GENERATOR + end)
+    assert (leasehold_sandbox.client.holder("job") is None) == is_released
+
+
+def test_the_collector_may_end_a_block_on_the_clients_thread(run):
+    script = """
+        gc.disable()
+        cycle = [generator]
+        cycle.append(cycle)
+        del generator, cycle
+        async def collect():
+            gc.collect()
+        with client.lock("other", ttl=4) as other:
+            client._cores.get().submit(collect).get()
+            print(client.lock("job", wait=30).state, other.state)
+        """
+    assert run(GENERATOR + textwrap.dedent(script)) == "alive alive\n"
+
+
+def test_the_readmes_test_finds_the_fixture_of_the_wheel(start, run, leasehold_endpoints):
+    start(PACKAGE / "backend.py", ".").wait()
+    start("-m", "zipfile", "-e", *Path().glob("*.whl"), "site").wait()
+    Path("test_it.py").write_text(
+        re.search(r"```python\n(import pytest.*?)```", (PACKAGE / "README.md").read_text("utf-8"), re.S)[1]
+    )
+    assert start("-m", "pytest", env={"PYTHONPATH": "site", "LEASE_TEST_ENDPOINTS": leasehold_endpoints}).wait() == 0
