@@ -17,6 +17,8 @@ export interface Options {
   key?: string | undefined;
   /** Seconds after which a call without a wait fails with Unavailable; 10 by default. */
   timeout?: number | undefined;
+  /** Whether to use the addresses that members advertise when no endpoint works; true by default. */
+  discoverMembers?: boolean | undefined;
 }
 
 export interface LeaseOptions {
@@ -96,7 +98,7 @@ export interface Hold extends AsyncDisposable {
   readonly handOver: AbortSignal;
   /** Returns the fencing token, or throws LockLost if the work must stop. Call it before each step. */
   require(): bigint;
-  /** Runs work and then releases the lock. Throws LockLost if the lock was lost before the work ended. */
+  /** Runs work, and releases the lock when no other work uses it. Throws LockLost if it was lost before that. */
   run<T>(work: Work<T>): Promise<T>;
   release(): Promise<void>;
 }

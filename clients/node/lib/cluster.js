@@ -1,9 +1,11 @@
 // Sends calls and opens streams, as the client's user and within its history.
-import os from "node:os";
-import { LeaseholdError, Refused, textOf, Unavailable } from "./errors.js";
-import { Pool } from "./http.js";
-import { HISTORY, Members } from "./members.js";
-import { clock, within } from "./time.js";
+"use strict";
+const { LeaseholdError, Refused, textOf, Unavailable } = require("./errors.js");
+const { Pool } = require("./http.js");
+const { HISTORY, Members } = require("./members.js");
+const { os } = require("./node.js");
+const { parseEndpoint } = require("./settings.js");
+const { clock, Signal, within } = require("./time.js");
 
 /**
  * @typedef {import("./http.js").Headers} Headers
@@ -12,7 +14,12 @@ import { clock, within } from "./time.js";
  */
 
 /** A member that does not answer for this long counts as failed. */
-export const SILENCE_SECONDS = 3;
+const SILENCE_SECONDS = 3;
+
+const BATCH = "/leasehold/v1/locks/batch";
+
+// How often the client lists the members, and how often while no configured one works.
+const [LIST_SECONDS, RETURN_SECONDS] = [60, 5];
 
 // The gRPC codes of failures that another attempt may overcome.
 const TRANSIENT = [1, 4, 10, 13, 14];
@@ -21,24 +28,24 @@ const TRY_AGAIN = /too many requests|user-requests allows|no such Follow stream/
 const LOG_IN = /invalid auth token|user name is empty|rights are checked from now on/;
 
 /** @param {string} text */
-export const encode = (text) => Buffer.from(text).toString("base64");
-export const decode = (base64 = "") => Buffer.from(base64, "base64").toString();
+const encode = (text) => Buffer.from(text).toString("base64");
+const decode = (base64 = "") => Buffer.from(base64, "base64").toString();
 
 /**
  * Returns the range of the keys under a prefix that ends with a slash.
  * @param {string} prefix
  */
-export const under = (prefix) => ({ key: encode(prefix), range_end: encode(`${prefix.slice(0, -1)}0`) });
+const under = (prefix) => ({ key: encode(prefix), range_end: encode(`${prefix.slice(0, -1)}0`) });
 
 /**
  * Ends a catch clause that only expects another attempt to be needed.
  * @param {unknown} error
  */
-export function expectUnavailable(error) {
+function expectUnavailable(error) {
   if (!(error instanceof Unavailable)) throw error;
 }
 
-export class Cluster {
+class Cluster {
   #logins;
   #streams;
   /** @type {Headers} */
@@ -67,9 +74,24 @@ export class Cluster {
     };
   }
 
-  connect() {
+  async connect() {
     const connected = this.members.join().then(() => this.#authorized());
-    return within(this.settings.timeout, connected, () => this.giveUp());
+    await within(this.settings.timeout, connected, () => this.giveUp());
+    if (this.settings.discoversMembers) void this.#learnMembers();
+  }
+
+  async #learnMembers() {
+    const { members, calls } = this;
+    while (!members.isClosed) {
+      if (members.spares.length) await members.leaveSpares();
+      const answer = await calls.slots
+        .run(() => this.send(calls, this.target, "/v3/cluster/member/list", {}))
+        .catch(() => null);
+      const urls = answer?.members?.flatMap(({ isLearner, clientURLs = [] }) => (isLearner ? [] : clientURLs));
+      if (urls?.length) members.advertised = urls.flatMap((url) => parseEndpoint(url) ?? []);
+      await members.lostOne.wait(members.spares.length || members.isFailing ? RETURN_SECONDS : LIST_SECONDS, false);
+      await new Signal().wait(1, false);
+    }
   }
 
   /** @returns {Target} */
@@ -119,6 +141,26 @@ export class Cluster {
   }
 
   /**
+   * Makes one attempt, and returns the status or error of each request; null if the member takes no batches.
+   * @param {Target} target
+   * @param {object[]} requests
+   */
+  async sendBatch({ member, history }, requests) {
+    const headers = { ...(await this.#authorized()), [HISTORY]: history };
+    try {
+      const [message] = await this.calls.call(member, BATCH, headers, { requests }, SILENCE_SECONDS);
+      if (message.error === "Not Found") return null;
+      const { responses } = this.#result(member, headers, message);
+      if (responses?.length !== requests.length) throw new Error("its answer does not match the batch");
+      return responses.map(({ status = {}, error = "", error_code }) =>
+        error_code ? this.#failed(member, this.#failure(headers, error_code, error)) : status,
+      );
+    } catch (error) {
+      throw this.#failed(member, error);
+    }
+  }
+
+  /**
    * Yields the messages of a stream until it is silent for some seconds, or throws Unavailable.
    * @param {Target} target
    * @param {string} path
@@ -149,7 +191,7 @@ export class Cluster {
   }
 
   /**
-   * Returns the result of a message. Throws Unavailable to try the member again, Error to try another, or Refused.
+   * Returns the result of a message, or throws its failure.
    * @param {Target["member"]} member
    * @param {Headers} headers of the request
    * @param {Message} message
@@ -161,14 +203,24 @@ export class Cluster {
       return message.result ?? message;
     }
     const [code = 0, text = ""] = typeof error === "string" ? [message.code, error] : [error.grpc_code, error.message];
+    throw this.#failure(headers, code, text);
+  }
+
+  /**
+   * Returns Unavailable to try the member again, Error to try another, or Refused.
+   * @param {Headers} headers of the request
+   * @param {number} code
+   * @param {string} text
+   */
+  #failure(headers, code, text) {
     const token = headers["authorization"] ?? "";
     // Without a token, the member may have taken the certificate for the user.
     if (this.settings.user && (LOG_IN.test(text) || (!token && text.includes("permission denied")))) {
       if (token === this.#token) this.#loginDue = 0;
-      throw new Unavailable(text);
+      return new Unavailable(text);
     }
-    if (TRY_AGAIN.test(text)) throw new Unavailable(text);
-    throw !TRANSIENT.includes(code) && /^(etcdserver|leasehold): /.test(text) ? new Refused(text) : new Error(text);
+    if (TRY_AGAIN.test(text)) return new Unavailable(text);
+    return !TRANSIENT.includes(code) && /^(etcdserver|leasehold): /.test(text) ? new Refused(text) : new Error(text);
   }
 
   /**
@@ -191,6 +243,8 @@ export class Cluster {
       const [{ member, history }, sent] = [this.target, clock()];
       const headers = { ...this.#headers, [HISTORY]: history };
       try {
+        if (this.members.spares.includes(member) && !(await this.members.serves(member)))
+          throw new Error("it no longer serves this cluster");
         const [message, told] = await this.#logins.call(
           member,
           "/v3/auth/authenticate",
@@ -216,3 +270,5 @@ export class Cluster {
     for (const pool of [this.calls, this.renewals, this.#logins, this.#streams]) pool.close();
   }
 }
+
+module.exports = { SILENCE_SECONDS, encode, decode, under, expectUnavailable, Cluster };

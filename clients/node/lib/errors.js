@@ -1,11 +1,12 @@
 // Defines the errors of this package; index.d.ts describes them.
+"use strict";
 
-export class LeaseholdError extends Error {
+class LeaseholdError extends Error {
   /** @override */
   name = this.constructor.name;
 }
-export class LockLost extends LeaseholdError {}
-export class HandOver extends LockLost {
+class LockLost extends LeaseholdError {}
+class HandOver extends LockLost {
   /**
    * @param {string} lock
    * @param {import("./http.js").PendingHandOver} request
@@ -17,12 +18,21 @@ export class HandOver extends LockLost {
     this.within = Number(within_millis) / 1000 || null;
   }
 }
-export class NotAcquired extends LeaseholdError {}
-export class Unavailable extends LeaseholdError {}
-export class Refused extends LeaseholdError {}
+class NotAcquired extends LeaseholdError {}
+class Unavailable extends LeaseholdError {}
+class Refused extends LeaseholdError {}
+
+/**
+ * Also knows Node's own errors under jest, where they are no instances of the test's Error.
+ * @param {unknown} error
+ * @returns {error is Error}
+ */
+const isError = (error) => typeof Object(error).message === "string";
 
 /** @param {unknown} error */
-export const textOf = (error) => (error instanceof Error ? error.message.trim() : String(error));
+const textOf = (error) => (isError(error) ? error.message.trim() : String(error));
 
 /** @param {string} text */
-export const warn = (text) => process.emitWarning(text, "LeaseholdWarning");
+const warn = (text) => process.emitWarning(text, "LeaseholdWarning");
+
+module.exports = { LeaseholdError, LockLost, HandOver, NotAcquired, Unavailable, Refused, isError, textOf, warn };

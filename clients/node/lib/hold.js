@@ -1,15 +1,17 @@
 // Waits for a lock, and holds it.
-import { SILENCE_SECONDS } from "./cluster.js";
-import { HandOver, LockLost, NotAcquired, Refused } from "./errors.js";
-import { Entry } from "./queue.js";
-import { clock, within } from "./time.js";
+"use strict";
+const { SILENCE_SECONDS } = require("./cluster.js");
+const { HandOver, isError, LockLost, NotAcquired, Refused } = require("./errors.js");
+const { Entry } = require("./queue.js");
+const { afterInput, clock, timeout, within } = require("./time.js");
 
 /** @typedef {import("../index.js").Hold} Api */
 
 /** @implements {Api} */
-export class Hold {
-  /** Whether it guards work that will release it. */
-  isInUse = false;
+class Hold {
+  /** How many functions and blocks it guards. The last of them releases it. */
+  uses = 0;
+  #hasThrown = false;
   #queues;
   #request;
   #entry;
@@ -43,32 +45,44 @@ export class Hold {
     // A short wait still gets the first answer.
     const waitUnanswered = wait ? Math.max(wait, 1) : cluster.settings.timeout;
     const wake = () => this.#entry.lease.changed.notify();
+    let isOverdue = false;
+    const expire = () => {
+      isOverdue = true;
+      wake();
+    };
+    const cancel = waitUnanswered < Infinity ? timeout(Math.min(waitUnanswered, 1), expire) : () => {};
     signal?.addEventListener("abort", wake);
     try {
       for (let entry = this.#entry; entry.state !== "HELD" || this.state !== "alive"; entry = this.#entry) {
-        const remaining = begun + (entry.state === "QUEUED" ? wait : waitUnanswered) - clock();
+        const busyUntil = entry.state || entry.failures ? 0 : this.#queues.batches.busyUntil;
+        const remaining = Math.max(begun + (entry.state === "QUEUED" ? wait : waitUnanswered), busyUntil) - clock();
         signal?.throwIfAborted();
         if (this.#release) throw new Refused("the client is closed");
         if (entry.refusal) throw entry.refusal;
         if (entry.state === "NOT_ACQUIRED" || (remaining <= 0 && entry.state === "QUEUED")) {
           throw new NotAcquired(`lock ${this.name} was not free within ${wait} s`);
         }
-        if (remaining <= 0) cluster.giveUp();
+        if (remaining <= 0 && isOverdue) cluster.giveUp();
         if (this.state === "lost") {
           void entry.leave();
           this.#entry = new Entry(this.#queues, this.#request);
         } else {
-          await entry.lease.wait(remaining);
+          await entry.lease.wait(remaining > 0 ? remaining : Infinity);
         }
       }
     } finally {
+      cancel();
       signal?.removeEventListener("abort", wake);
     }
     void this.#guard();
   }
 
   async #guard() {
-    for (; this.state !== "lost"; await this.#entry.lease.wait()) this.#notify();
+    for (; this.state !== "lost"; await this.#entry.lease.wait()) {
+      // The answer to a renewal may have arrived while the event loop was blocked.
+      if (this.state === "at_risk") await afterInput();
+      this.#notify();
+    }
     this.#notify();
   }
 
@@ -107,7 +121,8 @@ export class Hold {
   }
 
   require() {
-    if (!this.#isSafe) throw this.#loss();
+    this.#hasThrown = !this.#isSafe;
+    if (this.#hasThrown) throw this.#loss();
     return this.token;
   }
 
@@ -116,7 +131,7 @@ export class Hold {
    * @param {import("../index.js").Work<T>} work
    */
   async run(work) {
-    this.isInUse = true;
+    this.uses++;
     try {
       this.require();
       const result = await work(this);
@@ -124,10 +139,10 @@ export class Hold {
       return result;
     } catch (error) {
       // Node's own functions wrap the reason of a signal in an AbortError.
-      const isAbort = error instanceof Error && error.name === "AbortError" && error.cause instanceof LockLost;
+      const isAbort = isError(error) && error.name === "AbortError" && error.cause instanceof LockLost;
       throw isAbort ? error.cause : error;
     } finally {
-      await this.release();
+      if (!--this.uses) await this.release();
     }
   }
 
@@ -144,7 +159,14 @@ export class Hold {
 
   /** `await using` reads this when its block begins. */
   get [Symbol.asyncDispose]() {
-    this.isInUse = true;
-    return () => this.release();
+    this.uses++;
+    return async () => {
+      // A second error would wrap that of require() in a SuppressedError.
+      const loss = this.state === "lost" && !this.#release && !this.#hasThrown && this.#loss();
+      if (!--this.uses) await this.release();
+      if (loss) throw loss;
+    };
   }
 }
+
+module.exports = { Hold };

@@ -1,26 +1,25 @@
 // Sends requests to the JSON gateway.
-import http from "node:http";
-import net from "node:net";
-import tls from "node:tls";
-import { Slots } from "./time.js";
+"use strict";
+const { http, net, tls } = require("./node.js");
+const { Slots, timeout } = require("./time.js");
 
 /**
  * @typedef {{endpoint: import("./settings.js").Endpoint, address: string, text: string}} Member
  * @typedef {Record<string, string>} Headers
- * @typedef {{key: string, value?: string, create_revision: string}} Entry
+ * @typedef {{key: string, value?: string, create_revision: string, lease?: string}} Entry
  * @typedef {{reason?: string, by?: string, within_millis?: string}} PendingHandOver
  * @typedef {{state?: string, token?: string, ttl?: string, attempt?: string, hand_over?: PendingHandOver,
  *   warning?: string}} LockStatus
  * @typedef {LockStatus & Partial<{
  *   result: Message, error: string | {grpc_code?: number, message?: string}, code: number, header: {revision: string},
- *   responses: {status?: LockStatus, error?: string}[], not_found: string[], undecided: string[], TTL: string,
+ *   responses: {status?: LockStatus, error?: string, error_code?: number}[], not_found: string[], undecided: string[],
  *   kvs: Entry[], count: string, more: boolean, canceled: boolean, events: {type?: string, kv: Entry}[],
- *   is_told: boolean,
+ *   is_told: boolean, TTL: string, members: {isLearner?: boolean, clientURLs?: string[]}[],
  * }>} Message the fields that this client reads, of all responses
  */
 
 /** Keeps a few connections. A call takes one of the slots first. */
-export class Pool {
+class Pool {
   #agent = new http.Agent({ keepAlive: true });
 
   /**
@@ -29,7 +28,7 @@ export class Pool {
    */
   constructor(settings, size) {
     this.slots = new Slots(size);
-    /** @param {http.ClientRequestArgs & {servername?: string}} options the agent takes the name from the Host header */
+    /** @param {import("node:http").ClientRequestArgs & {servername?: string}} options the name is that of Host */
     this.#agent.createConnection = ({ host, port, servername }) => {
       const address = { host: String(host), port: Number(port) };
       const secureContext = settings.tls();
@@ -46,7 +45,7 @@ export class Pool {
    * @param {object} body
    * @param {{first: number, next?: number}} silence the seconds before the first message that are a failure, and those
    *   before a later one that end the stream
-   * @returns {AsyncGenerator<[Message, http.IncomingHttpHeaders]>}
+   * @returns {AsyncGenerator<[Message, import("node:http").IncomingHttpHeaders]>}
    */
   async *post({ endpoint, address }, path, headers, body, silence) {
     const request = http.request({
@@ -63,9 +62,9 @@ export class Pool {
       isSilent = true;
       request.destroy(silent);
     };
-    let timer = setTimeout(giveUp, silence.first * 1000);
+    let cancel = timeout(silence.first, giveUp);
     try {
-      /** @type {http.IncomingMessage} */
+      /** @type {import("node:http").IncomingMessage} */
       const response = await new Promise((resolve, reject) =>
         request.on("response", resolve).on("error", reject).end(JSON.stringify(body)),
       );
@@ -74,8 +73,8 @@ export class Pool {
       for await (const line of lines(response)) {
         if (!line.startsWith("{")) throw new Error(`HTTP status ${response.statusCode}: ${line.slice(0, 200)}`);
         count++;
-        clearTimeout(timer);
-        timer = setTimeout(giveUp, (silence.next ?? silence.first) * 1000);
+        cancel();
+        cancel = timeout(silence.next ?? silence.first, giveUp);
         yield [JSON.parse(line), response.headers];
       }
       if (!count) throw new Error(`HTTP status ${response.statusCode} without a body`);
@@ -84,7 +83,7 @@ export class Pool {
     } catch (error) {
       if (!isSilent || !count || !silence.next) throw isSilent ? silent : error;
     } finally {
-      clearTimeout(timer);
+      cancel();
       if (!isReusable) request.destroy();
     }
   }
@@ -98,10 +97,14 @@ export class Pool {
    * @param {number} seconds
    */
   async call(member, path, headers, body, seconds) {
-    /** @type {[Message, http.IncomingHttpHeaders]} */
+    /** @type {[Message, import("node:http").IncomingHttpHeaders]} */
     let last = [{}, {}];
     for await (const answer of this.post(member, path, headers, body, { first: seconds })) last = answer;
     return last;
+  }
+
+  get hasConnection() {
+    return Object.keys({ ...this.#agent.freeSockets, ...this.#agent.sockets }).length > 0;
   }
 
   close() {
@@ -109,7 +112,7 @@ export class Pool {
   }
 }
 
-/** @param {http.IncomingMessage} response */
+/** @param {import("node:http").IncomingMessage} response */
 async function* lines(response) {
   let unfinished = "";
   for await (const part of response.setEncoding("utf8")) {
@@ -120,3 +123,5 @@ async function* lines(response) {
   }
   if (unfinished.trim()) yield unfinished;
 }
+
+module.exports = { Pool };

@@ -1,19 +1,18 @@
 // Implements the API that index.d.ts describes.
-import { Cluster, encode } from "./cluster.js";
-import { NotAcquired, Refused } from "./errors.js";
-import { Hold } from "./hold.js";
-import { Lease, Leases, millis, wholeSeconds } from "./leases.js";
-import { Queues } from "./queue.js";
-import { checkOptions, Settings } from "./settings.js";
-import { clock, Signal } from "./time.js";
-import { findHolder, instancesOf, leaderOf, Registration, View } from "./views.js";
-
-export { HandOver, LeaseholdError, LockLost, NotAcquired, Refused, Unavailable } from "./errors.js";
+"use strict";
+const { Cluster, encode } = require("./cluster.js");
+const { HandOver, LeaseholdError, LockLost, NotAcquired, Refused, Unavailable } = require("./errors.js");
+const { Hold } = require("./hold.js");
+const { Lease, Leases, millis, wholeSeconds } = require("./leases.js");
+const { Queues } = require("./queue.js");
+const { checkOptions, Settings } = require("./settings.js");
+const { clock, Signal } = require("./time.js");
+const { findHolder, instancesOf, leaderOf, Registration, View } = require("./views.js");
 
 /** @typedef {import("../index.js").Client} Api */
 
 /** @type {typeof import("../index.js").connect} */
-export async function connect(endpoints, options = {}) {
+async function connect(endpoints, options = {}) {
   const cluster = new Cluster(new Settings(endpoints, options));
   try {
     await cluster.connect();
@@ -115,7 +114,7 @@ class Client {
   async #close() {
     const deadline = clock() + 1;
     for (const hold of this.#holds) hold.lose("the client is closed");
-    const released = [...this.#holds].filter((hold) => !hold.isInUse).map((hold) => hold.release());
+    const released = [...this.#holds].filter((hold) => !hold.uses).map((hold) => hold.release());
     await Promise.all([...released, ...Array.from(this.#opened, (opened) => opened.close())]);
     while (this.#holds.size && clock() < deadline) await this.#released.wait(deadline - clock());
     this.#queues.leases.close();
@@ -179,3 +178,5 @@ class Client {
     return opened;
   }
 }
+
+module.exports = { connect, HandOver, LeaseholdError, LockLost, NotAcquired, Refused, Unavailable };

@@ -1,30 +1,34 @@
 // Renews leases, and tells their state by the clock.
-import { randomBytes } from "node:crypto";
-import { SILENCE_SECONDS } from "./cluster.js";
-import { Refused, warn } from "./errors.js";
-import { clock, Signal } from "./time.js";
+"use strict";
+const { SILENCE_SECONDS } = require("./cluster.js");
+const { Refused, warn } = require("./errors.js");
+const { crypto } = require("./node.js");
+const { clock, Signal } = require("./time.js");
 
 /** @typedef {{leases: Set<Lease>, due: number, changed: Signal}} Group the leases of one TTL, renewed together */
 
 const BATCH_MAX = 4096;
 
-/** Returns a positive number of 63 bits. */
-export const randomId = () => (randomBytes(8).readBigUInt64BE() >> 1n) | 1n;
+/** @type {Map<bigint, Lease>} the leases that the clients of this process renew */
+const running = new Map();
 
-export function wholeSeconds(ttl = 10) {
+/** Returns a positive number of 63 bits. */
+const randomId = () => (crypto.randomBytes(8).readBigUInt64BE() >> 1n) | 1n;
+
+function wholeSeconds(ttl = 10) {
   if (!Number.isFinite(ttl) || ttl <= 0) throw new RangeError(`ttl must be a number of seconds above 0: ${ttl}`);
   return Math.ceil(ttl);
 }
 
 /** @param {number | undefined} seconds */
-export function millis(seconds) {
+function millis(seconds) {
   if (seconds === undefined) return 0;
   if (!Number.isFinite(seconds) || seconds <= 0) throw new RangeError(`expected seconds above 0: ${seconds}`);
   return Math.ceil(seconds * 1000);
 }
 
 /** Tracks one lease with a new ID. */
-export class Lease {
+class Lease {
   id = randomId();
   isGranted = false;
   /** If it is set, only renewals in this history count. */
@@ -47,6 +51,7 @@ export class Lease {
    */
   start(leases) {
     if (!this.#group) [this.#sent, this.#group] = [clock(), leases.add(this)];
+    running.set(this.id, this);
     return this;
   }
 
@@ -99,12 +104,13 @@ export class Lease {
    */
   end(loss) {
     this.loss ||= loss;
+    running.delete(this.id);
     this.#group?.leases.delete(this);
     this.changed.notify();
   }
 }
 
-export class Leases {
+class Leases {
   #cluster;
   /** @type {Map<number, Group>} */
   #groups = new Map();
@@ -139,11 +145,17 @@ export class Leases {
     this.#groups.set(ttl, group);
     /** @type {Lease[]} */
     let undecided = [];
-    for (let failures = 0; group.leases.size;) {
-      if (clock() >= group.due) [group.due, undecided] = [clock() + ttl / 3, [...group.leases]];
+    // A program that blocks the event loop leaves too few turns for a new connection.
+    if (!renewals.hasConnection) void renewals.slots.run(() => this.#renew([], SILENCE_SECONDS)).catch(() => {});
+    // For as long as the program has last blocked the event loop, it may do so again. The renewal comes before that.
+    for (let failures = 0, blocked = 0; group.leases.size;) {
+      const begun = clock();
+      if (begun + blocked >= group.due) [group.due, undecided] = [clock() + ttl / 3, [...group.leases]];
       if (!undecided.length) {
         // Timers stand still while the machine is suspended.
-        await group.changed.wait(Math.min(group.due - clock(), 0.5));
+        const pause = Math.min(group.due - begun, 0.5);
+        await group.changed.wait(pause);
+        blocked = Math.max(0, clock() - begun - pause);
         continue;
       }
       // Three members can be tried before a lease is at risk. Later rounds allow for a slow network.
@@ -153,7 +165,7 @@ export class Leases {
         for (const leases = undecided.splice(0); leases.length;) {
           undecided.push(...(await renewals.slots.run(() => this.#renew(leases.splice(0, BATCH_MAX), seconds))));
         }
-        failures = 0;
+        [failures, blocked] = [0, clock() - begun];
         if (undecided.length) await members.pause();
       } catch (error) {
         if (!failures++ && error instanceof Refused && group.leases.size) {
@@ -188,3 +200,5 @@ export class Leases {
     return leases.filter((lease) => undecided.has(`${lease.id}`));
   }
 }
+
+module.exports = { running, randomId, wholeSeconds, millis, Lease, Leases };

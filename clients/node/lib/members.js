@@ -1,15 +1,17 @@
 // Chooses the member that gets the requests, and the history that the client follows.
-import { lookup } from "node:dns/promises";
-import { Refused, textOf, warn } from "./errors.js";
-import { Pool } from "./http.js";
-import { clock, sleep, within } from "./time.js";
+"use strict";
+const { Refused, textOf, warn } = require("./errors.js");
+const { Pool } = require("./http.js");
+const { dns } = require("./node.js");
+const { clock, Signal, sleep, within } = require("./time.js");
 
 /**
  * @typedef {import("./http.js").Member} Member
+ * @typedef {import("./settings.js").Endpoint} Endpoint
  * @typedef {{member: Member, history: string, hasLeader: boolean, predecessors: string[]}} Report
  */
 
-export const HISTORY = "grpc-metadata-leasehold-history";
+const HISTORY = "grpc-metadata-leasehold-history";
 
 // Outlasts an election, during which a healthy cluster shows no leader either.
 const LEADERLESS_SECONDS = 2;
@@ -17,10 +19,23 @@ const LEADERLESS_SECONDS = 2;
 /** @type {(report: Report, history: string) => boolean} */
 const succeeds = (report, history) => history.split("-").some((id) => report.predecessors.includes(id));
 
-export class Members {
+/** @param {Endpoint} endpoint */
+async function resolve(endpoint) {
+  const found = await within(3, dns.lookup(endpoint.host, { all: true }), () => {
+    throw new Error("the lookup takes too long");
+  });
+  return found.map(({ address }) => {
+    return { endpoint, address, text: endpoint.text + (address === endpoint.host ? "" : ` (${address})`) };
+  });
+}
+
+class Members {
   history = "";
-  /** @type {Member[]} */
-  all = [];
+  /** @type {Endpoint[]} what the members advertise. From here it may lead nowhere, or to another cluster */
+  advertised = [];
+  /** @type {Member[]} those of them that are in use, because no configured one works */
+  spares = [];
+  lostOne = new Signal();
   isClosed = false;
   /** Runs when the client has chosen a history, or moved to another. */
   onMove = () => {};
@@ -29,6 +44,10 @@ export class Members {
   #addresses = new Map();
   /** @type {Map<string, string>} */
   #problems = new Map();
+  /** @type {Member[]} */
+  #configured = [];
+  /** @type {Map<string, Promise<unknown>>} */
+  #seeking = new Map();
   #index = 0;
   #failures = 0;
   #isSurveying = false;
@@ -37,6 +56,10 @@ export class Members {
   /** @param {import("./settings.js").Settings} settings */
   constructor(settings) {
     this.#settings = settings;
+  }
+
+  get all() {
+    return [...this.#configured, ...this.spares];
   }
 
   get current() {
@@ -65,8 +88,13 @@ export class Members {
   failed(member, problem) {
     this.#problems.set(member.text, problem);
     if (member.text !== this.current.text || this.isClosed) return;
-    this.#index++;
-    if (++this.#failures >= this.all.length && !this.#isSurveying) {
+    const position = this.#index % this.all.length;
+    // A spare's address may be another cluster's by the time it answers again.
+    this.spares = this.spares.filter(({ text }) => text !== member.text);
+    this.#index = position < this.#configured.length ? position + 1 : position;
+    this.lostOne.notify();
+    if (++this.#failures >= this.#configured.length) this.#seekSpares();
+    if (this.#failures >= this.all.length && !this.#isSurveying) {
       this.#isSurveying = true;
       void this.#survey().finally(() => (this.#isSurveying = false));
     }
@@ -74,8 +102,8 @@ export class Members {
   }
 
   /** Waits before the next attempt. */
-  pause() {
-    return sleep(Math.min(0.02 * (1 + this.#failures), 0.3) * (0.5 + Math.random()));
+  pause(refusals = 0) {
+    return sleep(Math.min(0.02 * (1 + this.#failures + refusals), 0.3) * (0.5 + Math.random()));
   }
 
   /** Waits until the client has chosen its first history. */
@@ -83,10 +111,60 @@ export class Members {
     for (await this.#survey(); !this.history && !this.isClosed; await this.#survey()) await sleep(0.1);
   }
 
-  async #survey() {
+  /**
+   * Asks without credentials whether a member has the client's cluster and history, and a leader.
+   * @param {Member} member
+   */
+  async serves(member) {
+    return (await this.#ask(member)).some(this.#isUsable);
+  }
+
+  /** @param {Report} report */
+  #isUsable = (report) => report.hasLeader && report.history === this.history;
+
+  #seekSpares() {
+    for (const endpoint of this.advertised) {
+      const { text } = endpoint;
+      if (this.#seeking.has(text) || this.#settings.endpoints.some((it) => it.text === text)) continue;
+      this.#seeking.set(
+        text,
+        this.#trySpare(endpoint).finally(() => this.#seeking.delete(text)),
+      );
+    }
+  }
+
+  /** @param {Endpoint} endpoint */
+  async #trySpare(endpoint) {
+    for (const member of await resolve(endpoint).catch(() => [])) {
+      if (this.spares.some(({ text }) => text === member.text)) continue;
+      if ((await this.serves(member)) && this.isFailing) {
+        this.spares.push(member);
+        this.#index = this.#configured.length;
+      }
+    }
+  }
+
+  /** Returns to the configured members if one of them works again. */
+  async leaveSpares() {
+    const usable = (await this.#askConfigured()).find(this.#isUsable);
+    if (usable) [this.spares, this.#index] = [[], this.#indexOf(usable.member)];
+  }
+
+  /** @param {Member} member */
+  #indexOf = (member) =>
+    Math.max(
+      0,
+      this.#configured.findIndex(({ text }) => text === member.text),
+    );
+
+  async #askConfigured() {
     await Promise.all(this.#settings.endpoints.map((endpoint) => this.#resolve(endpoint)));
-    this.all = [...this.#addresses.values()].flat();
-    const reports = (await Promise.all(this.all.map((member) => this.#ask(member)))).flat();
+    this.#configured = [...this.#addresses.values()].flat();
+    return (await Promise.all(this.#configured.map((member) => this.#ask(member)))).flat();
+  }
+
+  async #survey() {
+    const reports = await this.#askConfigured();
     const led = new Map(reports.filter((report) => report.hasLeader).map((report) => [report.history, report]));
     const found = reports.map((report) => `${report.member.text} has history ${report.history}`).join("; ");
     if (led.size > 1 && !this.history) {
@@ -94,9 +172,12 @@ export class Members {
     }
     const chosen = this.#choose(reports, led);
     if (!chosen) return;
+    // The client's own cluster may live on at other addresses.
+    await Promise.all(this.#seeking.values());
+    if (this.spares.length) return;
     if (this.history) warn(`the client moves from history ${this.history} to ${chosen.history}, and checks its locks`);
-    this.history = chosen.history;
-    this.#index = this.all.indexOf(chosen.member);
+    [this.history, this.advertised] = [chosen.history, []];
+    this.#index = this.#indexOf(chosen.member);
     this.onMove();
     if (reports.some(({ history }) => history !== this.history)) {
       warn(`the client uses history ${this.history}, but ${found}`);
@@ -126,16 +207,10 @@ export class Members {
     return isCertain || clock() - this.#candidate.since >= LEADERLESS_SECONDS ? choice : null;
   }
 
-  /** @param {import("./settings.js").Endpoint} endpoint */
+  /** @param {Endpoint} endpoint */
   async #resolve(endpoint) {
     try {
-      const found = await within(3, lookup(endpoint.host, { all: true }), () => {
-        throw new Error("the lookup takes too long");
-      });
-      const members = found.map(({ address }) => {
-        return { endpoint, address, text: endpoint.text + (address === endpoint.host ? "" : ` (${address})`) };
-      });
-      this.#addresses.set(endpoint.text, members);
+      this.#addresses.set(endpoint.text, await resolve(endpoint));
     } catch (error) {
       this.#problems.set(endpoint.text, `the name has no address: ${textOf(error)}`);
     }
@@ -165,3 +240,5 @@ export class Members {
     }
   }
 }
+
+module.exports = { HISTORY, Members };

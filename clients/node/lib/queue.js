@@ -1,8 +1,10 @@
 // Keeps keys in the queues of locks, through the service leasehold.v1.Locks.
-import { encode, expectUnavailable, SILENCE_SECONDS } from "./cluster.js";
-import { Refused, textOf, Unavailable } from "./errors.js";
-import { Lease, randomId } from "./leases.js";
-import { Signal } from "./time.js";
+"use strict";
+const { Batches } = require("./batches.js");
+const { encode, expectUnavailable, SILENCE_SECONDS } = require("./cluster.js");
+const { Refused, textOf, Unavailable, warn } = require("./errors.js");
+const { Lease, randomId } = require("./leases.js");
+const { clock, Signal } = require("./time.js");
 
 /**
  * @typedef {"EXCLUSIVE" | "READ" | "WRITE" | "PERMIT" | "CANDIDATE"} Mode
@@ -13,7 +15,7 @@ import { Signal } from "./time.js";
 const RELEASED_MAX = 1024;
 
 /** Holds what all locks of a client share. */
-export class Queues {
+class Queues {
   /** @type {Map<number, Entry>} the entries by their latest attempt */
   attempts = new Map();
   lastAttempt = 0;
@@ -29,6 +31,7 @@ export class Queues {
   constructor(cluster, leases) {
     this.cluster = cluster;
     this.leases = leases;
+    this.batches = new Batches(cluster);
     cluster.members.onMove = () => void this.revoke([...this.#endedLeases]);
   }
 
@@ -86,7 +89,8 @@ class Stream {
     }
     try {
       for await (const message of cluster.stream(this.target, "/leasehold/v1/locks/follow", request, SILENCE_SECONDS)) {
-        if (this.isEnded || (this.isOpen && !attempts.size && !message.responses)) return;
+        const isNeeded = attempts.size && cluster.members.all.some(({ text }) => text === this.target.member.text);
+        if (this.isEnded || (this.isOpen && !isNeeded && !message.responses)) return;
         this.isOpen = true;
         this.changed.notify();
         for (const { status, error } of message.responses ?? []) {
@@ -112,9 +116,10 @@ class Stream {
 }
 
 /** Keeps one key in the queue of a lock, under a lease of its own. */
-export class Entry {
+class Entry {
   token = 0n;
   state = "";
+  failures = 0;
   /** @type {unknown} */
   refusal;
   /** @type {import("./http.js").PendingHandOver | undefined} */
@@ -138,12 +143,13 @@ export class Entry {
 
   /** Repeats the acquire for each new stream. That also checks a held lock in another history. */
   async #follow() {
-    const { calls, members } = this.#queues.cluster;
+    const { members } = this.#queues.cluster;
     try {
       while (this.lease.state() !== "lost") {
-        const stream = await calls.slots.run(() => this.#acquire());
+        const stream = await this.#acquire();
+        if (stream) this.failures = 0;
         while (stream && !stream.isEnded && !this.lease.loss) await this.lease.wait();
-        if (!this.lease.loss) await members.pause();
+        if (!this.lease.loss) await members.pause(++this.failures);
       }
     } catch (error) {
       this.refusal = error;
@@ -162,20 +168,11 @@ export class Entry {
       this.lease.end("the cluster was restored or set up again");
       return null;
     }
-    this.lease.start(queues.leases);
-    queues.attempts.delete(this.#attempt);
-    queues.attempts.set((this.#attempt = ++queues.lastAttempt), this);
-    const request = {
-      ...this.#request,
-      name: encode(this.#request.name),
-      lease: `${this.lease.id}`,
-      attempt: this.#attempt,
-      token: `${this.token}`,
-      stream: stream.id,
-    };
     try {
-      const { cluster } = queues;
-      const status = await cluster.send(cluster.calls, stream.target, "/leasehold/v1/locks/acquire", request);
+      const status = await queues.batches.send(stream.target, {
+        kind: "acquire",
+        body: () => this.#nextAttempt(stream),
+      });
       this.told(status, stream.target.history);
       return stream;
     } catch (error) {
@@ -185,13 +182,30 @@ export class Entry {
     }
   }
 
+  /** @param {Stream} stream */
+  #nextAttempt(stream) {
+    if (this.lease.loss) return null;
+    const queues = this.#queues;
+    this.lease.start(queues.leases);
+    queues.attempts.delete(this.#attempt);
+    queues.attempts.set((this.#attempt = ++queues.lastAttempt), this);
+    return {
+      ...this.#request,
+      name: encode(this.#request.name),
+      lease: `${this.lease.id}`,
+      attempt: this.#attempt,
+      token: `${this.token}`,
+      stream: stream.id,
+    };
+  }
+
   /**
    * Takes an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise.
    * @param {import("./http.js").LockStatus} status
    * @param {string} history
    */
   told({ state = "", token = "0", ttl, hand_over = {}, warning }, history) {
-    if (warning) process.emitWarning(`a candidate waits, and ${warning}`, "LeaseholdWarning");
+    if (warning) warn(`a candidate waits, and ${warning}`);
     if (state === "HAND_OVER") {
       this.handOver = hand_over;
       this.lease.changed.notify();
@@ -217,10 +231,17 @@ export class Entry {
     // Without the token, which may be of another history, this also covers an acquire that is on its way.
     const key = encode(`${name}/${{ ...keys, EXCLUSIVE: lease, CANDIDATE: lease }[mode]}`);
     const request = { key, attempt: this.#attempt };
-    const [{ cluster }, { id, ttl }] = [this.#queues, this.lease];
+    const [{ cluster, batches }, { id, ttl }] = [this.#queues, this.lease];
     this.#queues.rememberEnded(id);
-    await cluster.call("/leasehold/v1/locks/release", request, ttl).catch(() => {});
+    for (let failures = 0, deadline = clock() + ttl; clock() < deadline; await cluster.members.pause(failures++)) {
+      const answer = await batches
+        .send(cluster.target, { kind: "release", body: () => request })
+        .catch((error) => error);
+      if (!(answer instanceof Unavailable)) break;
+    }
     // A restored key has no attempt, so the release does not match it.
     if (cluster.members.history !== this.#firstHistory) await this.#queues.revoke([id]);
   }
 }
+
+module.exports = { Queues, Entry };

@@ -1,7 +1,7 @@
 // Reads the settings of a client from its arguments and from the variables LEASE_CLIENT_*.
-import { readFileSync } from "node:fs";
-import tls from "node:tls";
-import { textOf } from "./errors.js";
+"use strict";
+const { textOf } = require("./errors.js");
+const { fs, tls } = require("./node.js");
 
 /** @typedef {{host: string, port: number, text: string}} Endpoint */
 
@@ -13,13 +13,21 @@ const TEXTS = /** @type {const} */ (["name", "namespace", "user", "password", "c
  * @param {object} options
  * @param {readonly string[]} known
  */
-export function checkOptions(options, known) {
+function checkOptions(options, known) {
   if (typeof options !== "object") throw new TypeError(`expected an object with the options ${known.join(", ")}`);
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown) throw new TypeError(`unknown option ${unknown}; there are ${known.join(", ")}`);
 }
 
-export class Settings {
+/** @param {string} word */
+function parseEndpoint(word) {
+  const [, scheme, host, ipv6, digits] = ENDPOINT.exec(word) ?? [];
+  const port = Number(digits ?? 2379);
+  if (!host || port < 1 || port > 65535) return null;
+  return { host: ipv6 ?? host, port, text: `${host}:${port}`, scheme: scheme?.toLowerCase() };
+}
+
+class Settings {
   /** @type {Endpoint[]} */
   endpoints = [];
   #files;
@@ -30,13 +38,14 @@ export class Settings {
    * @param {import("../index.js").Options} options
    */
   constructor(endpoints, options) {
-    checkOptions(options, [...TEXTS, "timeout"]);
+    checkOptions(options, [...TEXTS, "timeout", "discoverMembers"]);
     /** @param {typeof TEXTS[number]} name */
     const text = (name) => options[name] ?? process.env[`LEASE_CLIENT_${name.toUpperCase()}`] ?? "";
     this.name = text("name");
     this.namespace = text("namespace");
     this.user = text("user");
     this.password = text("password");
+    this.discoversMembers = options.discoverMembers ?? true;
     this.timeout = options.timeout ?? 10;
     if (!(this.timeout > 0)) throw new RangeError(`timeout must be more than 0 seconds: ${this.timeout}`);
     this.#files = { ca: text("cacert").trim(), cert: text("cert").trim(), key: text("key").trim() };
@@ -59,13 +68,12 @@ export class Settings {
     if (word.includes("=")) {
       throw new TypeError(`endpoint ${word}: this client has no key prefixes; connect once for each cluster`);
     }
-    const [, scheme, host, ipv6, digits] = ENDPOINT.exec(word) ?? [];
-    const port = Number(digits ?? 2379);
-    if (!host || port < 1 || port > 65535) {
+    const endpoint = parseEndpoint(word);
+    if (!endpoint) {
       throw new TypeError(`endpoint ${word}: expected host:port, [IPv6]:port, or either after https://`);
     }
-    this.endpoints.push({ host: ipv6 ?? host, port, text: `${host}:${port}` });
-    return scheme?.toLowerCase();
+    this.endpoints.push(endpoint);
+    return endpoint.scheme;
   }
 
   /** Returns the context for a new connection. It reads the files, so replaced ones take effect. */
@@ -83,8 +91,10 @@ export class Settings {
 
 /** @param {string} path */
 function readPem(path) {
-  const text = readFileSync(path, "utf8");
+  const text = fs.readFileSync(path, "utf8");
   // Node would take any other file for a list of no authorities.
   if (!text.includes("-----BEGIN ")) throw new Error(`${path} is no PEM file`);
   return text;
 }
+
+module.exports = { checkOptions, parseEndpoint, Settings };

@@ -1,18 +1,79 @@
 // Provides the clock, and the ways in which the client waits. All times are in seconds.
-import os from "node:os";
+"use strict";
+const { os, perfHooks, timers } = require("./node.js");
 
-// On Linux, performance.now() stands still while the machine is suspended; the uptime does not, but is coarse.
-const lag = () => (process.platform === "linux" ? os.uptime() - performance.now() / 1000 : 0);
-let greatestLag = -Infinity;
+/**
+ * Returns a function as it is without fake timers. Those that are installed later cannot reach it.
+ * @template {"setTimeout" | "clearTimeout" | "setImmediate"} Name
+ * @param {Name} name
+ * @returns {typeof timers[Name]}
+ */
+const real = (name) => Object(timers[name]).clock?.[`_${name}`] ?? timers[name];
+const [setTimeout, clearTimeout, setImmediate] = [real("setTimeout"), real("clearTimeout"), real("setImmediate")];
+const [runMillis, wallMillis] = [perfHooks.performance.now.bind(perfHooks.performance), Date.now];
+
+// A timeout takes so many turns of the event loop, which is enough for a new connection with TLS and its answer.
+const TIMEOUT_STEPS = 5;
+
+let [greatestLag, lagReadAt] = [-Infinity, 0];
 
 /** Returns the time of a clock that never goes back and never stops. */
-export function clock() {
-  greatestLag = Math.max(greatestLag, lag());
-  return performance.now() / 1000 + greatestLag;
+function clock() {
+  // On Linux, performance.now() stands still while the machine is suspended; the uptime does not, but is coarse and
+  // slow to read. A suspension moves the wall clock.
+  const stamp = wallMillis() + Math.floor(runMillis());
+  if (stamp !== lagReadAt) {
+    lagReadAt = stamp;
+    greatestLag = Math.max(greatestLag, process.platform === "linux" ? os.uptime() - runMillis() / 1000 : 0);
+  }
+  return runMillis() / 1000 + greatestLag;
 }
 
+/** @param {number} seconds */
+const delayOf = (seconds) => Math.ceil(Math.max(0, Math.min(seconds, 3600)) * 1000);
+
+/**
+ * Calls a function after some seconds without an answer, and returns how to cancel that. Timers run before the input
+ * that arrived while the program blocked the event loop, so each such time counts as one step only.
+ * @param {number} seconds
+ * @param {() => void} expire
+ */
+function timeout(seconds, expire) {
+  /** @type {NodeJS.Timeout} */
+  let timer;
+  let isCancelled = false;
+  /** @param {number} left */
+  const step = (left) => {
+    keepTicking();
+    if (left) timer = setTimeout(step, delayOf(seconds / TIMEOUT_STEPS), left - 1);
+    else setImmediate(() => isCancelled || expire());
+  };
+  step(TIMEOUT_STEPS);
+  return () => {
+    isCancelled = true;
+    clearTimeout(timer);
+  };
+}
+
+/** @type {NodeJS.Timeout | undefined} */
+let ticking;
+
+/** Runs the callbacks of a fake process.nextTick, for which Node's sockets wait. jest fakes only a copy of it. */
+function keepTicking() {
+  const fake = Object(process.nextTick).clock;
+  if (ticking || !fake || !(setTimeout instanceof Function)) return;
+  ticking = setTimeout(() => {
+    ticking = undefined;
+    keepTicking();
+    fake.runMicrotasks();
+  }, 2).unref();
+}
+
+/** Waits until the input that has arrived is read. */
+const afterInput = () => new Promise((resolve) => setImmediate(resolve));
+
 /** Wakes the functions that wait for a change. A waiter checks its condition again. */
-export class Signal {
+class Signal {
   /** @type {Set<() => void>} */
   #waiters = new Set();
 
@@ -21,21 +82,22 @@ export class Signal {
   }
 
   /** @returns {Promise<void>} */
-  wait(seconds = Infinity) {
+  wait(seconds = Infinity, keepsProcess = true) {
     return new Promise((resolve) => {
       const wake = () => {
         clearTimeout(timer);
         this.#waiters.delete(wake);
         resolve();
       };
-      const timer = setTimeout(wake, Math.ceil(Math.max(0, Math.min(seconds, 3600)) * 1000));
+      const timer = setTimeout(wake, delayOf(seconds));
+      if (!keepsProcess) timer.unref();
       this.#waiters.add(wake);
     });
   }
 }
 
 /** @param {number} seconds */
-export const sleep = (seconds) => new Signal().wait(seconds);
+const sleep = (seconds) => new Signal().wait(seconds);
 
 /**
  * Returns the result of work, or that of `late` if the work takes longer. The work goes on.
@@ -44,18 +106,14 @@ export const sleep = (seconds) => new Signal().wait(seconds);
  * @param {Promise<T>} work
  * @param {() => T} late
  */
-export function within(seconds, work, late) {
-  const over = new Signal();
-  let isOver = false;
-  const finished = work.finally(() => {
-    isOver = true;
-    over.notify();
-  });
-  return Promise.race([finished, over.wait(seconds).then(() => (isOver ? finished : late()))]);
+function within(seconds, work, late) {
+  let cancel = () => {};
+  const expired = new Promise((resolve) => (cancel = timeout(seconds, () => resolve(null))));
+  return Promise.race([work, expired.then(late)]).finally(cancel);
 }
 
 /** Lets a few functions run at a time, in the order of their arrival. */
-export class Slots {
+class Slots {
   /** @type {Set<() => void>} */
   #waiters = new Set();
   #free;
@@ -70,13 +128,23 @@ export class Slots {
    * @param {() => Promise<T>} work
    */
   async run(work) {
-    if (this.#free-- <= 0) await new Promise((resolve) => this.#waiters.add(() => resolve(null)));
+    await this.take();
     try {
       return await work();
     } finally {
-      this.#free++;
-      const [next] = this.#waiters;
-      if (next && this.#waiters.delete(next)) next();
+      this.free();
     }
   }
+
+  async take() {
+    if (this.#free-- <= 0) await new Promise((resolve) => this.#waiters.add(() => resolve(null)));
+  }
+
+  free() {
+    this.#free++;
+    const [next] = this.#waiters;
+    if (next && this.#waiters.delete(next)) next();
+  }
 }
+
+module.exports = { clock, timeout, afterInput, Signal, sleep, within, Slots };

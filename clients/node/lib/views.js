@@ -1,8 +1,9 @@
 // Reads holders, observes leaders and instances, and registers instances.
-import { isDeepStrictEqual } from "node:util";
-import { decode, encode, expectUnavailable, SILENCE_SECONDS, under } from "./cluster.js";
-import { Refused, warn } from "./errors.js";
-import { Signal } from "./time.js";
+"use strict";
+const { decode, encode, expectUnavailable, SILENCE_SECONDS, under } = require("./cluster.js");
+const { Refused, warn } = require("./errors.js");
+const { util } = require("./node.js");
+const { Signal } = require("./time.js");
 
 /**
  * @typedef {import("./cluster.js").Cluster} Cluster
@@ -17,7 +18,7 @@ const QUIET_SECONDS = 5;
  * @param {string} prefix
  * @returns {Promise<import("../index.js").Holder | null>}
  */
-export async function findHolder(cluster, prefix) {
+async function findHolder(cluster, prefix) {
   for (let limit = 1; ; limit *= 64) {
     const request = { ...under(prefix), sort_target: "CREATE", sort_order: "ASCEND", limit };
     const { kvs, more } = await cluster.call("/v3/kv/range", request);
@@ -33,7 +34,7 @@ export async function findHolder(cluster, prefix) {
 }
 
 /** @param {Entries} entries */
-export function leaderOf(entries) {
+function leaderOf(entries) {
   let leader = null;
   for (const [name, entry] of entries) {
     const token = BigInt(entry.create_revision);
@@ -43,7 +44,7 @@ export function leaderOf(entries) {
 }
 
 /** @param {Entries} entries */
-export const instancesOf = (entries) => new Map(Array.from(entries, ([name, entry]) => [name, decode(entry.value)]));
+const instancesOf = (entries) => new Map(Array.from(entries, ([name, entry]) => [name, decode(entry.value)]));
 
 /** Repeats a step until it is closed. */
 class Repeater {
@@ -81,7 +82,7 @@ class Repeater {
  * Keeps the keys under a prefix in memory.
  * @template T
  */
-export class View extends Repeater {
+class View extends Repeater {
   #cluster;
   #prefix;
   #summarize;
@@ -108,7 +109,7 @@ export class View extends Repeater {
   async *[Symbol.asyncIterator]() {
     for (let seen; !this.isClosed;) {
       const current = this.current;
-      if (isDeepStrictEqual(current, seen)) await this.changed.wait();
+      if (util.isDeepStrictEqual(current, seen)) await this.changed.wait();
       else yield (seen = current);
     }
   }
@@ -146,7 +147,7 @@ export class View extends Repeater {
 }
 
 /** Keeps a key under a lease. It writes the key again when that is deleted or the lease is lost. */
-export class Registration extends Repeater {
+class Registration extends Repeater {
   #cluster;
   #newLease;
   #put;
@@ -202,3 +203,5 @@ export class Registration extends Repeater {
     await super.close();
   }
 }
+
+module.exports = { findHolder, leaderOf, instancesOf, View, Registration };

@@ -5,8 +5,9 @@ import { connect, NotAcquired } from "../lib/index.js";
 const NAME = process.env.LEASE_CLIENT_NAME;
 const holds = new Map();
 const views = {};
+const blocks = [];
 let connected;
-const client = () => (connected ??= connect());
+const client = () => (connected ??= connect(undefined, { discoverMembers: "ADAPTER_DISCOVERS" in process.env }));
 
 async function hold(mode, name, options) {
   const locks = await client();
@@ -39,6 +40,16 @@ const commands = {
   async register(service, ttl) {
     await (await client()).register(service, NAME, `at ${NAME}`, { ttl: Number(ttl) });
   },
+  async burst(name, count) {
+    const many = await client();
+    const calls = Array.from({ length: count }, (_, i) => many.lock(`${name}/${i}`, { ttl: 60, wait: 1 }));
+    const results = await Promise.allSettled([...calls, many.campaign(name, "")]);
+    await Promise.all(results.map((it) => it.value?.release()));
+    return results.flatMap((it) => it.reason?.name ?? []).join(" ");
+  },
+  enter: (name) => void blocks.push(holds.get(name)[Symbol.asyncDispose]),
+  leave: () => blocks.pop()(),
+  fake: async () => void (await import("sinon")).useFakeTimers(),
   async holder(name) {
     const found = await (await client()).holder(name);
     return found ? `${found.name} ${found.token}` : "";

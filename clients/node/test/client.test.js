@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import os from "node:os";
 import { test } from "node:test";
-import { setTimeout } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { connect, LockLost } from "../lib/index.js";
 import { Settings } from "../lib/settings.js";
@@ -47,6 +47,17 @@ withClient("a blocked event loop never makes a lost lock look held", async (clie
     assert.ok(hold.signal.aborted);
   };
   await assert.rejects(client.withLock(name, { ttl: 2 }, work), LockLost);
+});
+
+withClient("a loop that blocks for less than a third of the TTL keeps its lock", async (client, name) => {
+  await client.withLock(name, { ttl: 10 }, async (hold) => {
+    for (const seconds of ["1.8", "1.8", "1.8", "1.8", "2.8", "2.8", "0"]) {
+      hold.require();
+      execFileSync("sleep", [seconds]);
+      await setImmediate();
+    }
+    assert.ok(!hold.signal.aborted);
+  });
 });
 
 withClient("an aborted waiter leaves the queue, and await using releases", async (client, name) => {

@@ -1,0 +1,15 @@
+// Loads Node's own modules. In a bundle that is an ES module, require() does not find them.
+"use strict";
+
+module.exports = {
+  crypto: process.getBuiltinModule?.("node:crypto") ?? require("node:crypto"),
+  dns: process.getBuiltinModule?.("node:dns/promises") ?? require("node:dns/promises"),
+  fs: process.getBuiltinModule?.("node:fs") ?? require("node:fs"),
+  http: process.getBuiltinModule?.("node:http") ?? require("node:http"),
+  net: process.getBuiltinModule?.("node:net") ?? require("node:net"),
+  os: process.getBuiltinModule?.("node:os") ?? require("node:os"),
+  perfHooks: process.getBuiltinModule?.("node:perf_hooks") ?? require("node:perf_hooks"),
+  timers: process.getBuiltinModule?.("node:timers") ?? require("node:timers"),
+  tls: process.getBuiltinModule?.("node:tls") ?? require("node:tls"),
+  util: process.getBuiltinModule?.("node:util") ?? require("node:util"),
+};

@@ -1,0 +1,49 @@
+// Tests the tarball in the tools that host it. Needs the development packages, and leasehold-server on the PATH.
+import assert from "node:assert/strict";
+import { execSync } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import { after, test } from "node:test";
+import { fileURLToPath } from "node:url";
+
+const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
+const cwd = mkdtempSync(`${os.tmpdir()}/leasehold-`);
+const { PATH, LEASE_CLIENT_ENDPOINTS } = process.env;
+const env = {
+  ...process.env,
+  PACKAGE,
+  PATH: `${PACKAGE}node_modules/.bin:${PATH}`,
+  LEASE_TEST_ENDPOINTS: LEASE_CLIENT_ENDPOINTS,
+  NODE_TEST_CONTEXT: undefined,
+};
+const run = (script) => execSync(`exec 2>&1; ${script}`, { cwd, env, encoding: "utf8", timeout: 150_000 });
+const [lock, , sandbox] = Array.from(
+  readFileSync(`${PACKAGE}README.md`, "utf8").matchAll(/```js\n(.*?)```/gs),
+  (it) => it[1],
+);
+
+after(() => rmSync(cwd, { recursive: true }));
+cpSync(`${PACKAGE}test/hosts`, cwd, { recursive: true });
+run('npm pack "$PACKAGE" && npm install --prefix . --offline --no-audit ./leasehold-*.tgz');
+
+test("jest runs it in both modes", () => {
+  assert.match(run("jest --testTimeout 60000 commonjs"), /1 passed/);
+  assert.match(run("NODE_OPTIONS=--experimental-vm-modules jest --testTimeout 60000 module.spec"), /1 passed/);
+});
+
+test("tsc takes it in a CommonJS project, and await using throws after a loss", () => {
+  assert.equal(run("tsc --strict --module node16 --target es2022 using.cts && node using.cjs"), "true\ntrue\n");
+});
+
+test("it works in a bundle that is an ES module", { skip: !process.getBuiltinModule }, () => {
+  writeFileSync(`${cwd}/lock.mjs`, lock.replace(/"127\.0\.0\.1:.*"/, "undefined"));
+  assert.match(
+    run("esbuild --bundle --platform=node --format=esm lock.mjs >all.mjs && node all.mjs"),
+    /^backup orders/,
+  );
+});
+
+test("the README's test starts a member from the PATH", () => {
+  writeFileSync(`${cwd}/readme.mjs`, sandbox);
+  assert.match(run("LEASE_TEST_ENDPOINTS= LEASEHOLD_UNKNOWN=1 node --test readme.mjs"), /pass 1/);
+});

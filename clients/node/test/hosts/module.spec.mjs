@@ -1,0 +1,12 @@
+// Runs in jest's mode for ES modules.
+import { setTimeout } from "node:timers/promises";
+import { LockLost } from "leasehold";
+import { startCluster } from "leasehold/testing";
+
+test("a loss throws LockLost", async () => {
+  const cluster = await startCluster();
+  const { client, lose } = await cluster.sandbox();
+  const work = ({ signal }) => Promise.all([setTimeout(60_000, null, { signal }), lose("job")]);
+  await expect(client.withLock("job", {}, work)).rejects.toThrow(LockLost);
+  await cluster.close();
+});
