@@ -9,6 +9,7 @@ if [ -f "$root/jvm-options" ]; then
   ! command -v leasehold >/dev/null 2>&1 || leasehold=leasehold leasectl=leasectl
   # A JRE is enough to run what is built.
   JDK_TOOLS=java
+  [ ! -d "$root/runtime" ] || { JDK_ONLY=${JDK_ONLY:-$root/runtime} && JAVA_HOME=$JDK_ONLY; }
   user_cache=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/leasehold
   server_home=$root
   server_jars="$root/lib/*:$root/app/*"

@@ -51,15 +51,34 @@ final class ArchiveIT {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aClusterRunsFromWhereTheArchiveIsUnpacked(boolean isForAllPlatforms) throws Exception {
-    unpack(isForAllPlatforms ? "all" : Packages.ARCHITECTURE);
+  @ValueSource(strings = {"all", "%s", "%s-jre"})
+  void aClusterRunsFromWhereTheArchiveIsUnpacked(String kind) throws Exception {
+    String architecture = kind.replace("%s", Packages.ARCHITECTURE);
+    Path runtime = unpack(architecture).resolve("runtime/bin/java");
     String endpoint = "--endpoints=127.0.0.1:" + BASE_PORT;
     try {
       assertThat(run("leasehold", "up", "--base-port", "" + BASE_PORT))
           .contains("3 members", "every member says that it is gone");
       assertThat(run("leasectl", endpoint, "lease", "grant", "10")).contains("granted");
       assertThat(run("leasehold", "status")).contains("ready");
+      if (kind.endsWith("-jre")) {
+        assertThat(Files.size(Packages.archive(architecture))).isLessThan(70_000_000);
+        assertThat(
+                run(
+                    "leasectl",
+                    endpoint,
+                    "lock",
+                    "a",
+                    "--",
+                    "sh",
+                    "-c",
+                    "readlink /proc/$PPID/exe"))
+            .isEqualTo(runtime.toString());
+        assertThat(
+                ProcessHandle.allProcesses()
+                    .flatMap(process -> process.info().commandLine().stream()))
+            .anyMatch(line -> line.startsWith(runtime + " ") && line.contains("-Xmx512m"));
+      }
     } finally {
       run("leasehold", "down");
       // Waits for the archive that leasectl makes in the background, among the files to delete.
