@@ -11,6 +11,7 @@ SERVERS ?= LEASEHOLD,ETCD
 NODES ?= 3
 HOURS ?= 1
 ARGS ?=
+PYTHON = . ../examples/python
 
 .PHONY: help
 help: ## Show this list.
@@ -58,7 +59,7 @@ conformance: ## Test the clients for Java, Python and Node against the same rule
 
 .PHONY: lint-clients
 lint-clients: ## Check the format, style and types of the Python and Node clients; needs ruff, mypy and npm.
-	cd clients/python && ruff format --check . && ruff check . && mypy
+	cd clients/python && ruff format --config pyproject.toml --check $(PYTHON) && ruff check --config pyproject.toml $(PYTHON) && mypy
 	cd clients/node && npm install --no-audit --no-fund && npm run check
 
 .PHONY: lint-scripts

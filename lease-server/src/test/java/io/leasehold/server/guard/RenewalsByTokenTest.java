@@ -5,12 +5,15 @@ import static io.leasehold.server.fake.KeyCalls.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.api.authpb.Permission;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.LeaseCalls;
@@ -121,6 +124,19 @@ final class RenewalsByTokenTest {
       WatchClient watch = WatchClient.open(users.as("ann", "n1"));
       assertThat(watch.created(WatchClient.folder("b c/", 0)).getCanceled()).isTrue();
       awaitOneLine(log, "Watch", "key=b\\\\x20c/ range_end=b\\\\x20c0");
+
+      LockRequests.Builder batch = LockRequests.newBuilder();
+      batch
+          .addRequestsBuilder()
+          .getReleaseBuilder()
+          .setKey(ByteString.copyFromUtf8("b/1"))
+          .setToken(1);
+      assertThat(
+              LocksGrpc.newBlockingStub(users.as("ann", "n1"))
+                  .batch(batch.build())
+                  .getResponsesCount())
+          .isOne();
+      await().until(() -> Files.readString(log).contains("\"Release\",\"what\":\"key=b/1"));
       assertThat(watch.created(WatchClient.folder("a/", 0)).getCanceled()).isFalse();
       users.forbid("ann", "a/");
       KVGrpc.newBlockingStub(users.adminChannel()).put(putRequest("a/x").build());

@@ -6,6 +6,7 @@ import static io.leasehold.server.fake.KeyCalls.put;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.Channel;
@@ -18,6 +19,7 @@ import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.FollowRequest;
 import io.leasehold.api.v1.Limit;
+import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LockResponses;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.LocksGrpc;
@@ -200,5 +202,32 @@ final class UserLimitsTest {
       assertThat(refused.getStatus().getDescription()).contains("user-requests");
     }
     return refused == null;
+  }
+
+  @Test
+  void eachRequestOfABatchHasItsOwnPermissionsAndLimits() {
+    limit(Limit.Kind.USER_LEASES, "ann", 1);
+    LocksGrpc.LocksBlockingStub locks = LocksGrpc.newBlockingStub(ann);
+    LockRequests.Builder batch = LockRequests.newBuilder();
+    for (String name : List.of("b/other", "a/one", "a/two")) {
+      batch.addRequestsBuilder().getAcquireBuilder().setName(bytes(name)).setTtl(60).setStream(1);
+    }
+    batch.addRequestsBuilder().getReleaseBuilder().setKey(bytes("b/other/1")).setToken(1);
+    assertThatThrownBy(() -> locks.batch(batch.build()))
+        .hasMessageContaining("no such Follow stream");
+    assertThat(locks.follow(FollowRequest.newBuilder().setStream(1).build()).hasNext()).isTrue();
+    assertThat(locks.batch(batch.build()).getResponsesList())
+        .extracting(it -> it.getError().replaceFirst(".* limit ", ""))
+        .containsExactly(
+            "etcdserver: permission denied",
+            "",
+            "user-leases allows",
+            "etcdserver: permission denied");
+    assertThatThrownBy(() -> LocksGrpc.newBlockingStub(cluster.channel("n1")).batch(batch.build()))
+        .hasMessageContaining("user name is empty");
+
+    limit(Limit.Kind.USER_REQUESTS, "ann", 1);
+    assertThat(locks.batch(batch.build()).getResponsesList())
+        .anyMatch(it -> it.getError().contains("user-requests"));
   }
 }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.OptionalPrograms;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,13 +23,17 @@ final class Adapter implements AutoCloseable {
   static final Duration SOON = Duration.ofSeconds(40);
   static final Path CLIENTS = Distribution.ROOT.resolve("clients");
 
+  /** Debian's packages are for this one, whichever is first on the PATH. */
+  static final String PYTHON =
+      Files.exists(Path.of("/usr/bin/python3")) ? "/usr/bin/python3" : "python3";
+
   /** Names a client, and the shell command that runs its adapter. */
   record Language(String name, String command) {
     static Language python(Path clients) {
       return new Language(
           "python",
-          "PYTHONPATH='%1$s/python' exec python3 -B '%1$s/python/tests/adapter.py'"
-              .formatted(clients));
+          "PYTHONPATH='%1$s/python' exec %2$s -B '%1$s/python/tests/adapter.py'"
+              .formatted(clients, PYTHON));
     }
 
     static Language node(Path clients) {
@@ -35,11 +41,22 @@ final class Adapter implements AutoCloseable {
     }
 
     static boolean hasPython() {
-      return HostPrograms.works("python3", "-c", "import sys; assert sys.version_info >= (3, 10)");
+      return HostPrograms.works(PYTHON, "-c", "import sys; assert sys.version_info >= (3, 10)");
     }
 
     static boolean hasNode() {
       return HostPrograms.works("node", "-e", "process.exit(+!Symbol.asyncDispose)");
+    }
+
+    /**
+     * Returns Python and Node, and skips the test unless their development packages are installed.
+     */
+    static List<Language> scripted() {
+      OptionalPrograms.assume(
+          HostPrograms.works(PYTHON, "-c", "import freezegun, pytest")
+              && Files.isDirectory(CLIENTS.resolve("node/node_modules")),
+          "needs the Python packages that .ci/run names, and npm install in clients/node");
+      return List.of(python(CLIENTS), node(CLIENTS));
     }
 
     /** Returns Java, the installed ones of Python and Node, and that of the property "adapter". */

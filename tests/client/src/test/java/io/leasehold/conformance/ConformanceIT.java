@@ -383,12 +383,17 @@ final class ConformanceIT {
   }
 
   @Test
-  void allClientsAndEtcdctlTakeTurnsWithGrowingTokens() {
+  void allClientsAndEtcdctlOrLeasectlTakeTurnsWithGrowingTokens() {
     Etcdctl.assumeInstalled();
     List<Adapter> clients = pairs.stream().map(Pair::client).toList();
     long lastToken = 0;
     for (int round = 0; round < 5; round++) {
-      try (ChildProcess etcdctl = Etcdctl.start(cluster.endpoints(), "lock", "shared")) {
+      try (ChildProcess etcdctl =
+          round % 2 == 0
+              ? Etcdctl.start(cluster.endpoints(), "lock", "shared")
+              : ChildProcess.start(
+                  Map.of("LEASECTL_ENDPOINTS", cluster.endpoints()),
+                  List.of(CommandConformanceIT.LEASECTL, "lock", "shared"))) {
         List<Adapter> waiting = new ArrayList<>(clients);
         waiting.forEach(client -> client.acquire("lock", "shared", SAFE_TTL));
         for (int keys = clients.size() + 1; keys > 0; keys--) {
@@ -422,26 +427,5 @@ final class ConformanceIT {
         }
       }
     }
-  }
-
-  @Test
-  void thePythonClientPassesItsOwnTests() {
-    OptionalPrograms.assume(Language.hasPython(), "Python 3.10 is not installed");
-    runTests("cd '%s/python' && python3 -B -m unittest discover -s tests");
-  }
-
-  @Test
-  void theNodeClientPassesItsOwnTests() {
-    OptionalPrograms.assume(Language.hasNode(), "Node 20 is not installed");
-    runTests("cd '%s/node' && node --test test/*.test.js");
-  }
-
-  private static void runTests(String script) {
-    HostPrograms.Ended ended =
-        ChildProcess.start(
-                Map.of("LEASE_CLIENT_ENDPOINTS", cluster.endpoints()),
-                List.of("sh", "-c", script.formatted(Adapter.CLIENTS)))
-            .finish();
-    assertThat(ended.exitCode()).as(ended.output()).isZero();
   }
 }

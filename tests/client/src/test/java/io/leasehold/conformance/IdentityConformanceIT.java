@@ -180,4 +180,57 @@ final class IdentityConformanceIT {
           client -> client.await("holder any", "error .*(authentication failed|too many).*"));
     }
   }
+
+  @Test
+  void aClientUsesAnAdvertisedAddressOnlyWithoutEndpointsAndOnlyInItsOwnCluster() {
+    try (LoopbackCluster own = LoopbackCluster.start(home.resolve("own"), "256m", 1);
+        LoopbackCluster other = LoopbackCluster.start(home.resolve("other"), "256m", 1);
+        Network configured = new Network(List.of(own.members()));
+        Network advertised = new Network(List.of(own.members()));
+        Network foreign = new Network(List.of(other.members()))) {
+      MemberProcess member = own.member(0);
+      member.kill();
+      member.set(
+          "--advertise-client-urls",
+          "http://" + foreign.endpoints() + ",http://" + advertised.endpoints());
+      member.start();
+      own.awaitReady();
+      Conditions.await(
+          "the addresses are advertised",
+          Adapter.SOON,
+          () -> Operator.output(own.endpoints(), "member", "list").contains(foreign.endpoints()));
+      List<Adapter> clients =
+          start(
+              "learner",
+              configured.endpoints(),
+              Map.of(
+                  "ADAPTER_DISCOVERS",
+                  "",
+                  "LEASE_CLIENT_USER",
+                  "ann",
+                  "LEASE_CLIENT_PASSWORD",
+                  "secret"));
+      Parallel.each(clients, client -> client.hold("lock", client.name, LONG_TTL));
+      // The Java client is the last to list the members, and checks them at once.
+      Conditions.await("an address is checked", Adapter.SOON, () -> advertised.lastAsked() != null);
+      assertThat(advertised.requests()).doesNotContain("/leasehold/v1/");
+
+      configured.setDown(true);
+      Parallel.each(clients, client -> client.hold("lock", client.name + "-elsewhere", LONG_TTL));
+      assertThat(configured.requests()).contains("secret");
+      assertThat(foreign.requests()).isNotEmpty().doesNotContain("secret", "/leasehold/v1/");
+
+      configured.setDown(false);
+      for (Adapter client : clients.subList(1, clients.size())) {
+        Conditions.await(
+            client.name + " returns",
+            Adapter.SOON,
+            () -> {
+              int before = configured.requests().length();
+              assertThat(client.ask("holder " + client.name)).startsWith(client.name);
+              return configured.requests().indexOf("/v3/kv/range", before) >= 0;
+            });
+      }
+    }
+  }
 }

@@ -28,7 +28,10 @@ import java.util.stream.Collectors;
 /** Lets the conformance suite drive the Java client. */
 public final class JavaAdapter {
   // The suite cuts the links that it names, so the client must not find others.
-  private final LeaseClient client = LeaseClient.fromEnvironment().discoverMembers(false).build();
+  private final LeaseClient client =
+      LeaseClient.fromEnvironment()
+          .discoverMembers(System.getenv("ADAPTER_DISCOVERS") != null)
+          .build();
   private final ServiceRegistry registry = client.registry("services/");
   private final Map<String, FutureTask<Optional<Hold>>> holds = new HashMap<>();
   private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();

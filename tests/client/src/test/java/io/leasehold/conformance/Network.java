@@ -4,7 +4,9 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.sockets.HostPort;
 import io.leasehold.sockets.TcpRelay;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,8 @@ final class Network implements Closeable {
   private volatile CompletableFuture<Long> cut;
 
   private volatile MemberProcess lastAsked;
+  private volatile boolean isDown;
+  private final ByteArrayOutputStream requests = new ByteArrayOutputStream();
 
   /** Opens a port for each list of members, whose connections go to these in turn. */
   Network(List<List<MemberProcess>> targets) {
@@ -50,6 +54,16 @@ final class Network implements Closeable {
     return cut.join();
   }
 
+  /** Returns all that the clients have sent. */
+  String requests() {
+    return requests.toString(StandardCharsets.ISO_8859_1);
+  }
+
+  void setDown(boolean isDown) {
+    this.isDown = isDown;
+    heal();
+  }
+
   void heal() {
     ports.forEach(port -> port.disconnect(filter -> true));
     cut = null;
@@ -64,6 +78,12 @@ final class Network implements Closeable {
 
       @Override
       public boolean passes(boolean isFromCaller, byte[] bytes, int length) {
+        if (isDown) {
+          return false;
+        }
+        if (isFromCaller && length > 0) {
+          requests.write(bytes, 0, length);
+        }
         return length > 0 && (isFromCaller ? passesRequest(member) : passesAnswer());
       }
     };

@@ -1,0 +1,206 @@
+package io.leasehold.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.client.Bytes;
+import io.leasehold.client.Hold;
+import io.leasehold.client.LeaseClient;
+import io.leasehold.harness.ChildProcess;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.sockets.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests {@code leasectl lock} with a command, through its script, and with each common shell as sh.
+ */
+@Timeout(180)
+final class CommandConformanceIT {
+  static final String LEASECTL = Distribution.ROOT.resolve("leasectl").toString();
+  private static final Path TREE =
+      Distribution.ROOT.resolve("tests/client/src/test/resources/commands/tree.sh");
+
+  @AutoClose private static LoopbackCluster cluster;
+  @AutoClose private static LeaseClient rival;
+
+  @TempDir Path home;
+
+  private enum Stop {
+    TERM,
+    CONTROL_C,
+    HAND_OVER,
+    DEATH,
+    CUT
+  }
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    HostPrograms.run(LEASECTL, "--prepare");
+    // Nothing listens at the advertised address, so a holder that is cut off finds no other way.
+    cluster =
+        LoopbackCluster.start(
+            directory, "256m", 1, "--advertise-client-urls=http://127.0.0.1:" + FreePorts.run(1));
+    rival = LeaseClient.connect(cluster.endpoints());
+  }
+
+  /** Starts a command as cron does: without a locale. */
+  private ChildProcess start(String shell, Path directory, String endpoints, String... command)
+      throws IOException {
+    Path program = Path.of("/bin", shell);
+    for (String name :
+        shell.equals("busybox") ? List.of("sh", "env", "grep", "base64", "sleep") : List.of("sh")) {
+      Files.createSymbolicLink(directory.resolve(name), program);
+    }
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            "env",
+            "-i",
+            "--default-signal",
+            "PATH=" + directory + ":/usr/bin:/bin",
+            "LEASECTL=" + LEASECTL,
+            "LEASECTL_ENDPOINTS=" + endpoints);
+    builder.command().addAll(List.of(command));
+    return ChildProcess.start(builder.directory(directory.toFile()), directory.resolve("output"));
+  }
+
+  private static void assumeInstalled(String shell) {
+    OptionalPrograms.assume(Files.exists(Path.of("/bin", shell)), shell + " is not installed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "dash,false",
+    "dash,true",
+    "bash,false",
+    "bash,true",
+    "busybox,false",
+    "busybox,true"
+  })
+  void allThatTheCommandStartedEndsBeforeTheLockPassesOn(String shell, boolean hasTerminal) {
+    assumeInstalled(shell);
+    Parallel.each(
+        Stream.of(Stop.values()).filter(stop -> hasTerminal || stop != Stop.CONTROL_C).toList(),
+        stop -> stop(shell, hasTerminal, stop));
+  }
+
+  private void stop(String shell, boolean hasTerminal, Stop stop) throws Exception {
+    String lock = shell + hasTerminal + stop;
+    Path directory = Files.createDirectory(home.resolve(lock));
+    boolean isInTime = stop != Stop.DEATH && stop != Stop.CUT;
+    String line =
+        "trap : INT; sh $LEASECTL lock %s --ttl 6 -- sh %s %d; sleep 60"
+            .formatted(lock, TREE, isInTime ? 1 : 60);
+    String[] command =
+        hasTerminal
+            ? new String[] {"script", "-qc", line, "/dev/null"}
+            : new String[] {"sh", "-c", line};
+    try (Network network = new Network(List.of(cluster.members()));
+        ChildProcess caller = start(shell, directory, network.endpoints(), command)) {
+      Path pids = directory.resolve("pids");
+      Conditions.await(
+          "all programs run",
+          Adapter.SOON,
+          () -> Files.exists(pids) && Files.readAllLines(pids).size() == 3);
+      switch (stop) {
+        case TERM -> process(directory, "leasectl").destroy();
+        case DEATH -> process(directory, "leasectl").destroyForcibly();
+        case CONTROL_C -> caller.type("\3");
+        case HAND_OVER -> assertThat(rival.handOver(lock).request().isTold()).isTrue();
+        case CUT -> network.setDown(true);
+      }
+      rival
+          .tryHold(lock, Adapter.SOON, Duration.ofMinutes(1))
+          .orElseThrow(() -> new AssertionError(caller.output()));
+      assertThat(Files.readAllLines(pids)).noneMatch(CommandConformanceIT::isAlive);
+      if (isInTime) {
+        assertThat(Files.readAllLines(directory.resolve("stopped")))
+            .contains("orphan", "timeout", "foreground");
+      }
+      ProcessHandle daemon = process(directory, "daemon");
+      assertThat(isAlive(Long.toString(daemon.pid()))).isTrue();
+      daemon.destroy();
+    }
+  }
+
+  private static ProcessHandle process(Path directory, String file) throws IOException {
+    return ProcessHandle.of(Long.parseLong(Files.readString(directory.resolve(file)).strip()))
+        .orElseThrow();
+  }
+
+  /** A zombie has no program. */
+  private static boolean isAlive(String pid) {
+    return Files.exists(Path.of("/proc", pid, "exe"));
+  }
+
+  @Test
+  void whatACommandLeavesBehindLivesOnWithAWarning() throws IOException {
+    String output =
+        start(
+                "dash",
+                home,
+                cluster.endpoints(),
+                LEASECTL,
+                "lock",
+                "left",
+                "--",
+                "sh",
+                "-c",
+                "sleep 60 & echo $! >left")
+            .finish()
+            .output();
+    ProcessHandle left = process(home, "left");
+    assertThat(output).startsWith("Warning: ").endsWith("without the lock: " + left.pid() + "\n");
+    assertThat(rival.holder("left")).isEmpty();
+    assertThat(isAlive(Long.toString(left.pid()))).isTrue();
+    left.destroy();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dash", "bash", "busybox"})
+  void bytesVariablesAndDescriptorsPassUnchanged(String shell) throws Exception {
+    assumeInstalled(shell);
+    Files.writeString(
+        home.resolve("test"),
+        """
+        leasectl() { env a.b=ü root=$'\\xff' sh $LEASECTL "$@"; }
+        leasectl lock zürich --wait 0 -- echo twice
+        leasectl lock $'\\xfc' -- echo changed
+        leasectl put Köln $'\\xc3\\xff'
+        leasectl lock a -- printf '%s|' é $'\\xff\\\\1\\n' '' '$x' | od -An -tx1
+        leasectl lock a -- cat <(echo piped) /dev/fd/5 5<<<five
+        variables() { grep -avE '^(_|SHLVL|(LEASE|ETCD)_LOCK_.*)=' | sort; }
+        diff -a <(env a.b=ü root=$'\\xff' env | variables) <(leasectl lock a -- env | variables)
+        """);
+    try (Hold taken = rival.tryHold("zürich", Duration.ZERO, Duration.ofMinutes(1)).orElseThrow()) {
+      assertThat(start(shell, home, cluster.endpoints(), "bash", "test").finish().output())
+          .isEqualTo(
+              """
+          Error: could not acquire lock zürich within 0
+          Error: "\\xfc" is not UTF-8; only keys, values and commands may be any bytes
+          OK
+           c3 a9 7c ff 5c 31 0a 7c 7c 24 78 7c
+          piped
+          five
+          """);
+      assertThat(taken.isHeld()).isTrue();
+    }
+    assertThat(rival.keys().get(Bytes.of("Köln")).orElseThrow().value().toArray())
+        .containsExactly(0xc3, 0xff);
+  }
+}
