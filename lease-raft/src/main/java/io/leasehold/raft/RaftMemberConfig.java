@@ -24,6 +24,7 @@ import java.util.TreeMap;
  *     election
  * @param snapshotEntries entries between two snapshots
  * @param revokeRatePerSecond expired leases that may be revoked per second; 0 means no limit
+ * @param expiryMarginMillis how long after its TTL a lease expires
  * @param usesLeaderLease whether proven leadership stays valid for a short time; otherwise each
  *     response waits for its own proof
  * @param replace whether this member's former data is permanently lost and a new identity may
@@ -44,6 +45,7 @@ public record RaftMemberConfig(
     long checkpointIntervalMillis,
     int snapshotEntries,
     long revokeRatePerSecond,
+    long expiryMarginMillis,
     boolean usesLeaderLease,
     boolean replace,
     boolean autoReplace) {

@@ -117,6 +117,7 @@ final class RaftEngineStarter implements MemberEngine.Starter {
         config.checkpointIntervalMillis(),
         config.snapshotEntries(),
         config.revokeRatePerSecond(),
+        config.expiryMarginMillis(),
         config.usesLeaderLease(),
         config.isReplacement(),
         config.autoReplaces());

@@ -125,12 +125,15 @@ final class LeaseScheduler {
 
   private void expireTop(Lease lease, long word, long nowNanos) {
     long deadline = Lease.deadlineNanos(word);
-    long heldUntil = expiry.heldUntil(deadline - lease.ttlNanos(), nowNanos);
+    // Clients of our own lock service stop before the deadline, and need no margin.
+    long end = deadline + (lease.holder().isForOneLock() ? 0 : context.config.expiryMarginNanos());
+    long heldUntil =
+        end - nowNanos > 0 ? end : expiry.heldUntil(deadline - lease.ttlNanos(), nowNanos);
     if (heldUntil - nowNanos > 0) {
       heap.replaceTopKey(earlier(heldUntil, judgeAtIfRenewed(lease, nowNanos)));
     } else if (lease.compareAndSetWord(word, Lease.ending(word))) {
       heap.pop();
-      expiry.add(lease, deadline);
+      expiry.add(lease, end);
     }
   }
 

@@ -17,6 +17,7 @@ package io.leasehold.core.lessor;
  *     stall (rule S8)
  * @param stallHoldMaxNanos expiry is held back after a stall for as long as the stall, but no
  *     longer than this
+ * @param expiryMarginNanos a lease expires this long after its deadline, unless it came with a lock
  */
 public record LessorConfig(
     long electionTimeoutNanos,
@@ -28,7 +29,8 @@ public record LessorConfig(
     int checkpointsInFlightMax,
     long tickMaxNanos,
     long stallThresholdNanos,
-    long stallHoldMaxNanos) {
+    long stallHoldMaxNanos,
+    long expiryMarginNanos) {
 
   /**
    * The longest time between two ticks: a machine may have been suspended during any wait, and a
@@ -57,11 +59,12 @@ public record LessorConfig(
         4,
         Math.min(electionTimeoutNanos / 10, TICK_MAX_NANOS),
         electionTimeoutNanos / 4,
-        electionTimeoutNanos + RECONNECT_NANOS);
+        electionTimeoutNanos + RECONNECT_NANOS,
+        0);
   }
 
-  /** Returns the same settings with another limit on the rate of expiry; 0 means none. */
-  public LessorConfig withRevokeRate(long perSecond) {
+  /** Returns the same settings with a limit on the rate of expiry and a margin; 0 means none. */
+  public LessorConfig withExpiry(long perSecond, long marginNanos) {
     return new LessorConfig(
         electionTimeoutNanos,
         checkpointIntervalNanos,
@@ -72,6 +75,7 @@ public record LessorConfig(
         checkpointsInFlightMax,
         tickMaxNanos,
         stallThresholdNanos,
-        stallHoldMaxNanos);
+        stallHoldMaxNanos,
+        marginNanos);
   }
 }

@@ -2,8 +2,11 @@ package io.leasehold.core.lessor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.core.command.AcquireOptions;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.RevokeCause;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.lessor.LessorFixture.SlowRenewal;
 import io.leasehold.core.log.ProposalResult;
 import java.time.Duration;
@@ -126,7 +129,7 @@ class LessorTest {
             LessorConfig.of(
                     LessorFixture.ELECTION_TIMEOUT.toNanos(),
                     LessorFixture.CHECKPOINT_INTERVAL.toNanos())
-                .withRevokeRate(100));
+                .withExpiry(100, 0));
     for (int id = 1; id <= 1000; id++) {
       limited.apply(new Command.Grant(id, TTL.toMillis()));
     }
@@ -205,5 +208,48 @@ class LessorTest {
       bench.pass(TICK);
     }
     assertThat(bench.lessor.watched()).isLessThan(10_000);
+  }
+
+  @Test
+  void theMarginDelaysOnlyTheExpiryAndOnlyOfPlainLeases() {
+    Duration margin = Duration.ofSeconds(2);
+    LessorFixture late =
+        new LessorFixture(
+            LessorConfig.of(
+                    LessorFixture.ELECTION_TIMEOUT.toNanos(),
+                    LessorFixture.CHECKPOINT_INTERVAL.toNanos())
+                .withExpiry(0, margin.toNanos()));
+    late.grant(1, TTL);
+    late.grant(2, TTL);
+    late.apply(
+        new Command.Acquire(
+            new QueueRule(ByteArray.utf8("lock"), QueueRule.Mode.EXCLUSIVE, 1),
+            0,
+            ByteArray.EMPTY,
+            3,
+            new Command.Grant(3, TTL.toMillis()),
+            1,
+            0,
+            new AcquireOptions(true, true, 0)));
+    assertThat(late.isAlive(3)).isTrue();
+    late.pass(TTL.plusMillis(1));
+    late.commitAll();
+    assertThat(late.isAlive(3)).isFalse();
+
+    late.pass(margin.minusMillis(2));
+    assertThat(late.proposals).isEmpty();
+    assertThat(late.lessor.remainingMillis(1, late.clock.nanoTime())).isZero();
+    assertThat(late.renew(2)).isEqualTo(TTL.toMillis());
+    late.pass(Duration.ofMillis(2));
+    late.commitAll();
+    assertThat(late.isAlive(1)).isFalse();
+    assertThat(late.latenesses).allMatch(nanos -> nanos < TICK.toNanos());
+
+    late.changeLeader();
+    late.pass(TTL.plus(LessorFixture.ELECTION_TIMEOUT).plus(margin).minusMillis(1));
+    assertThat(late.proposals).isEmpty();
+    late.pass(TICK);
+    late.commitAll();
+    assertThat(late.isAlive(2)).isFalse();
   }
 }

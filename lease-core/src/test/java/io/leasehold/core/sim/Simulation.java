@@ -61,7 +61,8 @@ final class Simulation {
         1 + world.random.nextInt(2),
         c.tickMaxNanos(),
         c.stallThresholdNanos(),
-        c.stallHoldMaxNanos());
+        c.stallHoldMaxNanos(),
+        c.expiryMarginNanos());
   }
 
   private static LessorConfig config(LessorConfig c, Variant variant) {
@@ -75,7 +76,8 @@ final class Simulation {
         c.checkpointsInFlightMax(),
         c.tickMaxNanos(),
         variant == Variant.STALL_NOT_COMPENSATED ? NEVER : c.stallThresholdNanos(),
-        c.stallHoldMaxNanos());
+        c.stallHoldMaxNanos(),
+        c.expiryMarginNanos());
   }
 
   /** Runs to the end and returns the number of events. */

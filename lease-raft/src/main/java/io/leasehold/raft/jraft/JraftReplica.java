@@ -77,6 +77,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -219,7 +220,9 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     this.lessors =
         new LessorLifecycle(
             LessorConfig.of(electionNanos, checkpointEveryNanos(config))
-                .withRevokeRate(config.revokeRatePerSecond()),
+                .withExpiry(
+                    config.revokeRatePerSecond(),
+                    TimeUnit.MILLISECONDS.toNanos(config.expiryMarginMillis())),
             new LessorLifecycle.State(
                 () -> state().leases(), this::clusterVersion, this::firstCommand),
             this,

@@ -249,6 +249,7 @@ public final class LocalCluster implements AutoCloseable {
         CHECKPOINT_INTERVAL_MILLIS,
         snapshotEntries,
         0,
+        0,
         true,
         replace,
         autoReplaces);

@@ -18,6 +18,8 @@ final class ConfigurationReader {
   /** etcd's maximum election timeout: no client waits longer for a new leader. */
   private static final int ELECTION_TIMEOUT_MAX_MILLIS = 50_000;
 
+  private static final long EXPIRY_MARGIN_MAX_MILLIS = 60_000;
+
   private static final int HEARTBEAT_MIN_MILLIS = 5;
   private static final long CHECKPOINT_INTERVAL_MIN_MILLIS = 100;
 
@@ -91,6 +93,7 @@ final class ConfigurationReader {
         count(Option.MAX_TXN_OPS, 1, TXN_OPS_MAX),
         checkpointInterval(),
         values.number(Option.LEASE_REVOKE_RATE, 0, COUNT_MAX),
+        expiryMargin(),
         values.isSet(Option.LEADER_LEASE),
         ttlBounds(electionTimeoutMillis),
         progressInterval(),
@@ -205,6 +208,15 @@ final class ConfigurationReader {
           settings
               .given(Option.LEASE_CHECKPOINT_INTERVAL)
               .wrong("out of range", "specify at least " + CHECKPOINT_INTERVAL_MIN_MILLIS + "ms"));
+    }
+    return millis;
+  }
+
+  private long expiryMargin() {
+    long millis = values.duration(Option.LEASE_EXPIRY_MARGIN);
+    if (millis < 0 || millis > EXPIRY_MARGIN_MAX_MILLIS) {
+      report.error(
+          settings.given(Option.LEASE_EXPIRY_MARGIN).wrong("out of range", "specify 0s to 1m"));
     }
     return millis;
   }

@@ -105,6 +105,11 @@ public enum Option {
       "N",
       "0",
       "Maximum number of lease expirations per second; 0 means no limit."),
+  LEASE_EXPIRY_MARGIN(
+      "lease-expiry-margin",
+      "DURATION",
+      "0s",
+      "How long after its TTL an unrenewed lease expires, for etcd's clients, which notice the end late."),
   LEADER_LEASE(
       "leader-lease",
       "true|false",
@@ -341,6 +346,7 @@ public enum Option {
           AUTO_REPLACE_MEMBER,
           LEASE_CHECKPOINT_INTERVAL,
           LEASE_REVOKE_RATE,
+          LEASE_EXPIRY_MARGIN,
           LEADER_LEASE,
           MIN_LEASE_TTL,
           CLIENT_CERT_ALLOWED_CN,

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param security how the ports speak TLS
  * @param auth authentication settings
  * @param revokeRatePerSecond 0 means no limit
+ * @param expiryMarginMillis how long after its TTL a lease expires
  * @param usesLeaderLease whether a leader may respond for a short time without reconfirming its
  *     leadership
  */
@@ -54,6 +55,7 @@ public record ServerConfig(
     int transactionOperationsMax,
     long checkpointIntervalMillis,
     long revokeRatePerSecond,
+    long expiryMarginMillis,
     boolean usesLeaderLease,
     TtlBounds minTtl,
     long watchProgressMillis,

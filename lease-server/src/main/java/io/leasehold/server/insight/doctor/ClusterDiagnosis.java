@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Diagnoses cluster problems from members' reports, and suggests fixes. Immutable.
@@ -321,14 +322,7 @@ record ClusterDiagnosis(
 
   private void differences(Findings found) {
     TreeSet<String> versions = new TreeSet<>();
-    TreeSet<Long> timeouts = new TreeSet<>();
-    facts
-        .values()
-        .forEach(
-            told -> {
-              versions.add(told.getVersion());
-              timeouts.add(told.getElectionTimeoutMillis());
-            });
+    facts.values().forEach(told -> versions.add(told.getVersion()));
     if (versions.size() > 1) {
       found.add(
           Severity.WARNING,
@@ -336,14 +330,10 @@ record ClusterDiagnosis(
           "members run different releases: " + Words.list(List.copyOf(versions)),
           "find the older members with leasectl endpoint status --cluster --versions, then upgrade and restart them one at a time (leasehold-restart on each machine)");
     }
-    if (timeouts.size() > 1) {
-      found.add(
-          Severity.WARNING,
-          "",
-          "members have different election timeouts: "
-              + Words.list(timeouts.stream().map(millis -> millis + " ms").toList()),
-          "use the same --election-timeout on all members");
-    }
+    differentTimes(
+        found, "election timeouts", "election-timeout", FactsResponse::getElectionTimeoutMillis);
+    differentTimes(
+        found, "expiry margins", "lease-expiry-margin", FactsResponse::getExpiryMarginMillis);
     int members = voters.size();
     if (members > 0 && members % 2 == 0 && tolerance() >= 0) {
       found.add(
@@ -351,6 +341,19 @@ record ClusterDiagnosis(
           "",
           members + " voters tolerate the same number of failures as " + (members - 1),
           "use an odd number of voters: run leasectl member add or leasectl member remove");
+    }
+  }
+
+  private void differentTimes(
+      Findings found, String what, String flag, Function<FactsResponse, Long> millis) {
+    List<String> times =
+        facts.values().stream().map(millis).distinct().sorted().map(time -> time + " ms").toList();
+    if (times.size() > 1) {
+      found.add(
+          Severity.WARNING,
+          "",
+          "members have different " + what + ": " + Words.list(times),
+          "use the same --" + flag + " on all members");
     }
   }
 

@@ -45,6 +45,7 @@ public record MemberDiagnostics(
         .setQuotaBytes(config.quotaBytes())
         .setDiskFreeBytes(maintenance.metric(EngineMetric.DISK_FREE_BYTES))
         .setElectionTimeoutMillis(config.electionTimeoutMillis())
+        .setExpiryMarginMillis(config.expiryMarginMillis())
         .setHeartbeatMillis(config.heartbeatMillis())
         .setStall(Objects.requireNonNullElse(maintenance.stall(), ""))
         .setWithheldVote(Objects.requireNonNullElse(maintenance.withheldVote(), ""))

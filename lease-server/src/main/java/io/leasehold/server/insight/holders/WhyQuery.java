@@ -102,8 +102,12 @@ final class WhyQuery {
                   + Words.shortened(subject, SUBJECT_LENGTH_MAX)));
       return;
     }
+    String lastRun = LastRun.describe(view, visibility, found.name());
     Consumer<WhyExplanation> respond =
-        explanation -> done.accept(response(explanation).setIsStale(isStale));
+        explanation -> {
+          WhyResponse.Builder response = response(explanation).setIsStale(isStale);
+          done.accept(response.setSummary(response.getSummary() + lastRun));
+        };
     explain(
         found,
         zone,

@@ -59,6 +59,7 @@ final class ClusterDiagnosisTest {
     assertFinds(healthy().setVersion("2"), "releases: 1 and 2", "leasehold-restart");
     assertFinds(
         healthy().setElectionTimeoutMillis(500), "500 ms and 1000 ms", "--election-timeout");
+    assertFinds(healthy().setExpiryMarginMillis(2000), "0 ms and 2000 ms", "--lease-expiry-margin");
   }
 
   @Test
