@@ -101,6 +101,11 @@ jepsen-renewals: jepsen-build ## Renew thousands of leases with faults on one me
 jepsen-losses: jepsen-build ## Inject power loss on all members and bit flips; nothing acknowledged may be lost; SEED=n.
 	./jepsen-style-tests/jepsen losses $(if $(SEED),--seed $(SEED)) $(ARGS)
 
+.PHONY: jepsen-bank
+jepsen-bank: ## Move money and run a schedule from Java, Python and Node under faults; SEED=n, ARGS=-Dfaults=40.
+	cd clients/node && npm install --no-audit --no-fund
+	$(MVN) -T1 -P client-tests -pl tests/client -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dit.test=BankIT $(if $(SEED),-Dseed=$(SEED)) $(ARGS)
+
 .PHONY: jepsen-compare
 jepsen-compare: jepsen-build ## Run the lease workloads on Leasehold and on Debian's etcd, and compare; SEED=n.
 	./jepsen-style-tests/jepsen compare $(if $(SEED),--seed $(SEED)) $(ARGS)

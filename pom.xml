@@ -124,6 +124,7 @@
     <archunit.version>1.4.1</archunit.version>
 
     <!-- Used only by the integrations, which compile against the oldest versions that they support. -->
+    <spring-6.version>6.2.11</spring-6.version>
     <spring-boot-3.version>3.5.6</spring-boot-3.version>
     <spring-boot-4.version>4.0.0</spring-boot-4.version>
     <spring-integration.version>6.5.2</spring-integration.version>

@@ -100,8 +100,36 @@ export interface Hold extends AsyncDisposable {
   require(): bigint;
   /** Runs work, and releases the lock when no other work uses it. Throws LockLost if it was lost before that. */
   run<T>(work: Work<T>): Promise<T>;
+  /**
+   * Keeps former holders out of a transaction on PostgreSQL or MariaDB, or throws LockLost. Call it first in each. The
+   * database ends a transaction that is idle for more than `idle` seconds; by default for the TTL.
+   */
+  fence(connection: SqlConnection, options?: { idle?: number | undefined }): Promise<Fence>;
+  /** Runs work and records the run, or returns the record of an earlier run of this name. It does not release. */
+  runOnce(run: string, work: Work<unknown>): Promise<RecordedRun | null>;
   release(): Promise<void>;
 }
+
+/** One connection of pg or mysql2. */
+export interface SqlConnection {
+  query(sql: string): unknown;
+  promise?(): SqlConnection;
+}
+
+export interface Fence extends AsyncDisposable {
+  /** Restores the session's idle timeout on MariaDB. Call it after the commit or rollback. */
+  close(): Promise<void>;
+}
+
+export interface RecordedRun {
+  readonly name: string;
+  readonly time: Date;
+  /** The name or process ID of its runner, and its host. */
+  readonly by: string;
+}
+
+/** Returns the name of the current period's run. A day is the local date. Call it before you wait for the lock. */
+export function runName(period: "minute" | "hour" | "day"): string;
 
 /** Iteration yields the current value, and then each new one. */
 export interface View<T> extends AsyncIterable<T>, AsyncDisposable {
@@ -145,3 +173,7 @@ export class NotAcquired extends LeaseholdError {}
 export class Unavailable extends LeaseholdError {}
 /** The cluster rejected the request, and would do so again. */
 export class Refused extends LeaseholdError {}
+/** The transaction's snapshot is older than its fence. Roll it back, and repeat it. */
+export class StaleSnapshot extends LeaseholdError {
+  readonly code: "40001";
+}

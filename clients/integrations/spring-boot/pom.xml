@@ -30,6 +30,12 @@
     </dependency>
     <!-- What is configured for applications that have it. -->
     <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+      <version>${spring-6.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-liquibase</artifactId>
       <version>${project.version}</version>

@@ -43,6 +43,10 @@ class Batches {
     return new Promise((resolve, reject) => this.#queue(target).push({ kind, body, resolve, reject }));
   }
 
+  noteBacklog() {
+    this.busyUntil = clock() + SILENCE_SECONDS;
+  }
+
   /** @param {Target} target */
   #queue(target) {
     let queue = this.#queues.get(keyOf(target));
@@ -61,7 +65,7 @@ class Batches {
     const { slots } = this.#cluster.calls;
     for (await afterInput(); queue.length;) {
       await slots.take();
-      if (queue.length > 1) this.busyUntil = clock() + SILENCE_SECONDS;
+      if (queue.length > 1) this.noteBacklog();
       const size = clock() < (this.#singleUntil.get(keyOf(target)) ?? 0) ? 1 : REQUESTS_MAX;
       void this.#answer(target, queue.splice(0, size)).finally(() => slots.free());
     }

@@ -21,6 +21,9 @@ class HandOver extends LockLost {
 class NotAcquired extends LeaseholdError {}
 class Unavailable extends LeaseholdError {}
 class Refused extends LeaseholdError {}
+class StaleSnapshot extends LeaseholdError {
+  code = "40001";
+}
 
 /**
  * Also knows Node's own errors under jest, where they are no instances of the test's Error.
@@ -35,4 +38,15 @@ const textOf = (error) => (isError(error) ? error.message.trim() : String(error)
 /** @param {string} text */
 const warn = (text) => process.emitWarning(text, "LeaseholdWarning");
 
-module.exports = { LeaseholdError, LockLost, HandOver, NotAcquired, Unavailable, Refused, isError, textOf, warn };
+module.exports = {
+  LeaseholdError,
+  LockLost,
+  HandOver,
+  NotAcquired,
+  Unavailable,
+  Refused,
+  StaleSnapshot,
+  isError,
+  textOf,
+  warn,
+};

@@ -2,7 +2,11 @@
 "use strict";
 const { SILENCE_SECONDS } = require("./cluster.js");
 const { HandOver, isError, LockLost, NotAcquired, Refused } = require("./errors.js");
+const { Fence } = require("./fence.js");
+const { millis } = require("./leases.js");
 const { Entry } = require("./queue.js");
+const { NamedRun } = require("./runs.js");
+const { checkOptions } = require("./settings.js");
 const { afterInput, clock, timeout, within } = require("./time.js");
 
 /** @typedef {import("../index.js").Hold} Api */
@@ -12,6 +16,8 @@ class Hold {
   /** How many functions and blocks it guards. The last of them releases it. */
   uses = 0;
   #hasThrown = false;
+  /** Whether the work has looked for a request to hand over, and so may have ended early for it. */
+  #heedsHandOver = false;
   #queues;
   #request;
   #entry;
@@ -117,6 +123,7 @@ class Hold {
   }
 
   get handOver() {
+    this.#heedsHandOver = true;
     return this.#asked.signal;
   }
 
@@ -144,6 +151,30 @@ class Hold {
     } finally {
       if (!--this.uses) await this.release();
     }
+  }
+
+  /** @type {Api["fence"]} */
+  async fence(connection, options = {}) {
+    checkOptions(options, ["idle"]);
+    const entry = this.#entry;
+    const fence = new Fence(connection, this.require(), Math.ceil(millis(options.idle ?? entry.lease.ttl) / 1000));
+    return fence.raise(
+      entry.exclusiveName(),
+      async () => this.state !== "lost" && entry.ifHeld([], []).catch(() => false),
+    );
+  }
+
+  /** @type {Api["runOnce"]} */
+  async runOnce(run, work) {
+    const named = new NamedRun(this.#queues.cluster, this.#entry, run);
+    const earlier = await named.earlier();
+    if (earlier) return earlier;
+    this.signal.throwIfAborted();
+    await work(this);
+    this.signal.throwIfAborted();
+    if (this.#heedsHandOver) this.handOver.throwIfAborted();
+    await named.record();
+    return null;
   }
 
   /** @param {string} reason */

@@ -6,7 +6,7 @@ const { Slots, timeout } = require("./time.js");
 /**
  * @typedef {{endpoint: import("./settings.js").Endpoint, address: string, text: string}} Member
  * @typedef {Record<string, string>} Headers
- * @typedef {{key: string, value?: string, create_revision: string, lease?: string}} Entry
+ * @typedef {{key: string, value?: string, create_revision: string, mod_revision: string, lease?: string}} Entry
  * @typedef {{reason?: string, by?: string, within_millis?: string}} PendingHandOver
  * @typedef {{state?: string, token?: string, ttl?: string, attempt?: string, hand_over?: PendingHandOver,
  *   warning?: string}} LockStatus
@@ -14,7 +14,7 @@ const { Slots, timeout } = require("./time.js");
  *   result: Message, error: string | {grpc_code?: number, message?: string}, code: number, header: {revision: string},
  *   responses: {status?: LockStatus, error?: string, error_code?: number}[], not_found: string[], undecided: string[],
  *   kvs: Entry[], count: string, more: boolean, canceled: boolean, events: {type?: string, kv: Entry}[],
- *   is_told: boolean, TTL: string, members: {isLearner?: boolean, clientURLs?: string[]}[],
+ *   is_told: boolean, succeeded: boolean, TTL: string, members: {isLearner?: boolean, clientURLs?: string[]}[],
  * }>} Message the fields that this client reads, of all responses
  */
 

@@ -1,10 +1,11 @@
 // Implements the API that index.d.ts describes.
 "use strict";
 const { Cluster, encode } = require("./cluster.js");
-const { HandOver, LeaseholdError, LockLost, NotAcquired, Refused, Unavailable } = require("./errors.js");
+const { HandOver, LeaseholdError, LockLost, NotAcquired, Refused, StaleSnapshot, Unavailable } = require("./errors.js");
 const { Hold } = require("./hold.js");
 const { Lease, Leases, millis, wholeSeconds } = require("./leases.js");
 const { Queues } = require("./queue.js");
+const { runName } = require("./runs.js");
 const { checkOptions, Settings } = require("./settings.js");
 const { clock, Signal } = require("./time.js");
 const { findHolder, instancesOf, leaderOf, Registration, View } = require("./views.js");
@@ -179,4 +180,14 @@ class Client {
   }
 }
 
-module.exports = { connect, HandOver, LeaseholdError, LockLost, NotAcquired, Refused, Unavailable };
+module.exports = {
+  connect,
+  runName,
+  HandOver,
+  LeaseholdError,
+  LockLost,
+  NotAcquired,
+  Refused,
+  StaleSnapshot,
+  Unavailable,
+};

@@ -56,6 +56,7 @@ class Queues {
   }
 
   async stream() {
+    if (this.#stream && !this.#stream.isOpen && !this.#stream.isEnded) this.batches.noteBacklog();
     const stream = this.#stream && !this.#stream.isEnded ? this.#stream : (this.#stream = new Stream(this));
     while (!stream.isOpen && !stream.isEnded) await stream.changed.wait();
     if (stream.refusal) throw stream.refusal;
@@ -221,16 +222,37 @@ class Entry {
     }
   }
 
+  get #key() {
+    const [{ name, mode }, lease] = [this.#request, this.lease.id.toString(16)];
+    const keys = { READ: `read/${lease}-0`, WRITE: `write/${lease}-0`, PERMIT: `${lease}-0` };
+    return encode(`${name}/${{ ...keys, EXCLUSIVE: lease, CANDIDATE: lease }[mode]}`);
+  }
+
+  /** Returns the name with its namespace, unless others may hold it at the same time. */
+  exclusiveName() {
+    const { name, mode } = this.#request;
+    if (mode === "READ" || mode === "PERMIT")
+      throw new TypeError(`this needs an exclusive lock, but other holders share ${name}`);
+    return name;
+  }
+
+  /**
+   * Runs a transaction that may be repeated. Returns whether the lock was held and the conditions were met.
+   * @param {object[]} conditions
+   * @param {object[]} success
+   */
+  async ifHeld(conditions, success) {
+    const compare = [{ key: this.#key, target: "CREATE", create_revision: `${this.token}` }, ...conditions];
+    return (await this.#queues.cluster.call("/v3/kv/txn", { compare, success })).succeeded ?? false;
+  }
+
   /** Deletes the key and its lease. If no member answers, both end within a TTL. */
   async leave() {
     this.#queues.attempts.delete(this.#attempt);
     this.lease.end("it was released");
     if (!this.#attempt || this.state === "NOT_ACQUIRED") return;
-    const [{ name, mode }, lease] = [this.#request, this.lease.id.toString(16)];
-    const keys = { READ: `read/${lease}-0`, WRITE: `write/${lease}-0`, PERMIT: `${lease}-0` };
     // Without the token, which may be of another history, this also covers an acquire that is on its way.
-    const key = encode(`${name}/${{ ...keys, EXCLUSIVE: lease, CANDIDATE: lease }[mode]}`);
-    const request = { key, attempt: this.#attempt };
+    const request = { key: this.#key, attempt: this.#attempt };
     const [{ cluster, batches }, { id, ttl }] = [this.#queues, this.lease];
     this.#queues.rememberEnded(id);
     for (let failures = 0, deadline = clock() + ttl; clock() < deadline; await cluster.members.pause(failures++)) {

@@ -1,12 +1,12 @@
 // Lets the conformance suite drive this client; docs/use/locks.md lists the commands.
 import { createInterface } from "node:readline";
-import { connect, NotAcquired } from "../lib/index.js";
+import { connect, NotAcquired, runName } from "../lib/index.js";
 
 const NAME = process.env.LEASE_CLIENT_NAME;
 const holds = new Map();
 const views = {};
 const blocks = [];
-let connected;
+let connected, database, fence, run;
 const client = () => (connected ??= connect(undefined, { discoverMembers: "ADAPTER_DISCOVERS" in process.env }));
 
 async function hold(mode, name, options) {
@@ -50,6 +50,42 @@ const commands = {
   enter: (name) => void blocks.push(holds.get(name)[Symbol.asyncDispose]),
   leave: () => blocks.pop()(),
   fake: async () => void (await import("sinon")).useFakeTimers(),
+  once: (name, runsName) =>
+    new Promise((said, failed) => {
+      run = {};
+      const work = () =>
+        new Promise((success, failure) => {
+          Object.assign(run, { success, failure });
+          said("working");
+        });
+      run.ended = holds
+        .get(name)
+        .runOnce(runsName, work)
+        .then((it) => (it ? `skipped ${it.by}` : "recorded"));
+      run.ended.then(said, failed);
+    }),
+  finish(name, how) {
+    run[how](new Error("the work has failed"));
+    return run.ended;
+  },
+  period: runName,
+  async connect(url) {
+    database?.end().catch(() => {});
+    const options = { host: "127.0.0.1", port: new URL(url).port, user: "test", database: "test" };
+    database = url.startsWith("mariadb")
+      ? await (await import("mysql2/promise")).createConnection(options)
+      : new (await import("pg")).Client(options);
+    database.on("error", () => {});
+    await database.connect();
+  },
+  async sql(...words) {
+    const result = await database.query(words.join(" "));
+    if (["COMMIT", "ROLLBACK"].includes(words[0])) await fence?.close();
+    return Object.values((result.rows ?? result[0])[0] ?? {})[0];
+  },
+  async fence(name) {
+    fence = await holds.get(name).fence(database);
+  },
   async holder(name) {
     const found = await (await client()).holder(name);
     return found ? `${found.name} ${found.token}` : "";
@@ -71,7 +107,7 @@ for await (const line of createInterface(process.stdin)) {
   try {
     console.log((await commands[command](...words)) ?? "ok");
   } catch (error) {
-    console.log(`error ${error.message}`);
+    console.log(`error ${error.name}: ${error.message}`);
   }
 }
 process.exit(0);

@@ -60,6 +60,14 @@ withClient("a loop that blocks for less than a third of the TTL keeps its lock",
   });
 });
 
+withClient("the fence refuses a pool", async (client, name) => {
+  const hold = await client.lock(name);
+  for (const pool of [new (await import("pg")).Pool(), (await import("mysql2/promise")).createPool({})]) {
+    await assert.rejects(hold.fence(pool), /no pool/);
+    await pool.end();
+  }
+});
+
 withClient("an aborted waiter leaves the queue, and await using releases", async (client, name) => {
   const hold = await client.lock(name);
   const abort = new AbortController();

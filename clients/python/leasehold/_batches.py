@@ -40,6 +40,9 @@ class Batches:
             raise answer.with_traceback(None)
         return answer
 
+    def note_backlog(self) -> None:
+        self.busy_until = clock() + SILENCE_SECONDS
+
     def _queue(self, member: Member, history: str) -> deque[_Request]:
         if (member, history) not in self._queues:
             self._queues[member, history] = deque()
@@ -51,7 +54,7 @@ class Batches:
         while queue:
             await slots.acquire()
             if len(queue) > 1:
-                self.busy_until = clock() + SILENCE_SECONDS
+                self.note_backlog()
             size = 1 if clock() < self._single_until.get(member, 0) else _REQUESTS_MAX
             batch = [queue.popleft() for _ in range(min(size, len(queue)))]
             spawn(self._answer(member, history, batch)).add_done_callback(lambda _: slots.release())

@@ -19,3 +19,7 @@ class Unavailable(Error):
 
 class Refused(Error):
     """The cluster rejected the request, and would do so again."""
+
+
+class StaleSnapshot(Error):
+    """The transaction's snapshot is older than its fence. Roll it back, and repeat it."""

@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
 import warnings
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from ._core import END_SECONDS, Core
-from ._errors import LockLost
+from ._errors import Error, LockLost
+from ._fence import Connection, Fence
 from ._leases import State
 from ._locks import Claim, HandOver
-from ._settings import Duration, seconds_of
+from ._runs import NamedRun, RecordedRun
+from ._settings import Duration, seconds_of, whole_seconds
 from ._threads import Result
 
 if TYPE_CHECKING:
@@ -43,6 +46,7 @@ class BaseHold:
     @property
     def hand_over(self) -> HandOver | None:
         """The latest request to release the lock, if any. Finish the current step then, and release."""
+        self._claim.heeds_hand_over = True
         return self._claim.hand_over
 
     def require(self) -> int:
@@ -50,6 +54,42 @@ class BaseHold:
         if not self._claim.is_safe:
             raise self._claim.loss()
         return self.token
+
+    def fence(self, connection: Connection, *, idle: Duration | None = None) -> Fence:
+        """Keep former holders out of a transaction on PostgreSQL or MariaDB, or raise LockLost. Call it first in each.
+
+        The database ends a transaction that is idle for longer than ``idle``; by default for the TTL.
+        """
+        seconds = whole_seconds(self._claim.ttl if idle is None else idle)
+        return Fence(connection, self._claim.exclusive_name(), self.require(), seconds, self._is_confirmed)
+
+    def _is_confirmed(self) -> bool:
+        core = self._core
+        try:
+            return self.state != "lost" and core.submit(lambda: core.cluster.in_time(self._claim.if_held([], []))).get()
+        except Error:
+            return False
+
+    def run_once(self, run: str, work: Callable[[], object]) -> RecordedRun | None:
+        """Call work and record the run, or return the record of an earlier run of this name."""
+        named = NamedRun(self._core.cluster, self._claim, run)
+        if earlier := self._core.submit(named.earlier).get():
+            return earlier
+        self.require()
+        if inspect.isawaitable(result := work()) or inspect.isgenerator(result):
+            raise TypeError("the work has not run yet; for a coroutine, await run_once_async")
+        self._core.submit(named.record).get()
+        return None
+
+    async def run_once_async(self, run: str, work: Callable[[], Awaitable[object]]) -> RecordedRun | None:
+        """As run_once, for a coroutine function."""
+        named = NamedRun(self._core.cluster, self._claim, run)
+        if earlier := await self._core.submit(named.earlier):
+            return earlier
+        self.require()
+        await work()
+        await self._core.submit(named.record)
+        return None
 
     def _begin_work(self) -> None:
         self._claim.uses.append(None)

@@ -93,7 +93,7 @@ class _Entry:
         self.hand_over: HandOver | None = None
         self._locks = locks
         self._request = {**request, "name": encode(name), "lease": str(self.lease.id)}
-        self._key = encode(name + _KEYS.get(request["mode"], "/{:x}").format(self.lease.id).encode())
+        self.key = encode(name + _KEYS.get(request["mode"], "/{:x}").format(self.lease.id).encode())
         self._attempt = 0
         self._granted_attempt = 0
         self._first_history = ""
@@ -172,7 +172,7 @@ class _Entry:
     async def _release(self) -> None:
         members, deadline = self._locks.cluster.members, clock() + self.lease.ttl
         # Without the token, which may be of another history, this also covers an acquire that is on its way.
-        request = {"key": self._key, "attempt": self._attempt}
+        request = {"key": self.key, "attempt": self._attempt}
         for failures in itertools.count():
             with suppress(Unavailable):
                 await self._locks.batches.send(members.current, members.history, "release", lambda: request)
@@ -195,6 +195,8 @@ class Claim:
         # Has an item for each with statement that guards work with it; a list needs no lock.
         self.uses: list[None] = []
         self.is_released = False
+        # Whether the work has looked for a request to hand over, and so may have ended early for it.
+        self.heeds_hand_over = False
         # Completes when the work must first stop: see is_safe.
         self.risk: Result[None] = Result()
         # Completes when the holder is asked to hand over, or the lock is lost or released.
@@ -232,6 +234,22 @@ class Claim:
     def is_safe(self) -> bool:
         """Whether work may go on. A leader stops when it is asked to, so that priorities need no further code."""
         return self.state == "alive" and not (self.hand_over and self._request["mode"] == "CANDIDATE")
+
+    @property
+    def ttl(self) -> int:
+        return self._entry.lease.ttl if self._entry else 0
+
+    def exclusive_name(self) -> bytes:
+        """Return the name with its namespace, unless others may hold it at the same time."""
+        if self._request["mode"] in ("READ", "PERMIT"):
+            raise ValueError(f"this needs an exclusive lock, but other holders share {self.name}")
+        return self._locks.cluster.key(self.name)
+
+    async def if_held(self, conditions: list[Json], operations: list[Json]) -> bool:
+        """Run a transaction that may be repeated. Return whether the lock was held and the conditions were met."""
+        held = {"key": self._entry and self._entry.key, "target": "CREATE", "create_revision": str(self.token)}
+        answer = await self._locks.cluster.call("/v3/kv/txn", {"compare": [held, *conditions], "success": operations})
+        return bool(answer.get("succeeded"))
 
     def with_priority(self, priority: int, after: Duration | None) -> "Claim":
         self._request.update(priority=str(priority), priority_after_millis=0 if after is None else millis(after))
@@ -340,6 +358,8 @@ class Locks:
     async def stream(self) -> _Stream:
         if not self._stream or self._stream.ended.is_set():
             self._stream = _Stream(self)
+        elif not self._stream.opened.is_set():
+            self.batches.note_backlog()
         stream = self._stream
         await stream.opened.wait()
         if stream.refusal:

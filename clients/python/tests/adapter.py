@@ -5,6 +5,9 @@ import functools
 import os
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import nullcontext
+from queue import Queue
+from urllib.parse import urlsplit
 
 import leasehold
 import leasehold.aio
@@ -12,6 +15,8 @@ import leasehold.aio
 NAME = os.environ["LEASE_CLIENT_NAME"]
 threads = ThreadPoolExecutor(100)
 holds = {}
+runs = {}
+database = {}
 client = functools.cache(lambda: leasehold.connect(discover_members="ADAPTER_DISCOVERS" in os.environ))
 observe = functools.cache(lambda name: client().observe(name))
 discover = functools.cache(lambda service: client().discover(service))
@@ -82,6 +87,61 @@ def fake(_timers):
     freezegun.freeze_time("2020-01-01").start()
 
 
+def once(name, run):
+    said, outcome = runs[name] = Queue(), Queue()
+
+    def work():
+        said.put(lambda: "working")
+        if outcome.get() != "success":
+            raise RuntimeError("the work has failed")
+
+    ended = threads.submit(holds[name].result().run_once, run, work)
+    ended.add_done_callback(lambda _: said.put(lambda: f"skipped {it.by}" if (it := ended.result()) else "recorded"))
+    return said.get()()
+
+
+def finish(name, how):
+    said, outcome = runs.pop(name)
+    outcome.put(how)
+    return said.get()()
+
+
+def period(unit):
+    return leasehold.run_name(unit)
+
+
+def connect(url):
+    import psycopg2
+    import pymysql
+
+    if url.startswith("mariadb"):
+        options = {"user": "test", "database": "test", "cursorclass": pymysql.cursors.DictCursor}
+        it = pymysql.connect(host="127.0.0.1", port=urlsplit(url).port, **options)
+        database.update(connection=it, autocommit=it.autocommit)
+    else:
+        it = psycopg2.connect(url)
+        database.update(connection=it, autocommit=lambda is_on: it.set_session(autocommit=is_on))
+    database.pop("fence", None)
+    database["autocommit"](True)
+
+
+def sql(*words):
+    if words == ("BEGIN",):
+        return database["autocommit"](False)
+    if words in (("COMMIT",), ("ROLLBACK",)):
+        with database.pop("fence", nullcontext()):
+            getattr(database["connection"], words[0].lower())()
+        return database["autocommit"](True)
+    with database["connection"].cursor() as cursor:
+        cursor.execute(" ".join(words))
+        row = cursor.fetchone() if cursor.description else None
+        return row and next(iter(row.values() if isinstance(row, dict) else row))
+
+
+def fence(name):
+    database["fence"] = holds[name].result().fence(database["connection"])
+
+
 def holder(name):
     found = client().holder(name)
     return f"{found.name} {found.token}" if found else ""
@@ -100,7 +160,7 @@ for line in sys.stdin.buffer:
     command, *words = line.decode().split()
     try:
         answer = globals()[command](*words)
-    except leasehold.Error as e:
-        answer = f"error {e}"
+    except Exception as e:
+        answer = f"error {type(e).__name__}: {e}".replace("\n", " ")
     print("ok" if answer is None else answer, flush=True)
 os._exit(0)

@@ -25,7 +25,7 @@ public class Billing {
     this.database = database;
   }
 
-  /** The table rejects writes from a holder that has lost its lock to a later one. */
+  /** The table rejects writes from a holder that has lost its lock to a later one. Work that reads first must write its token before that. */
   @Scheduled(fixedDelay = 1000)
   @SchedulerLock(name = "billing")
   public void bill() {

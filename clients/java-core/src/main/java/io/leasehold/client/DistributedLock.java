@@ -295,6 +295,16 @@ public final class DistributedLock implements Lock {
     return key != null && key.handOvers().request().isDone();
   }
 
+  /**
+   * Looks for a run of this name on record, and proves that it can be recorded.
+   *
+   * @throws IllegalMonitorStateException if this thread does not have the lock
+   * @throws RefusedException if the record cannot be written
+   */
+  public NamedRun beginRun(String name) {
+    return new NamedRun(ownKey(), name);
+  }
+
   private HeldKey ownKey() {
     HeldKey key = held;
     if (key == null) {

@@ -235,6 +235,35 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
+   * Runs work as {@link #runWhileHeld(HeldWork)} does, unless a run of this name is on record, and
+   * records it when the work returns. Work that dies between its last step and the record runs
+   * again.
+   *
+   * @param run names the run, such as a date; see {@link NamedRun#nameOf}
+   * @return the record of the earlier run if the work was skipped
+   * @throws LeaseLostException if the work was told to stop, so that the run is not recorded. A
+   *     request to hand over counts if the work has looked for one
+   * @throws RefusedException before the work starts, if the record cannot be written
+   */
+  public Optional<RecordedRun> runOnce(String run, HeldWork<?> work) throws Exception {
+    NamedRun named = new NamedRun(held, run);
+    if (named.earlier().isEmpty()) {
+      Object unused = runWhileHeld(work);
+      if (held.handOvers().isHeeded() && isHandOverRequested()) {
+        throw new LeaseLostException(
+            "the holder was asked to hand over, so run " + run + " is not recorded",
+            LossReason.CLOSED);
+      }
+      named.record();
+    }
+    return named.earlier();
+  }
+
+  HeldKey held() {
+    return held;
+  }
+
+  /**
    * Releases this hold; idempotent. If the cluster is unreachable, the release is retried in the
    * background until the lease ends. Never fails because this was lost before; that is logged as a
    * warning, and {@link #release} returns it.

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Drives one process of a client, by the commands in docs/use/locks.md. Any thread. */
 final class Adapter implements AutoCloseable {
@@ -53,10 +54,15 @@ final class Adapter implements AutoCloseable {
      */
     static List<Language> scripted() {
       OptionalPrograms.assume(
-          HostPrograms.works(PYTHON, "-c", "import freezegun, pytest")
+          HostPrograms.works(PYTHON, "-c", "import freezegun, psycopg2, pymysql, pytest")
               && Files.isDirectory(CLIENTS.resolve("node/node_modules")),
           "needs the Python packages that .ci/run names, and npm install in clients/node");
       return List.of(python(CLIENTS), node(CLIENTS));
+    }
+
+    /** Returns Java and those of {@link #scripted}. */
+    static List<Language> own() {
+      return Stream.concat(all().stream().limit(1), scripted().stream()).toList();
     }
 
     /** Returns Java, the installed ones of Python and Node, and that of the property "adapter". */
@@ -124,8 +130,10 @@ final class Adapter implements AutoCloseable {
     }
   }
 
-  void run(String command) {
-    assertThat(ask(command)).as("%s: %s", name, command).isEqualTo("ok");
+  void run(String... commands) {
+    for (String command : commands) {
+      assertThat(ask(command)).as("%s: %s", name, command).isEqualTo("ok");
+    }
   }
 
   /** Waits until the answer to a command matches a pattern, and returns it. */

@@ -113,10 +113,11 @@ final class CommandConformanceIT {
     try (Network network = new Network(List.of(cluster.members()));
         ChildProcess caller = start(shell, directory, network.endpoints(), command)) {
       Path pids = directory.resolve("pids");
-      Conditions.await(
-          "all programs run",
-          Adapter.SOON,
-          () -> Files.exists(pids) && Files.readAllLines(pids).size() == 3);
+      assertThat(
+              Conditions.until(
+                  Adapter.SOON, () -> Files.exists(pids) && Files.readAllLines(pids).size() == 3))
+          .as(caller::output)
+          .isTrue();
       switch (stop) {
         case TERM -> process(directory, "leasectl").destroy();
         case DEATH -> process(directory, "leasectl").destroyForcibly();
@@ -202,5 +203,35 @@ final class CommandConformanceIT {
     }
     assertThat(rival.keys().get(Bytes.of("Köln")).orElseThrow().value().toArray())
         .containsExactly(0xc3, 0xff);
+  }
+
+  @Test
+  void onlyARunThatSucceedsUndisturbedIsRecorded() throws IOException {
+    Files.writeString(
+        home.resolve("test"),
+        """
+      once() { $LEASECTL lock nightly --once monday -- sh -c "$1"; echo "exit $?"; }
+      once 'exit 3'
+      once 'trap "exit 0" TERM; kill $PPID; sleep 60 & wait'
+      once 'echo works'
+      once 'echo again'
+      $LEASECTL lock nightly --once '' -- echo unnamed
+      TZ=Pacific/Kiritimati $LEASECTL lock nightly --once-per day -- true
+      $LEASECTL why nightly
+      """);
+    String output = start("dash", home, cluster.endpoints(), "sh", "test").finish().output();
+    assertThat(output.replaceAll("process \\d+ on \\S+ at \\S+Z", "RUNNER"))
+        .startsWith(
+            """
+      exit 3
+      Note: run monday was told to stop, and is not recorded
+      exit 0
+      works
+      exit 0
+      Skipped: run monday was done by RUNNER
+      exit 0
+      Error: invalid --once:""");
+    assertThat(output.replaceAll("\\s+", " "))
+        .containsPattern("The last run, [-0-9]{10}, was done by process");
   }
 }

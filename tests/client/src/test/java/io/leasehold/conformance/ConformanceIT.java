@@ -428,4 +428,49 @@ final class ConformanceIT {
       }
     }
   }
+
+  @Test
+  void aRunIsRecordedOnlyIfItSucceedsUndisturbedAndIsThenSkipped() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          String lock = pair + "-once";
+          for (String end : List.of("failure", "hand-over", "loss", "success")) {
+            pair.client.hold("lock", lock, SAFE_TTL);
+            assertThat(pair.client.ask("once " + lock + " März")).isEqualTo("working");
+            if (end.equals("hand-over")) {
+              assertThat(pair.rival.ask("ask " + lock + " 0")).isEqualTo("told");
+              pair.client.await("asked " + lock, ".+");
+            } else if (end.equals("loss")) {
+              assertThat(observer.breakLock(lock)).isTrue();
+            }
+            assertThat(
+                    pair.client.ask(
+                        "finish " + lock + (end.equals("failure") ? " failure" : " success")))
+                .startsWith(end.equals("success") ? "recorded" : "error");
+            pair.client.run("release " + lock);
+          }
+          pair.rival.hold("lock", lock, SAFE_TTL);
+          assertThat(pair.rival.ask("once " + lock + " März"))
+              .startsWith("skipped " + pair.client.name);
+
+          Bytes key = Bytes.of(lock + ".once/runs");
+          observer.keys().put(key, Bytes.of("old\t2026-01-01T00:00:00Z\tanother\n".repeat(64)));
+          assertThat(pair.rival.ask("once " + lock + " new")).isEqualTo("working");
+          assertThat(pair.rival.ask("finish " + lock + " success")).isEqualTo("recorded");
+          assertThat(observer.keys().get(key).orElseThrow().value().text())
+              .startsWith("new\t")
+              .hasLineCount(64);
+          observer.keys().put(key, Bytes.of("a value of another program"));
+          assertThat(pair.rival.ask("once " + lock + " later")).contains("no list of runs");
+          pair.rival.run("release " + lock);
+
+          for (String command : List.of("period minute", "period hour", "period day")) {
+            String before = pair.rival.ask(command);
+            assertThat(pair.client.ask(command))
+                .matches("[-0-9T:Z]+")
+                .isIn(before, pair.rival.ask(command));
+          }
+        });
+  }
 }

@@ -233,4 +233,31 @@ final class IdentityConformanceIT {
       }
     }
   }
+
+  @Test
+  void workDoesNotStartIfItsRunCannotBeRecorded() {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home, "256m", 1, "--bcrypt-cost=4")) {
+      for (String line :
+          List.of(
+              "user add ann:secret",
+              "role add jobs",
+              "user grant-role ann jobs",
+              "role grant-permission jobs readwrite job/ --prefix",
+              "role grant-permission jobs read job.once/runs")) {
+        Operator.output(cluster.endpoints(), line.split(" ", -1));
+      }
+      FirstUsers.add(cluster.member(0).channel());
+      Parallel.each(
+          start(
+              "reader",
+              cluster.endpoints(),
+              Map.of("LEASE_CLIENT_USER", "ann", "LEASE_CLIENT_PASSWORD", "secret")),
+          client -> {
+            client.hold("lock", "job", LONG_TTL);
+            assertThat(client.ask("once job monday"))
+                .contains("job.once/runs", "permission denied");
+            client.run("release job");
+          });
+    }
+  }
 }

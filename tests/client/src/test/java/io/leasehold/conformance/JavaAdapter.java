@@ -2,25 +2,37 @@ package io.leasehold.conformance;
 
 import io.leasehold.client.HandOver;
 import io.leasehold.client.HandOverRequest;
+import io.leasehold.client.HeldWork;
 import io.leasehold.client.Hold;
 import io.leasehold.client.Leader;
 import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaderView;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.NamedRun;
 import io.leasehold.client.Priority;
 import io.leasehold.client.ServiceInstance;
 import io.leasehold.client.ServiceRegistry;
 import io.leasehold.client.ServiceView;
+import io.leasehold.client.SqlFence;
+import io.leasehold.harness.SqlServer;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -38,6 +50,10 @@ public final class JavaAdapter {
   private final Map<Hold, Future<?>> risks = new HashMap<>();
   private final Map<String, LeaderView> leaders = new HashMap<>();
   private final Map<String, ServiceView> services = new HashMap<>();
+  private Connection database;
+  private SqlFence fence;
+  private CompletableFuture<String> outcome;
+  private CompletableFuture<String> run;
 
   public static void main(String[] args) throws Exception {
     JavaAdapter adapter = new JavaAdapter();
@@ -46,8 +62,8 @@ public final class JavaAdapter {
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       try {
         System.out.println(adapter.answer(line.split(" ", -1)));
-      } catch (RuntimeException | ExecutionException e) {
-        System.out.println("error " + e.getMessage());
+      } catch (Exception e) {
+        System.out.println(("error " + e).replace('\n', ' '));
       }
     }
     System.exit(0);
@@ -93,6 +109,28 @@ public final class JavaAdapter {
         HandOverRequest request = hold.handOverRequested().get();
         return request.reason() + " " + request.within().orElse(Duration.ZERO).toSeconds();
       }
+      case "once" -> {
+        return once(holds.get(name).get().orElseThrow(), words[2]);
+      }
+      case "finish" -> {
+        outcome.complete(words[2]);
+        return run.get();
+      }
+      case "period" -> {
+        return NamedRun.nameOf(
+            ChronoUnit.valueOf(name.toUpperCase(Locale.ROOT) + "S"),
+            ZonedDateTime.now(ZoneId.systemDefault()));
+      }
+      case "connect" -> {
+        if (database != null) {
+          database.close();
+        }
+        database = DriverManager.getConnection("jdbc:" + name);
+      }
+      case "sql" -> {
+        return sql(String.join(" ", List.of(words).subList(1, words.length)));
+      }
+      case "fence" -> fence = SqlFence.raise(holds.get(name).get().orElseThrow(), database);
       case "holder" -> {
         return client.holder(name).map(it -> it.name() + " " + it.fencingToken()).orElse("");
       }
@@ -109,6 +147,40 @@ public final class JavaAdapter {
       }
       default -> throw new IllegalArgumentException("unknown command " + words[0]);
     }
+    return "ok";
+  }
+
+  private String once(Hold hold, String name) throws Exception {
+    CompletableFuture<String> begun = new CompletableFuture<>();
+    outcome = new CompletableFuture<>();
+    HeldWork<String> work =
+        held -> {
+          begun.complete("working");
+          return Optional.of(outcome.join()).filter("success"::equals).orElseThrow();
+        };
+    run =
+        CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                return hold.runOnce(name, work).map(it -> "skipped " + it.by()).orElse("recorded");
+              } catch (Exception e) {
+                return "error " + e;
+              }
+            });
+    return (String) CompletableFuture.anyOf(begun, run).get();
+  }
+
+  private String sql(String statement) throws SQLException {
+    switch (statement) {
+      case "BEGIN" -> {}
+      case "COMMIT" -> database.commit();
+      case "ROLLBACK" -> database.rollback();
+      default -> {
+        return SqlServer.execute(database, statement);
+      }
+    }
+    Optional.ofNullable(fence).ifPresent(SqlFence::close);
+    database.setAutoCommit(!statement.equals("BEGIN"));
     return "ok";
   }
 

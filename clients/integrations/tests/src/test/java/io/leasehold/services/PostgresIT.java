@@ -1,4 +1,5 @@
 package io.leasehold.services;
+import io.leasehold.harness.SqlServer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PostgresIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
 
-  @TempDir Path directory;
+  
 
   private static LockService locks(Connection connection) throws Exception {
     return LockServiceFactory.getInstance()
@@ -34,7 +35,7 @@ final class PostgresIT {
 
   @Test
   void aMigrationIsStoppedAndItsLockIsFreedWhenItsSessionHasEnded() throws Exception {
-    try (PostgresServer server = PostgresServer.start(directory);
+    try (SqlServer server = SqlServer.start(SqlServer.Kind.POSTGRESQL);
         LeaseClient client =
             LeaseClient.builder()
                 .endpoints(cluster.endpoints())

@@ -16,12 +16,18 @@ import io.leasehold.client.DistributedLock;
 import io.leasehold.client.HandOverRequest;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.NamedRun;
 import io.leasehold.client.Session;
 import io.leasehold.core.text.Words;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +41,7 @@ final class LockCommand {
   private final Invocation call;
   private final String name;
   private final List<String> words;
+  private final @Nullable String runName;
   private final Thread waiting = Thread.currentThread();
 
   /** The first signal that arrived while there was no command to forward it to. */
@@ -47,6 +54,7 @@ final class LockCommand {
     this.call = call;
     this.name = name;
     this.words = words;
+    this.runName = runName(call, !words.isEmpty());
   }
 
   static CliCommand command() {
@@ -60,7 +68,12 @@ final class LockCommand {
             "10",
             "lease TTL in seconds: the lock is held for up to this long if this process crashes"),
         Flag.text(
-            "wait", "", "how long to wait for the lock, such as 30s or 0; forever if not given"));
+            "wait", "", "how long to wait for the lock, such as 30s or 0; forever if not given"),
+        Flag.text(
+            "once",
+            "",
+            "name of this run, such as a date: skip the command if that run has succeeded"),
+        Flag.text("once-per", "", "as --once, with the current minute, hour or day as the name"));
   }
 
   private static int run(Invocation call) throws InterruptedException {
@@ -96,6 +109,30 @@ final class LockCommand {
     }
   }
 
+  private static @Nullable String runName(Invocation call, boolean hasCommand) {
+    Flags flags = call.flags();
+    if (!flags.has("once") && !flags.has("once-per")) {
+      return null;
+    } else if (!hasCommand || (flags.has("once") && flags.has("once-per"))) {
+      throw CommandException.badArguments("give either --once or --once-per, and a command");
+    } else if (flags.has("once")) {
+      try {
+        return NamedRun.checkName(CommandException.requireUtf8(flags.text("once")));
+      } catch (IllegalArgumentException e) {
+        throw CommandException.badArguments("invalid --once: " + e.getMessage());
+      }
+    }
+    ChronoUnit period =
+        switch (flags.text("once-per").toLowerCase(Locale.ROOT)) {
+          case "minute" -> ChronoUnit.MINUTES;
+          case "hour" -> ChronoUnit.HOURS;
+          case "day" -> ChronoUnit.DAYS;
+          default -> throw CommandException.badArguments("--once-per must be minute, hour or day");
+        };
+    return NamedRun.nameOf(
+        period, Instant.ofEpochMilli(call.clocks().wallMillis()).atZone(ZoneId.systemDefault()));
+  }
+
   private static @Nullable Duration waitMax(String wait) {
     if (wait.isEmpty()) {
       return null;
@@ -128,6 +165,9 @@ final class LockCommand {
           "could not acquire lock " + name + " within " + call.flags().text("wait"));
     }
     try {
+      if (runName != null) {
+        return runOnce(session, lock, runName);
+      }
       return words.isEmpty() ? holdUntilSignalled(lock) : runUnder(session, lock);
     } finally {
       lock.unlock();
@@ -179,6 +219,27 @@ final class LockCommand {
       noteHandOver(lock, "the command has had its TERM");
     }
     return lock.remaining();
+  }
+
+  private int runOnce(Session session, DistributedLock lock, String runName)
+      throws InterruptedException {
+    try {
+      NamedRun run = lock.beginRun(runName);
+      if (run.earlier().isPresent()) {
+        call.note(InsightPrinter.plain("Skipped: " + run.earlier().get()));
+        return ExitCode.OK.number();
+      }
+      int code = runUnder(session, lock);
+      if (Objects.requireNonNull(running).wasSignalled()) {
+        call.note("Note: run " + runName + " was told to stop, and is not recorded");
+      } else if (code == 0) {
+        run.record();
+      }
+      return code;
+    } catch (LeaseLostException e) {
+      throw new CommandException(
+          ExitCode.LOST, "run " + runName + " may run again: " + e.getMessage());
+    }
   }
 
   private int runUnder(Session session, DistributedLock lock) throws InterruptedException {

@@ -9,7 +9,7 @@ public interface Clocks {
   /** Returns nanoseconds of the monotonic clock. */
   long nanoTime();
 
-  /** Returns milliseconds since 1970 by the wall clock, which may jump; for display only. */
+  /** Returns milliseconds since 1970 by the wall clock, which may jump; no lock depends on it. */
   long wallMillis();
 
   /** Returns after a time, or earlier when the thread is interrupted. */

@@ -28,4 +28,16 @@ public @interface Locked {
    * LockBusyException}.
    */
   String atMost() default "";
+
+  /**
+   * Returns whether each transaction that the method begins on its thread raises the lock's {@link
+   * io.leasehold.client.SqlFence} first.
+   */
+  boolean fenced() default false;
+
+  /**
+   * Returns whether the method succeeds only once for each fire time of its {@code @Scheduled}
+   * cron, on all instances together.
+   */
+  boolean once() default false;
 }

@@ -2,7 +2,9 @@ package io.leasehold.spring.boot;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
 /**
  * Registers the support for {@link Locked} and {@link Partitioned} methods unconditionally, so that
@@ -13,12 +15,26 @@ public final class LockedAutoConfiguration {
   @Bean
   static LockedPostProcessor lockedPostProcessor(ConfigurableListableBeanFactory beans) {
     return new LockedPostProcessor(
-        new LockedInterceptor(beans.getBeanProvider(LeaseLocks.class), beans::resolveEmbeddedValue),
+        new LockedInterceptor(
+            beans.getBeanProvider(LeaseLocks.class),
+            beans.getBeanProvider(Fencing.class),
+            beans::resolveEmbeddedValue),
         beans);
   }
 
   @Bean
   static PartitionedMethods partitionedMethods(ConfigurableListableBeanFactory beans) {
     return new PartitionedMethods(beans);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.jdbc.datasource.JdbcTransactionObjectSupport")
+  static final class Transactions {
+    private Transactions() {}
+
+    @Bean
+    static TransactionFences leaseholdTransactionFences() {
+      return new TransactionFences();
+    }
   }
 }

@@ -6,10 +6,13 @@ import io.leasehold.client.HeldWork;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
@@ -20,19 +23,28 @@ import org.springframework.util.StringValueResolver;
 
 /** Runs methods that are {@link Locked} under their locks. Any thread. */
 final class LockedInterceptor implements MethodInterceptor {
+  private static final Log LOG = LogFactory.getLog(Locked.class);
+
   /** Resolved when a method is called, since a post-processor is created before other beans. */
   private final ObjectProvider<LeaseLocks> locks;
 
+  private final ObjectProvider<Fencing> fencing;
   private final StringValueResolver placeholders;
 
-  LockedInterceptor(ObjectProvider<LeaseLocks> locks, StringValueResolver placeholders) {
+  LockedInterceptor(
+      ObjectProvider<LeaseLocks> locks,
+      ObjectProvider<Fencing> fencing,
+      StringValueResolver placeholders) {
+    this.fencing = fencing;
     this.locks = locks;
     this.placeholders = placeholders;
   }
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    Locked locked = requireNonNull(annotationOf(call));
+    Method method = methodOf(call);
+    Locked locked =
+        requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, Locked.class));
     String name = resolve(locked.value());
     String atMost = resolve(locked.atMost());
     if (isLazy(call.getMethod())) {
@@ -50,6 +62,16 @@ final class LockedInterceptor implements MethodInterceptor {
           result.set(proceed(call));
           return true;
         };
+    if (locked.fenced()) {
+      work = fencing().around(work);
+    }
+    if (locked.once()) {
+      work =
+          once(
+              name,
+              new CronRuns(method, this::resolve).nameAt(InstantSource.system().instant()),
+              work);
+    }
     if (atMost.isBlank()) {
       boolean unused = available.run(name, work);
     } else {
@@ -60,6 +82,28 @@ final class LockedInterceptor implements MethodInterceptor {
       }
     }
     return result.get();
+  }
+
+  /** Refuses a method whose attributes cannot be honoured, when its bean is created. */
+  void check(Method method) {
+    Locked locked = AnnotatedElementUtils.findMergedAnnotation(method, Locked.class);
+    if (locked != null && locked.once()) {
+      var unused = new CronRuns(method, this::resolve);
+    }
+  }
+
+  private Fencing fencing() {
+    return fencing.getIfAvailable(
+        () -> {
+          throw new IllegalStateException("@Locked(fenced = true) needs spring-jdbc");
+        });
+  }
+
+  private static HeldWork<Boolean> once(String lock, String run, HeldWork<Boolean> work) {
+    return hold -> {
+      hold.runOnce(run, work).ifPresent(earlier -> LOG.info(lock + " is skipped: " + earlier));
+      return true;
+    };
   }
 
   /** Returns whether a method is reactive, or a suspending function of Kotlin. */
@@ -75,13 +119,11 @@ final class LockedInterceptor implements MethodInterceptor {
             || Stream.of(type.getInterfaces()).anyMatch(LockedInterceptor::isPublisher));
   }
 
-  /** Finds the annotation of the bean's own method, even if it was called through an interface. */
-  private static @Nullable Locked annotationOf(MethodInvocation call) {
+  /** Finds the bean's own method, even if it was called through an interface. */
+  private static Method methodOf(MethodInvocation call) {
     Object bean = call.getThis();
-    Method method =
-        AopUtils.getMostSpecificMethod(
-            call.getMethod(), bean == null ? null : AopUtils.getTargetClass(bean));
-    return AnnotatedElementUtils.findMergedAnnotation(method, Locked.class);
+    return AopUtils.getMostSpecificMethod(
+        call.getMethod(), bean == null ? null : AopUtils.getTargetClass(bean));
   }
 
   private String resolve(String text) {

@@ -1,6 +1,7 @@
 package io.leasehold.spring.boot;
 
 import java.io.Serial;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -8,6 +9,7 @@ import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Applies a {@link LockedInterceptor} to beans with {@link Locked} methods: outside their
@@ -23,9 +25,11 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
   private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 1;
 
   private final transient ConfigurableListableBeanFactory beans;
+  private final transient LockedInterceptor interceptor;
 
   LockedPostProcessor(LockedInterceptor interceptor, ConfigurableListableBeanFactory beans) {
     this.beans = beans;
+    this.interceptor = interceptor;
     setBeforeExistingAdvisors(true);
     setProxyTargetClass(true);
     setOrder(ORDER);
@@ -38,6 +42,8 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
     if (bean instanceof ExecutorConfigurationSupport || isEligible(AopUtils.getTargetClass(bean))) {
+      Stream.of(ReflectionUtils.getUniqueDeclaredMethods(AopUtils.getTargetClass(bean)))
+          .forEach(interceptor::check);
       for (String locks : beans.getBeanNamesForType(LeaseLocks.class, false, false)) {
         beans.registerDependentBean(locks, beanName);
       }

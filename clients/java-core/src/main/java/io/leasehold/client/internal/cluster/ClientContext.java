@@ -314,6 +314,14 @@ public final class ClientContext implements AutoCloseable {
     return name;
   }
 
+  public Namespace namespace() {
+    return namespace;
+  }
+
+  public TimeOfDay wallClock() {
+    return wallClock;
+  }
+
   public LockSpec lockSpec(WaitQueue queue, long number) {
     return LockSpec.of(name, wallClock, queue, number);
   }

@@ -57,7 +57,8 @@ public final class HolderHeaders {
     return new HolderHeaders(name, labels);
   }
 
-  private static String host(Map<String, String> environment) {
+  /** Returns the name of this machine; empty if it is unknown. */
+  public static String host(Map<String, String> environment) {
     String host =
         environment.getOrDefault("HOSTNAME", environment.getOrDefault("COMPUTERNAME", ""));
     if (!host.isBlank()) {

@@ -26,7 +26,7 @@ public final class KeepAliveState extends AtomicLong {
   private volatile boolean isConfirmed;
   private volatile @Nullable LossReason reason;
 
-  long ttlNanos;
+  volatile long ttlNanos;
   long sentNanos;
   long nextSendNanos;
 

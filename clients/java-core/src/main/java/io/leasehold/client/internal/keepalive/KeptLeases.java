@@ -102,6 +102,11 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
     return ((Subscription) lease).kept().areRenewalsStopped();
   }
 
+  /** Returns the TTL that the cluster has last confirmed. */
+  public Duration ttl(KeptLease lease) {
+    return Duration.ofNanos(((Subscription) lease).kept().ttlNanos);
+  }
+
   /** Removes a subscription; false if it was already removed. */
   synchronized boolean unsubscribe(Subscription subscription) {
     KeepAliveState kept = subscription.kept();

@@ -142,6 +142,20 @@ public final class HeldKey {
     return entry.key;
   }
 
+  /**
+   * Returns the name of the lock, without the namespace.
+   *
+   * @throws IllegalArgumentException if others may hold it at the same time
+   */
+  public Bytes exclusiveName() {
+    Mode mode = lock.queue().mode();
+    if (mode == Mode.READ || mode == Mode.PERMIT) {
+      throw new IllegalArgumentException(
+          "this needs an exclusive lock, but other holders share " + lock.queue().name());
+    }
+    return lock.queue().name();
+  }
+
   public long fencingToken() {
     return token;
   }

@@ -1,0 +1,104 @@
+package io.leasehold.services;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import io.leasehold.spring.boot.LeaseholdAutoConfiguration;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.function.BiFunction;
+import io.leasehold.spring.boot.LockedAutoConfiguration;
+import io.leasehold.testkit.LeaseholdCluster;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Test;
+import io.leasehold.spring.boot.Locked;
+import org.junit.jupiter.params.provider.EnumSource;
+import io.leasehold.harness.SqlServer;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.scheduling.annotation.Scheduled;
+import com.zaxxer.hikari.HikariDataSource;
+/** Tests the attributes {@code fenced} and {@code once} of {@link Locked}. */
+@Timeout(120)
+final class ProtectedWorkIT {
+  @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
+
+  private final ApplicationContextRunner application = new ApplicationContextRunner()
+      .withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, LeaseholdAutoConfiguration.class, LockedAutoConfiguration.class))
+      .withPropertyValues("leasehold.endpoints=" + cluster.connectString())
+      .withBean(Work.class);
+
+  /** Runs what it is given. */
+  public static class Work {
+    @Locked(value = "books", fenced = true)
+    public void fenced(Runnable work) { work.run(); }
+
+    @Scheduled(cron = "0 0 0 29 2 *", zone = "UTC")
+    @Locked(value = "leap", once = true)
+    public void once(Runnable work) { work.run(); }
+  }
+
+  /** Fires at other times on each instance. */
+  public static class Drifting {
+    @Scheduled(fixedRate = 1000)
+    @Locked(value = "drifting", once = true)
+    public void run() {}
+  }
+
+  @Test
+  void aSecondInstanceSkipsTheRunAndOtherSchedulesAreRefused() {
+    AtomicInteger runs = new AtomicInteger();
+    application.run(context -> context.getBean(Work.class).once(runs::incrementAndGet));
+    application.run(context -> context.getBean(Work.class).once(runs::incrementAndGet));
+    assertThat(runs).hasValue(1);
+    application.withBean(Drifting.class).run(context -> assertThat(context).getFailure().hasStackTraceContaining("@Scheduled(cron"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachTransactionIsFencedAndAFailedFenceLeavesNothingBehind(SqlServer.Kind kind) throws Exception {
+    try (SqlServer server = SqlServer.start(kind); HikariDataSource pool = new HikariDataSource()) {
+      pool.setJdbcUrl("jdbc:" + server.url());
+      JdbcTemplate database = new JdbcTemplate(pool);
+      JdbcTransactionManager manager = new JdbcTransactionManager(pool);
+      BiFunction<String, Runnable, Runnable> in = (propagation, work) -> {
+        TransactionTemplate template = new TransactionTemplate(manager);
+        template.setReadOnly(propagation.equals("read-only"));
+        template.setPropagationBehaviorName("PROPAGATION_" + (template.isReadOnly() ? "REQUIRED" : propagation));
+        return () -> template.executeWithoutResult(status -> work.run());
+      };
+      List<Integer> uses = new ArrayList<>();
+      Runnable read = () -> uses.addAll(database.queryForList("SELECT uses FROM leasehold_fence", Integer.class));
+      application.withBean(JdbcTransactionManager.class, () -> manager).run(context -> {
+        Work work = context.getBean(Work.class);
+        work.fenced(in.apply("read-only", read));
+        work.fenced(in.apply("REQUIRED", in.apply("NESTED", in.apply("REQUIRED", read))));
+        in.apply("REQUIRED", read).run();
+        assertThatThrownBy(in.apply("REQUIRED", () -> work.fenced(read))::run).hasMessageContaining("within a transaction");
+        assertThatThrownBy(() -> work.fenced(in.apply("REQUIRED", in.apply("REQUIRES_NEW", read)))).hasMessageContaining("REQUIRES_NEW");
+
+        database.update("UPDATE leasehold_fence SET token = token + 1000000");
+        Runnable plain = in.apply("REQUIRED", read);
+        Runnable afterARead = in.apply("SUPPORTS", () -> { database.execute("SELECT 1"); plain.run(); });
+        for (Runnable refused : List.of(plain, afterARead, in.apply("read-only", read))) {
+          assertThatThrownBy(() -> work.fenced(refused)).hasMessageContaining("set up anew");
+        }
+      });
+      assertThat(uses).containsExactly(1, 2, 2);
+      assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+      assertThat(TransactionSynchronizationManager.isSynchronizationActive()).isFalse();
+      assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+      if (kind == SqlServer.Kind.MARIADB) {
+        assertThat(database.queryForObject("SELECT @@idle_write_transaction_timeout", Integer.class)).isZero();
+      }
+    }
+  }
+}

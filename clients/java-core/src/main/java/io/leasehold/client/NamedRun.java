@@ -1,0 +1,152 @@
+package io.leasehold.client;
+
+import io.leasehold.client.Operation.Put;
+import io.leasehold.client.Operation.Read;
+import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.grpc.HolderHeaders;
+import io.leasehold.client.internal.lock.HeldKey;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Checks and records one run of a job under its lock, so that other hosts skip it. {@link
+ * Hold#runOnce} does both around some work. The cluster keeps the last 64 runs of a lock. One
+ * thread.
+ */
+public final class NamedRun {
+  private static final int RUNS_MAX = 64;
+  private static final Pattern NAME = Pattern.compile("\\P{Cntrl}{1,200}");
+
+  private final HeldKey held;
+  private final Bytes key;
+  private final String name;
+  private final Optional<RecordedRun> earlier;
+
+  NamedRun(HeldKey held, String name) {
+    this.held = held;
+    this.key = held.exclusiveName().plus(Bytes.of(".once/runs"));
+    this.name = checkName(name);
+    // Writing the record unchanged proves that the run can be recorded.
+    this.earlier = addUnlessRecorded(List.of());
+  }
+
+  /**
+   * Returns the name of the run for the minute, hour or day of a time. A day is the local date.
+   * Take the time before you wait for the lock.
+   */
+  public static String nameOf(ChronoUnit period, ZonedDateTime time) {
+    return switch (period) {
+      case MINUTES, HOURS ->
+          time.withZoneSameInstant(ZoneOffset.UTC).truncatedTo(period).toString();
+      case DAYS -> time.toLocalDate().toString();
+      default ->
+          throw new IllegalArgumentException(
+              "the period must be a minute, an hour or a day: " + period);
+    };
+  }
+
+  /**
+   * Returns the name of a run.
+   *
+   * @throws IllegalArgumentException if it is none
+   */
+  public static String checkName(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "the name of a run needs 1 to 200 characters, and no control character");
+    }
+    return name;
+  }
+
+  /** Returns the record of this run if it was done already. Skip the work then. */
+  public Optional<RecordedRun> earlier() {
+    return earlier;
+  }
+
+  /**
+   * Records that the work has succeeded. Waits through an outage for as long as the lock is held.
+   *
+   * @throws LeaseLostException if the lock was lost first; another host may run the work again
+   */
+  public void record() {
+    ClientContext core = held.core();
+    String runner =
+        core.name().isEmpty() ? "process " + ProcessHandle.current().pid() : core.name();
+    String host = HolderHeaders.host(System.getenv());
+    String by = (host.isEmpty() ? runner : runner + " on " + host).replaceAll("\\p{Cntrl}", " ");
+    RecordedRun own =
+        new RecordedRun(name, core.wallClock().now().truncatedTo(ChronoUnit.SECONDS), by);
+    if (earlier.isEmpty()
+        && !addUnlessRecorded(List.of(name + "\t" + own.time() + "\t" + by))
+            .orElse(own)
+            .equals(own)) {
+      throw lost();
+    }
+  }
+
+  private Optional<RecordedRun> addUnlessRecorded(List<String> lines) {
+    KeyValue keys = held.core().keys();
+    for (boolean isLost = false; ; ) {
+      try {
+        Optional<KeyEntry> stored = keys.get(key);
+        List<String> runs = stored.stream().flatMap(entry -> entry.value().text().lines()).toList();
+        Optional<RecordedRun> found =
+            runs.stream().map(this::parse).filter(run -> run.name().equals(name)).findFirst();
+        if (found.isPresent()) {
+          return found;
+        } else if (isLost) {
+          throw lost();
+        }
+        String value =
+            Stream.concat(lines.stream(), runs.stream())
+                .limit(RUNS_MAX)
+                .collect(Collectors.joining("\n"));
+        // With the second condition, an attempt that arrives late undoes no later one.
+        TxnResult result =
+            keys.commit(
+                Txn.when(
+                        Condition.createdAt(held.key(), held.fencingToken()),
+                        Condition.modifiedAt(key, stored.map(KeyEntry::modRevision).orElse(0L)))
+                    .then(new Put(key, Bytes.of(value), 0))
+                    .otherwise(Read.of(KeyRange.of(held.key())))
+                    .repeatable());
+        if (result.succeeded()) {
+          return Optional.empty();
+        }
+        isLost =
+            result.found(0).entries().stream()
+                .noneMatch(own -> own.createRevision() == held.fencingToken());
+      } catch (RefusedException e) {
+        throw new RefusedException(
+            e.code(), "cannot keep the record " + key + ": " + e.getMessage(), e);
+      } catch (UnavailableException | OutcomeUnknownException e) {
+        if (!held.isHeld()) {
+          throw held.notSafe("the run may not be on record");
+        }
+      }
+    }
+  }
+
+  private RecordedRun parse(String line) {
+    String[] fields = line.split("\t", -1);
+    try {
+      return new RecordedRun(fields[0], Instant.parse(fields[1]), fields[2]);
+    } catch (IndexOutOfBoundsException | DateTimeParseException e) {
+      throw new RefusedException("FAILED_PRECONDITION", "its value is no list of runs", e);
+    }
+  }
+
+  private LeaseLostException lost() {
+    return new LeaseLostException(
+        "the lock was lost, so run " + name + " is not recorded: " + held.key(),
+        LossReason.REVOKED);
+  }
+}

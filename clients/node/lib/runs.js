@@ -1,0 +1,86 @@
+// Checks and records the runs of a job under its lock; docs/use/locks.md has the format.
+"use strict";
+const { decode, encode, expectUnavailable } = require("./cluster.js");
+const { LockLost, Refused } = require("./errors.js");
+const { os } = require("./node.js");
+
+const RUNS_MAX = 64;
+
+/** @type {typeof import("../index.js").runName} */
+function runName(period) {
+  const now = new Date();
+  if (period === "minute") return `${now.toISOString().slice(0, 16)}Z`;
+  if (period === "hour") return `${now.toISOString().slice(0, 13)}:00Z`;
+  if (period === "day") return new Date(+now - now.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
+  throw new RangeError(`the period must be minute, hour or day: ${period}`);
+}
+
+/** @param {string} line */
+function parse(line) {
+  const [name = "", time = "", by] = line.split("\t");
+  if (by === undefined || Number.isNaN(Date.parse(time))) throw new Refused("its value is no list of runs");
+  return { name, time: new Date(time), by };
+}
+
+class NamedRun {
+  #cluster;
+  #entry;
+  #name;
+  #key;
+
+  /**
+   * @param {import("./cluster.js").Cluster} cluster
+   * @param {import("./queue.js").Entry} entry
+   * @param {string} name
+   */
+  constructor(cluster, entry, name) {
+    if (typeof name !== "string" || !/^\P{Cc}{1,200}$/u.test(name)) {
+      throw new TypeError("the name of a run needs 1 to 200 characters, and no control character");
+    }
+    this.#cluster = cluster;
+    this.#entry = entry;
+    this.#name = name;
+    this.#key = `${entry.exclusiveName()}.once/runs`;
+  }
+
+  /** Returns the run if it is on record. Otherwise proves that it can be recorded, by a write without a change. */
+  async earlier() {
+    const found = await this.#addUnlessRecorded([]);
+    return found ? parse(found) : null;
+  }
+
+  async record() {
+    const by = `${this.#cluster.settings.name || `process ${process.pid}`} on ${os.hostname()}`;
+    const line = `${this.#name}\t${new Date().toISOString().slice(0, 19)}Z\t${by.replace(/\p{Cc}/gu, " ")}`;
+    if (((await this.#addUnlessRecorded([line])) ?? line) !== line) throw this.#lost();
+  }
+
+  /** @param {string[]} lines */
+  async #addUnlessRecorded(lines) {
+    const key = encode(this.#key);
+    for (let isHeld = true; ;) {
+      try {
+        const stored = (await this.#cluster.call("/v3/kv/range", { key })).kvs?.[0];
+        const runs = decode(stored?.value).split("\n").filter(Boolean);
+        const found = runs.find((line) => parse(line).name === this.#name);
+        if (found) return found;
+        if (!isHeld) throw this.#lost();
+        // With this, an attempt that arrives late undoes no later one.
+        const unchanged = { key, target: "MOD", mod_revision: stored?.mod_revision ?? "0" };
+        const value = encode([...lines, ...runs].slice(0, RUNS_MAX).join("\n"));
+        if (await this.#entry.ifHeld([unchanged], [{ request_put: { key, value } }])) return null;
+        isHeld = await this.#entry.ifHeld([], []);
+      } catch (error) {
+        if (error instanceof Refused) throw new Refused(`cannot keep the record ${this.#key}: ${error.message}`);
+        expectUnavailable(error);
+        if (this.#entry.lease.state() === "lost") throw this.#lost();
+      }
+    }
+  }
+
+  #lost() {
+    return new LockLost(`lock ${this.#entry.exclusiveName()} is lost, so run ${this.#name} may not be on record`);
+  }
+}
+
+module.exports = { NamedRun, runName };

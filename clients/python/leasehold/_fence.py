@@ -1,0 +1,129 @@
+"""Raises a lock's token in the table leasehold_fence, through any DB-API driver for PostgreSQL or MariaDB.
+
+Drivers differ in their placeholders, so the statements contain their values: numbers and hexadecimal digits.
+"""
+
+from collections.abc import Callable, Mapping
+from contextlib import closing
+from inspect import iscoroutinefunction
+from typing import Any, Protocol
+
+from ._errors import LockLost, Refused, StaleSnapshot
+from ._members import log
+
+_NAME_BYTES_MAX = 1024
+# Below the limits of both databases.
+_IDLE_SECONDS_MAX = 24 * 24 * 3600
+_AUTO_COMMIT = "the fence needs a transaction, but the connection is in auto-commit mode"
+
+
+class Connection(Protocol):
+    def cursor(self) -> Any: ...
+
+
+class Fence:
+    """Is a raised fence. Close it after the commit or rollback, before the connection returns to its pool."""
+
+    def __init__(self, connection: Connection, lock: bytes, token: int, idle: int, is_held: Callable[[], bool]) -> None:
+        self._connection = connection
+        self._token = token
+        self._idle = min(idle, _IDLE_SECONDS_MAX)
+        # The session's own idle timeout on MariaDB, while it is replaced.
+        self._former_idle = ""
+        if not hasattr(connection, "cursor") or iscoroutinefunction(
+            getattr(connection, "commit", None) or getattr(connection, "close", None)
+        ):
+            raise TypeError(f"the fence needs one blocking DB-API connection, and no pool: {type(connection).__name__}")
+        if len(lock) > _NAME_BYTES_MAX:
+            raise ValueError(f"the fence needs a name of at most {_NAME_BYTES_MAX} bytes")
+        product = self._execute("SELECT version()")
+        if product.startswith("PostgreSQL"):
+            stored = self._raise_on_postgres(name := f"decode('{lock.hex()}', 'hex')")
+        elif "MariaDB" in product:
+            stored = self._raise_on_mariadb(name := f"x'{lock.hex()}'")
+        else:
+            raise ValueError(f"the fence needs PostgreSQL or MariaDB, not {product}")
+        if stored == token:
+            return
+        found = f"the database has token {stored} for lock {lock.decode()}, and this hold has {token}"
+        if is_held():
+            raise Refused(
+                f"{found}, which the cluster confirms. So the cluster was set up anew, or two clusters share the "
+                f"table. Once no holder of the other one runs: DELETE FROM leasehold_fence WHERE name = {name}"
+            )
+        raise LockLost(f"the lock is lost: {found}")
+
+    def _raise_on_postgres(self, name: str) -> int:
+        """Return the stored token. Each call writes the row, so that PostgreSQL refuses an older snapshot."""
+        transaction = self._execute(
+            f"SELECT txid_current(), set_config('idle_in_transaction_session_timeout', '{self._idle}s', true)"
+        )
+        stored = self._execute(
+            f"INSERT INTO leasehold_fence AS f (name, token, uses) SELECT {name}, {self._token}, 1 "
+            f"WHERE txid_current() = {transaction} ON CONFLICT (name) "
+            "DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1 RETURNING token"
+        )
+        if not stored:
+            raise ValueError(_AUTO_COMMIT)
+        return int(stored)
+
+    def _raise_on_mariadb(self, name: str) -> int:
+        """Return the stored token. MariaDB accepts writes from an older snapshot, which only a plain read shows."""
+        self._former_idle = self._execute(
+            "SELECT @@idle_write_transaction_timeout FROM DUAL WHERE @@in_transaction OR NOT @@autocommit"
+        )
+        if not self._former_idle:
+            raise ValueError(_AUTO_COMMIT)
+        is_raised = False
+        try:
+            self._execute(f"SET idle_write_transaction_timeout = {self._idle}")
+            # Locks the row without changing it. A locking read of a missing row would lock other names too.
+            self._execute(
+                f"INSERT INTO leasehold_fence (name, token, uses) VALUES ({name}, 0, 0) "
+                "ON DUPLICATE KEY UPDATE uses = uses"
+            )
+            read = f"SELECT CONCAT(token, ' ', uses) AS fence FROM leasehold_fence WHERE name = {name}"
+            latest = self._execute(f"{read} FOR UPDATE")
+            if (stored := int(latest.split()[0])) > self._token:
+                return stored
+            if self._execute(read) != latest:
+                raise StaleSnapshot("the snapshot is older than the fence; repeat the transaction")
+            self._execute(f"UPDATE leasehold_fence SET token = {self._token}, uses = uses + 1 WHERE name = {name}")
+            is_raised = True
+            return self._token
+        finally:
+            if not is_raised:
+                # The row must not stay locked without the timeout.
+                self._execute_unless_ended("ROLLBACK")
+                self.close()
+
+    def _execute(self, sql: str) -> str:
+        """Return the first value of a statement's result; empty if it has none."""
+        with closing(self._connection.cursor()) as cursor:
+            cursor.execute(sql)
+            for row in cursor.fetchall() if cursor.description else []:
+                value = next(iter(row.values() if isinstance(row, Mapping) else row))
+                return value.decode() if isinstance(value, bytes | bytearray) else str(value)
+        return ""
+
+    def _execute_unless_ended(self, sql: str) -> None:
+        try:
+            self._execute(sql)
+        except Exception as e:
+            log.warning("%s failed, which is harmless only if the connection has ended: %r", sql, e)
+
+    def close(self) -> None:
+        """Restore the session's idle timeout on MariaDB."""
+        if self._former_idle:
+            self._execute_unless_ended(f"SET idle_write_transaction_timeout = {self._former_idle}")
+            self._former_idle = ""
+
+    def __enter__(self) -> "Fence":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def __del__(self) -> None:
+        if self._former_idle:
+            log.warning("a fence was not closed, so its idle timeout stays on a connection to MariaDB")

@@ -1,0 +1,97 @@
+"""Checks and records the runs of a job under its lock; docs/use/locks.md has the format."""
+
+import os
+import re
+import socket
+from dataclasses import dataclass
+from datetime import datetime, timezone
+from typing import Literal
+
+from ._cluster import Cluster, decode, encode
+from ._errors import LockLost, Refused, Unavailable
+from ._locks import Claim
+
+_RUNS_MAX = 64
+_CONTROL = re.compile(r"[\x00-\x1f\x7f]")
+_TIME = "%Y-%m-%dT%H:%M:%SZ"
+_PERIODS = {"minute": "%Y-%m-%dT%H:%MZ", "hour": "%Y-%m-%dT%H:00Z", "day": "%Y-%m-%d"}
+
+
+@dataclass(frozen=True)
+class RecordedRun:
+    """Describes a run that is on record: its name, when it was recorded, and its runner."""
+
+    name: str
+    time: datetime
+    by: str
+
+    def __str__(self) -> str:
+        return f"run {self.name} was done by {self.by} at {self.time:{_TIME}}"
+
+
+def run_name(period: Literal["minute", "hour", "day"]) -> str:
+    """Return the name of the current period's run. A day is the local date. Call it before you wait for the lock."""
+    if period not in _PERIODS:
+        raise ValueError(f"the period must be minute, hour or day: {period!r}")
+    return datetime.now(None if period == "day" else timezone.utc).strftime(_PERIODS[period])
+
+
+def _parse(line: str) -> RecordedRun:
+    try:
+        name, time, by, *_ = line.split("\t")
+        return RecordedRun(name, datetime.fromisoformat(time.replace("Z", "+00:00")), by)
+    except ValueError:
+        raise Refused("its value is no list of runs") from None
+
+
+class NamedRun:
+    def __init__(self, cluster: Cluster, claim: Claim, name: str) -> None:
+        if not 0 < len(name) <= 200 or _CONTROL.search(name):
+            raise ValueError("the name of a run needs 1 to 200 characters, and no control character")
+        self._cluster = cluster
+        self._claim = claim
+        self._name = name
+        self._key = claim.exclusive_name() + b".once/runs"
+
+    async def earlier(self) -> RecordedRun | None:
+        """Return the run if it is on record. Otherwise prove that it can be recorded, by a write without a change."""
+        return await self._add_unless_recorded([])
+
+    async def record(self) -> None:
+        claim = self._claim
+        if claim.risk.done() or not claim.is_safe or (claim.hand_over and claim.heeds_hand_over):
+            raise LockLost(f"run {self._name} was told to stop, and is not recorded: {claim.loss()}")
+        runner = self._cluster.settings.name or f"process {os.getpid()}"
+        by = _CONTROL.sub(" ", f"{runner} on {socket.gethostname()}")
+        line = f"{self._name}\t{datetime.now(timezone.utc):{_TIME}}\t{by}"
+        if await self._add_unless_recorded([line]) not in (None, _parse(line)):
+            raise self._lost()
+
+    async def _add_unless_recorded(self, lines: list[str]) -> RecordedRun | None:
+        while True:
+            try:
+                return await self._cluster.in_time(self._add(lines))
+            except Refused as e:
+                raise Refused(f"cannot keep the record {self._key.decode()}: {e}") from None
+            except Unavailable:
+                if self._claim.state == "lost":
+                    raise self._claim.loss() from None
+
+    async def _add(self, lines: list[str]) -> RecordedRun | None:
+        key, is_held = {"key": encode(self._key)}, True
+        while True:
+            stored = (await self._cluster.call("/v3/kv/range", key)).get("kvs", [{}])[0]
+            runs = [line for line in decode(stored.get("value", "")).split("\n") if line]
+            if found := next((run for run in map(_parse, runs) if run.name == self._name), None):
+                return found
+            if not is_held:
+                raise self._lost()
+            # With this, an attempt that arrives late undoes no later one.
+            unchanged = {**key, "target": "MOD", "mod_revision": stored.get("mod_revision", "0")}
+            put = {**key, "value": encode("\n".join((lines + runs)[:_RUNS_MAX]).encode())}
+            if await self._claim.if_held([unchanged], [{"request_put": put}]):
+                return None
+            is_held = await self._claim.if_held([], [])
+
+    def _lost(self) -> LockLost:
+        return LockLost(f"lock {self._claim.name} is lost, so run {self._name} is not recorded")
