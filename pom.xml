@@ -795,6 +795,11 @@
                     <onlyModified>true</onlyModified>
                     <!-- What signatures name is in neither jar under one name: gRPC is shaded. -->
                     <ignoreMissingClasses>true</ignoreMissingClasses>
+                    <!-- japicmp takes a new attribute of an annotation for an abstract method, despite its default. -->
+                    <excludes>
+                      <exclude>io.leasehold.spring.boot.Locked#fenced()</exclude>
+                      <exclude>io.leasehold.spring.boot.Locked#once()</exclude>
+                    </excludes>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                     <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
                   </parameter>

@@ -7,13 +7,17 @@ const NAME_BYTES_MAX = 1024;
 // Below the limits of both databases.
 const IDLE_SECONDS_MAX = 24 * 24 * 3600;
 const AUTO_COMMIT = "the fence needs a transaction, but the connection is in auto-commit mode";
+// The session keeps its own timeout in a variable, so that several fences can be closed in any order.
+const SAVE_IDLE = "SET @leasehold_idle = COALESCE(@leasehold_idle, @@idle_write_transaction_timeout)";
+const RESTORE_IDLE =
+  "SET idle_write_transaction_timeout = " +
+  "CAST(COALESCE(@leasehold_idle, @@idle_write_transaction_timeout) AS UNSIGNED), @leasehold_idle = NULL";
 
 class Fence {
   #connection;
   #token;
   #idle;
-  /** The session's own idle timeout on MariaDB, while it is replaced. */
-  #formerIdle = "";
+  #replacesIdle = false;
 
   /**
    * @param {import("../index.js").SqlConnection} connection
@@ -39,7 +43,7 @@ class Fence {
     const product = await this.#execute("SELECT version()");
     const isPostgres = product.startsWith("PostgreSQL");
     if (!isPostgres && !product.includes("MariaDB"))
-      throw new TypeError(`the fence needs PostgreSQL or MariaDB, not ${product}`);
+      throw new TypeError(`the fence needs PostgreSQL or MariaDB, and plain rows; version() gave ${product}`);
     const hex = Buffer.from(lock).toString("hex");
     const name = isPostgres ? `decode('${hex}', 'hex')` : `x'${hex}'`;
     const stored = await (isPostgres ? this.#raiseOnPostgres(name) : this.#raiseOnMariaDb(name));
@@ -58,7 +62,8 @@ class Fence {
    */
   async #raiseOnPostgres(name) {
     const transaction = await this.#execute(
-      `SELECT txid_current(), set_config('idle_in_transaction_session_timeout', '${this.#idle}s', true)`,
+      `SELECT txid_current(), set_config('idle_in_transaction_session_timeout', '${this.#idle}s', true),
+      set_config('tcp_user_timeout', '${this.#idle}s', true)`,
     );
     const stored = await this.#execute(`
       INSERT INTO leasehold_fence AS f (name, token, uses) SELECT ${name}, ${this.#token}, 1
@@ -73,13 +78,11 @@ class Fence {
    * @param {string} name
    */
   async #raiseOnMariaDb(name) {
-    this.#formerIdle = await this.#execute(
-      "SELECT @@idle_write_transaction_timeout FROM DUAL WHERE @@in_transaction OR NOT @@autocommit",
-    );
-    if (!this.#formerIdle) throw new TypeError(AUTO_COMMIT);
+    if ((await this.#execute("SELECT @@in_transaction OR NOT @@autocommit")) !== "1") throw new TypeError(AUTO_COMMIT);
+    this.#replacesIdle = true;
     let isRaised = false;
     try {
-      await this.#execute(`SET idle_write_transaction_timeout = ${this.#idle}`);
+      await this.#execute(`${SAVE_IDLE}, idle_write_transaction_timeout = ${this.#idle}`);
       // Locks the row without changing it. A locking read of a missing row would lock other names too.
       await this.#execute(
         `INSERT INTO leasehold_fence (name, token, uses) VALUES (${name}, 0, 0) ON DUPLICATE KEY UPDATE uses = uses`,
@@ -111,15 +114,18 @@ class Fence {
   }
 
   /** @param {string} sql */
-  async #executeUnlessEnded(sql) {
-    await this.#execute(sql).catch((error) =>
+  #executeUnlessEnded(sql) {
+    return this.#execute(sql).catch((error) =>
       warn(`${sql} failed, which is harmless only if the connection has ended: ${textOf(error)}`),
     );
   }
 
   close = async () => {
-    if (this.#formerIdle) await this.#executeUnlessEnded(`SET idle_write_transaction_timeout = ${this.#formerIdle}`);
-    this.#formerIdle = "";
+    if (!this.#replacesIdle) return;
+    this.#replacesIdle = false;
+    if ((await this.#executeUnlessEnded("SELECT @@in_transaction")) === "1")
+      warn("a fence was closed before its commit or rollback, so a paused holder can block its successor");
+    await this.#executeUnlessEnded(RESTORE_IDLE);
   };
 
   [Symbol.asyncDispose] = this.close;

@@ -1,5 +1,6 @@
 // Waits for a lock, and holds it.
 "use strict";
+const { types } = require("node:util");
 const { SILENCE_SECONDS } = require("./cluster.js");
 const { HandOver, isError, LockLost, NotAcquired, Refused } = require("./errors.js");
 const { Fence } = require("./fence.js");
@@ -18,6 +19,8 @@ class Hold {
   #hasThrown = false;
   /** Whether the work has looked for a request to hand over, and so may have ended early for it. */
   #heedsHandOver = false;
+  /** @type {Set<string>} */
+  #runs = new Set();
   #queues;
   #request;
   #entry;
@@ -167,14 +170,22 @@ class Hold {
   /** @type {Api["runOnce"]} */
   async runOnce(run, work) {
     const named = new NamedRun(this.#queues.cluster, this.#entry, run);
-    const earlier = await named.earlier();
-    if (earlier) return earlier;
-    this.signal.throwIfAborted();
-    await work(this);
-    this.signal.throwIfAborted();
-    if (this.#heedsHandOver) this.handOver.throwIfAborted();
-    await named.record();
-    return null;
+    if (this.#runs.has(run)) throw new TypeError(`run ${run} is already in progress on this hold`);
+    this.#runs.add(run);
+    try {
+      const earlier = await named.earlier();
+      if (earlier) return earlier;
+      this.require();
+      if (this.signal.aborted)
+        throw new LockLost(`lock ${this.name} was at risk, which tells its work to stop; take it again`);
+      if (types.isGeneratorObject(await work(this))) throw new TypeError("the work is a generator, and has not run");
+      this.signal.throwIfAborted();
+      if (this.#heedsHandOver) this.handOver.throwIfAborted();
+      await named.record();
+      return null;
+    } finally {
+      this.#runs.delete(run);
+    }
   }
 
   /** @param {string} reason */

@@ -60,6 +60,19 @@ withClient("a loop that blocks for less than a third of the TTL keeps its lock",
   });
 });
 
+withClient("no run starts beside itself, and a generator is not recorded", async (client, name) => {
+  const hold = await client.lock(name);
+  await assert.rejects(
+    hold.runOnce("a", () => hold.runOnce("a", assert.fail)),
+    /in progress/,
+  );
+  await assert.rejects(
+    hold.runOnce("a", async function* () {}),
+    /generator/,
+  );
+  assert.equal(await hold.runOnce("a", () => {}), null);
+});
+
 withClient("the fence refuses a pool", async (client, name) => {
   const hold = await client.lock(name);
   for (const pool of [new (await import("pg")).Pool(), (await import("mysql2/promise")).createPool({})]) {

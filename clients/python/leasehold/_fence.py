@@ -15,6 +15,12 @@ _NAME_BYTES_MAX = 1024
 # Below the limits of both databases.
 _IDLE_SECONDS_MAX = 24 * 24 * 3600
 _AUTO_COMMIT = "the fence needs a transaction, but the connection is in auto-commit mode"
+# The session keeps its own timeout in a variable, so that several fences can be closed in any order.
+_SAVE_IDLE = "SET @leasehold_idle = COALESCE(@leasehold_idle, @@idle_write_transaction_timeout)"
+_RESTORE_IDLE = (
+    "SET idle_write_transaction_timeout = "
+    "CAST(COALESCE(@leasehold_idle, @@idle_write_transaction_timeout) AS UNSIGNED), @leasehold_idle = NULL"
+)
 
 
 class Connection(Protocol):
@@ -28,8 +34,7 @@ class Fence:
         self._connection = connection
         self._token = token
         self._idle = min(idle, _IDLE_SECONDS_MAX)
-        # The session's own idle timeout on MariaDB, while it is replaced.
-        self._former_idle = ""
+        self._replaces_idle = False
         if not hasattr(connection, "cursor") or iscoroutinefunction(
             getattr(connection, "commit", None) or getattr(connection, "close", None)
         ):
@@ -42,7 +47,7 @@ class Fence:
         elif "MariaDB" in product:
             stored = self._raise_on_mariadb(name := f"x'{lock.hex()}'")
         else:
-            raise ValueError(f"the fence needs PostgreSQL or MariaDB, not {product}")
+            raise ValueError(f"the fence needs PostgreSQL or MariaDB, and plain rows; version() gave {product!r}")
         if stored == token:
             return
         found = f"the database has token {stored} for lock {lock.decode()}, and this hold has {token}"
@@ -56,7 +61,8 @@ class Fence:
     def _raise_on_postgres(self, name: str) -> int:
         """Return the stored token. Each call writes the row, so that PostgreSQL refuses an older snapshot."""
         transaction = self._execute(
-            f"SELECT txid_current(), set_config('idle_in_transaction_session_timeout', '{self._idle}s', true)"
+            f"SELECT txid_current(), set_config('idle_in_transaction_session_timeout', '{self._idle}s', true), "
+            f"set_config('tcp_user_timeout', '{self._idle}s', true)"
         )
         stored = self._execute(
             f"INSERT INTO leasehold_fence AS f (name, token, uses) SELECT {name}, {self._token}, 1 "
@@ -69,14 +75,12 @@ class Fence:
 
     def _raise_on_mariadb(self, name: str) -> int:
         """Return the stored token. MariaDB accepts writes from an older snapshot, which only a plain read shows."""
-        self._former_idle = self._execute(
-            "SELECT @@idle_write_transaction_timeout FROM DUAL WHERE @@in_transaction OR NOT @@autocommit"
-        )
-        if not self._former_idle:
+        if self._execute("SELECT @@in_transaction OR NOT @@autocommit") != "1":
             raise ValueError(_AUTO_COMMIT)
+        self._replaces_idle = True
         is_raised = False
         try:
-            self._execute(f"SET idle_write_transaction_timeout = {self._idle}")
+            self._execute(f"{_SAVE_IDLE}, idle_write_transaction_timeout = {self._idle}")
             # Locks the row without changing it. A locking read of a missing row would lock other names too.
             self._execute(
                 f"INSERT INTO leasehold_fence (name, token, uses) VALUES ({name}, 0, 0) "
@@ -106,17 +110,22 @@ class Fence:
                 return value.decode() if isinstance(value, bytes | bytearray) else str(value)
         return ""
 
-    def _execute_unless_ended(self, sql: str) -> None:
+    def _execute_unless_ended(self, sql: str) -> str:
         try:
-            self._execute(sql)
+            return self._execute(sql)
         except Exception as e:
             log.warning("%s failed, which is harmless only if the connection has ended: %r", sql, e)
+            return ""
 
     def close(self) -> None:
         """Restore the session's idle timeout on MariaDB."""
-        if self._former_idle:
-            self._execute_unless_ended(f"SET idle_write_transaction_timeout = {self._former_idle}")
-            self._former_idle = ""
+        if self._replaces_idle:
+            self._replaces_idle = False
+            if self._execute_unless_ended("SELECT @@in_transaction") == "1":
+                log.warning(
+                    "a fence was closed before its commit or rollback, so a paused holder can block its successor"
+                )
+            self._execute_unless_ended(_RESTORE_IDLE)
 
     def __enter__(self) -> "Fence":
         return self
@@ -125,5 +134,5 @@ class Fence:
         self.close()
 
     def __del__(self) -> None:
-        if self._former_idle:
+        if self._replaces_idle:
             log.warning("a fence was not closed, so its idle timeout stays on a connection to MariaDB")

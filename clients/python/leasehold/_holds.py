@@ -72,23 +72,23 @@ class BaseHold:
 
     def run_once(self, run: str, work: Callable[[], object]) -> RecordedRun | None:
         """Call work and record the run, or return the record of an earlier run of this name."""
-        named = NamedRun(self._core.cluster, self._claim, run)
-        if earlier := self._core.submit(named.earlier).get():
-            return earlier
-        self.require()
-        if inspect.isawaitable(result := work()) or inspect.isgenerator(result):
-            raise TypeError("the work has not run yet; for a coroutine, await run_once_async")
-        self._core.submit(named.record).get()
+        with NamedRun(self._core.cluster, self._claim, run) as named:
+            if earlier := self._core.submit(named.earlier).get():
+                return earlier
+            self.require()
+            if inspect.isawaitable(result := work()) or inspect.isgenerator(result) or inspect.isasyncgen(result):
+                raise TypeError("the work has not run yet; for a coroutine, await run_once_async")
+            self._core.submit(named.record).get()
         return None
 
     async def run_once_async(self, run: str, work: Callable[[], Awaitable[object]]) -> RecordedRun | None:
         """As run_once, for a coroutine function."""
-        named = NamedRun(self._core.cluster, self._claim, run)
-        if earlier := await self._core.submit(named.earlier):
-            return earlier
-        self.require()
-        await work()
-        await self._core.submit(named.record)
+        with NamedRun(self._core.cluster, self._claim, run) as named:
+            if earlier := await self._core.submit(named.earlier):
+                return earlier
+            self.require()
+            await work()
+            await self._core.submit(named.record)
         return None
 
     def _begin_work(self) -> None:

@@ -199,6 +199,7 @@ class Claim:
         self.heeds_hand_over = False
         # Completes when the work must first stop: see is_safe.
         self.risk: Result[None] = Result()
+        self.runs: dict[str, object] = {}
         # Completes when the holder is asked to hand over, or the lock is lost or released.
         self.notice: Result[None] = Result()
         holder = locks.cluster.settings.name

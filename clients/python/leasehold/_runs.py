@@ -53,9 +53,20 @@ class NamedRun:
         self._name = name
         self._key = claim.exclusive_name() + b".once/runs"
 
+    def __enter__(self) -> "NamedRun":
+        if self._claim.runs.setdefault(self._name, self) is not self:
+            raise RuntimeError(f"run {self._name} is already in progress on this hold")
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        del self._claim.runs[self._name]
+
     async def earlier(self) -> RecordedRun | None:
         """Return the run if it is on record. Otherwise prove that it can be recorded, by a write without a change."""
-        return await self._add_unless_recorded([])
+        earlier = await self._add_unless_recorded([])
+        if not earlier and self._claim.risk.done() and self._claim.is_safe:
+            raise LockLost(f"lock {self._claim.name} was at risk, which tells its work to stop; take it again")
+        return earlier
 
     async def record(self) -> None:
         claim = self._claim

@@ -130,7 +130,7 @@ class Result(Generic[T]):
         ended = threading.Lock()
         ended.acquire()
         hub = sys.modules["gevent"].get_hub() if _has_gevent() else None
-        wake = (lambda: hub.loop.run_callback_threadsafe(ended.release)) if hub else ended.release
+        wake = ended.release if hub is None else lambda: hub.loop.run_callback_threadsafe(ended.release)
         self._waiters.add(wake)
         try:
             self._wake()

@@ -51,6 +51,16 @@ class BlockingTest(unittest.TestCase):
             self.assertRaisesRegex(leasehold.LockLost, "at risk", hold.require)
         hold.release()
 
+    def test_no_run_starts_beside_itself_or_after_a_risk(self):
+        with self.client.lock(self.name, ttl=600) as hold:
+            self.assertRaisesRegex(
+                RuntimeError, "in progress", hold.run_once, "a", lambda: hold.run_once("a", self.fail)
+            )
+            with mock.patch.object(_leases.Lease, "renewed"), suspended(400):
+                self.client.try_lock(self.name + "-wakes-the-renewals", ttl=2).release()
+                self.assertTrue(hold._claim.risk.wait(30))
+            self.assertRaisesRegex(leasehold.LockLost, "take it again", hold.run_once, "a", self.fail)
+
     def test_a_forked_child_neither_holds_nor_releases(self):
         script = """if True:
             import os, sys, leasehold

@@ -151,3 +151,13 @@ def test_the_readmes_test_finds_the_fixture_of_the_wheel(start, run, leasehold_e
         re.search(r"```python\n(import pytest.*?)```", (PACKAGE / "README.md").read_text("utf-8"), re.S)[1]
     )
     assert start("-m", "pytest", env={"PYTHONPATH": "site", "LEASE_TEST_ENDPOINTS": leasehold_endpoints}).wait() == 0
+
+
+def test_connect_may_be_the_first_call_that_blocks_under_gevent(run):
+    script = """
+        from gevent import monkey
+        monkey.patch_all()
+        import leasehold
+        print(leasehold.connect(timeout=30).try_lock("first").state)
+    """
+    assert run(script) == "alive\n"

@@ -9,8 +9,10 @@ import io.leasehold.client.internal.protocol.LockSpec;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Hold implements AutoCloseable {
   private final HeldKey held;
+  private final Set<String> runsInProgress = ConcurrentHashMap.newKeySet();
   private final Release release;
   private final Kind kind;
   private final AtomicBoolean isGivenBack = new AtomicBoolean();
@@ -246,17 +249,24 @@ public final class Hold implements AutoCloseable {
    * @throws RefusedException before the work starts, if the record cannot be written
    */
   public Optional<RecordedRun> runOnce(String run, HeldWork<?> work) throws Exception {
-    NamedRun named = new NamedRun(held, run);
-    if (named.earlier().isEmpty()) {
-      Object unused = runWhileHeld(work);
-      if (held.handOvers().isHeeded() && isHandOverRequested()) {
-        throw new LeaseLostException(
-            "the holder was asked to hand over, so run " + run + " is not recorded",
-            LossReason.CLOSED);
-      }
-      named.record();
+    if (!runsInProgress.add(run)) {
+      throw new IllegalStateException("run " + run + " is already in progress on this hold");
     }
-    return named.earlier();
+    try {
+      NamedRun named = new NamedRun(held, run);
+      if (named.earlier().isEmpty()) {
+        Object unused = runWhileHeld(work);
+        if (held.handOvers().isHeeded() && isHandOverRequested()) {
+          throw new LeaseLostException(
+              "the holder was asked to hand over, so run " + run + " is not recorded",
+              LossReason.CLOSED);
+        }
+        named.record();
+      }
+      return named.earlier();
+    } finally {
+      runsInProgress.remove(run);
+    }
   }
 
   HeldKey held() {

@@ -9,7 +9,6 @@ import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.HexFormat;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +26,21 @@ public final class SqlFence implements AutoCloseable {
   /** Below the limits of both databases. */
   private static final long IDLE_SECONDS_MAX = Duration.ofDays(24).toSeconds();
 
+  /**
+   * The session keeps its own timeout in a variable, so that several fences can be closed in any
+   * order.
+   */
+  private static final String SAVE_IDLE =
+      "SET @leasehold_idle = COALESCE(@leasehold_idle, @@idle_write_transaction_timeout)";
+
+  private static final String RESTORE_IDLE =
+      "SET idle_write_transaction_timeout = "
+          + "CAST(COALESCE(@leasehold_idle, @@idle_write_transaction_timeout) AS UNSIGNED), @leasehold_idle = NULL";
+
   private final Connection connection;
   private final long token;
 
-  /** The session's own idle timeout on MariaDB, while it is replaced. */
-  private @Nullable String formerIdle;
+  private boolean replacesIdle;
 
   private SqlFence(Connection connection, long token) {
     this.connection = connection;
@@ -117,7 +126,9 @@ public final class SqlFence implements AutoCloseable {
    * snapshot.
    */
   private long raiseOnPostgres(String name, long idle) throws SQLException {
-    execute("SET LOCAL idle_in_transaction_session_timeout = '" + idle + "s'");
+    execute(
+        "SELECT set_config('idle_in_transaction_session_timeout', '%1$ss', true), set_config('tcp_user_timeout', '%1$ss', true)"
+            .formatted(idle));
     return Long.parseLong(
         execute(
             """
@@ -132,10 +143,10 @@ public final class SqlFence implements AutoCloseable {
    * read shows.
    */
   private long raiseOnMariaDb(String name, long idle) throws SQLException {
-    formerIdle = execute("SELECT @@idle_write_transaction_timeout");
+    replacesIdle = true;
     boolean isRaised = false;
     try {
-      execute("SET idle_write_transaction_timeout = " + idle);
+      execute(SAVE_IDLE + ", idle_write_transaction_timeout = " + idle);
       // Locks the row without changing it. A locking read of a missing row would lock other names
       // too.
       execute(
@@ -172,12 +183,13 @@ public final class SqlFence implements AutoCloseable {
     }
   }
 
-  private void executeUnlessEnded(String sql) {
+  private String executeUnlessEnded(String sql) {
     try {
-      execute(sql);
+      return execute(sql);
     } catch (SQLException e) {
       LOG.warn(
           "{} failed, which is harmless only if the connection has ended: {}", sql, e.toString());
+      return "";
     }
   }
 
@@ -187,9 +199,13 @@ public final class SqlFence implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (formerIdle != null) {
-      executeUnlessEnded("SET idle_write_transaction_timeout = " + formerIdle);
-      formerIdle = null;
+    if (replacesIdle) {
+      replacesIdle = false;
+      if (executeUnlessEnded("SELECT @@in_transaction").equals("1")) {
+        LOG.warn(
+            "a fence was closed before its commit or rollback, so a paused holder can block its successor");
+      }
+      executeUnlessEnded(RESTORE_IDLE);
     }
   }
 }

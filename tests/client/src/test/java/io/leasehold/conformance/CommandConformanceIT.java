@@ -150,6 +150,23 @@ final class CommandConformanceIT {
   }
 
   @Test
+  void commandThatIsKilledHasNotEndedByItself() throws IOException {
+    start(
+            "dash",
+            home,
+            cluster.endpoints(),
+            LEASECTL,
+            "lock",
+            "killed",
+            "--",
+            "sh",
+            "-c",
+            "sleep 600 & echo $! >left; kill $$")
+        .finish();
+    assertThat(isAlive(Files.readString(home.resolve("left")).strip())).isFalse();
+  }
+
+  @Test
   void whatACommandLeavesBehindLivesOnWithAWarning() throws IOException {
     String output =
         start(

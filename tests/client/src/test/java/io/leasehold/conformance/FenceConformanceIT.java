@@ -91,9 +91,10 @@ final class FenceConformanceIT {
     try (Hold hold = rival.tryHold("team's/" + lock, Adapter.SOON, TTL).orElseThrow();
         Connection connection = database.connect()) {
       connection.setAutoCommit(false);
-      SqlFence.raise(hold, connection).close();
+      SqlFence fence = SqlFence.raise(hold, connection);
       SqlServer.execute(connection, "INSERT INTO work VALUES ('" + lock + "')");
       connection.commit();
+      fence.close();
     }
   }
 
@@ -130,13 +131,20 @@ final class FenceConformanceIT {
         client.run("fence " + lock);
         assertThat(client.ask("sql SELECT count(*) FROM work WHERE name = '" + lock + "'"))
             .isEqualTo("" + round);
-        client.run("sql COMMIT", "sql BEGIN", "fence " + lock, "sql COMMIT", "release " + lock);
+        // Only the second of these two fences is closed.
+        client.run(
+            "sql COMMIT",
+            "sql BEGIN",
+            "fence " + lock,
+            "fence " + lock,
+            "sql COMMIT",
+            "release " + lock);
         assertNoIdleTimeout(client);
       }
       assertThat(
               database.execute(
                   "SELECT uses FROM leasehold_fence WHERE name = 'team''s/" + lock + "'"))
-          .isEqualTo("6");
+          .isEqualTo("8");
     }
   }
 

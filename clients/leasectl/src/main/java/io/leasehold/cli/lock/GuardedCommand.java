@@ -34,6 +34,9 @@ public final class GuardedCommand {
   /** The guard rounds both the delay and its clock down to hundredths of a second. */
   private static final Duration GUARD_EARLY_MAX = Duration.ofMillis(20);
 
+  /** HUP, INT, KILL and TERM, which a terminal or an operator may send to the command alone. */
+  private static final Set<Integer> CODES_OF_STOP_SIGNALS = Set.of(129, 130, 137, 143);
+
   private static final Duration CHECK_MOST = Duration.ofMillis(250);
   private static final int CHECKS_PER_TTL = 40;
 
@@ -107,8 +110,8 @@ public final class GuardedCommand {
     wasEnded |= clocks.nanoTime() + GUARD_EARLY_MAX.toNanos() - termNanos >= 0;
     int code = guard.exit().join();
     String left = guard.processes();
-    // The terminal's INT may end the command before it reaches this process.
-    boolean wasStopped = wasEnded || wasSignalled() || code == Signal.INT.exitCode();
+
+    boolean wasStopped = wasEnded || wasSignalled() || CODES_OF_STOP_SIGNALS.contains(code);
     if (!left.isEmpty() && wasStopped) {
       awaitRest();
     } else if (!left.isEmpty()) {

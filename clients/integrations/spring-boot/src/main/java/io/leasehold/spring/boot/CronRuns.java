@@ -69,7 +69,11 @@ final class CronRuns {
         .flatMap(cron -> latest(cron.expression(), now.atZone(cron.zone())).stream())
         .map(time -> time.withZoneSameInstant(ZoneOffset.UTC))
         .max(Comparator.naturalOrder())
-        .orElseThrow(this::refusal)
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "@Locked(once = true) cannot name the run, since the schedule is disabled or has never fired: "
+                        + method))
         .toString();
   }
 
