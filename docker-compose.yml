@@ -1,6 +1,7 @@
 # Three members on this machine: docker compose up --build -d
 # With dashboards: docker compose --profile monitoring up --build -d
 # A second cluster that requires a client certificate and a user: docker compose up --build -d secured
+# Stop all of these: docker compose --profile tls --profile monitoring down
 #
 # The client ports 2379, 22379 and 32379 are published on loopback only, because the members accept any client. Set
 # LEASEHOLD_BIND to publish them on another address. See docs/run/operations.md.
@@ -12,7 +13,7 @@ services:
   n1:
     extends:
       file: deploy/member.yml
-      service: member
+      service: building-member
     environment:
       <<: *cluster
       LEASEHOLD_NAME: n1

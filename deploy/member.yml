@@ -2,15 +2,10 @@
 services:
   member:
     image: ${LEASEHOLD_IMAGE:-leasehold:local}
-    build:
-      context: ..
-      dockerfile: deploy/Dockerfile
-      args:
-        BUILD_IMAGE: ${LEASEHOLD_BUILD_IMAGE:-eclipse-temurin:25-jdk}
-        RUNTIME_IMAGE: ${LEASEHOLD_RUNTIME_IMAGE:-eclipse-temurin:25-jre}
-        MAVEN_ARGS: ${LEASEHOLD_MAVEN_ARGS:-}
     environment:
       LEASEHOLD_INITIAL_CLUSTER_TOKEN: compose
+      # A published port does not arrive on the container's loopback.
+      LEASEHOLD_OPEN_CONSOLE: "true"
       # Set to true for one start of a member that has lost its volume; see docs/run/operations.md.
       LEASEHOLD_REPLACE_MEMBER: ${LEASEHOLD_REPLACE_MEMBER:-false}
     restart: unless-stopped
@@ -24,3 +19,15 @@ services:
       - ALL
     security_opt:
       - no-new-privileges:true
+  # One service of a cluster builds the image. Compose labels it with that service's name, so several would race for its
+  # tag, and each change of the winner would restart all members.
+  building-member:
+    extends:
+      service: member
+    build:
+      context: ..
+      dockerfile: deploy/Dockerfile
+      args:
+        BUILD_IMAGE: ${LEASEHOLD_BUILD_IMAGE:-eclipse-temurin:25-jdk}
+        RUNTIME_IMAGE: ${LEASEHOLD_RUNTIME_IMAGE:-eclipse-temurin:25-jre}
+        MAVEN_ARGS: ${LEASEHOLD_MAVEN_ARGS:-}

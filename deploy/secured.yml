@@ -5,7 +5,8 @@ services:
   certificates:
     extends:
       file: member.yml
-      service: member
+      service: building-member
+    image: ${LEASEHOLD_IMAGE:-leasehold:secured}
     restart: "no"
     entrypoint:
       - sh
@@ -21,6 +22,7 @@ services:
     extends:
       file: member.yml
       service: member
+    image: ${LEASEHOLD_IMAGE:-leasehold:secured}
     environment:
       LEASEHOLD_INITIAL_CLUSTER: s1=https://s1:2380,s2=https://s2:2380,s3=https://s3:2380
       LEASEHOLD_INITIAL_CLUSTER_TOKEN: secured
@@ -53,6 +55,7 @@ services:
     extends:
       file: member.yml
       service: member
+    image: ${LEASEHOLD_IMAGE:-leasehold:secured}
     restart: "no"
     environment:
       LEASECTL_ENDPOINTS: https://s1:2379,https://s2:2379,https://s3:2379

@@ -17,6 +17,8 @@ x-member: &member
 x-cluster: &cluster
   LEASEHOLD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380
   LEASEHOLD_INITIAL_CLUSTER_TOKEN: compose
+  # A published port does not arrive on the container's loopback.
+  LEASEHOLD_OPEN_CONSOLE: "true"
 
 services:
   n1:

@@ -11,6 +11,7 @@ if [ -f "$root/jvm-options" ]; then
   JDK_TOOLS=java
   [ ! -d "$root/runtime" ] || { JDK_ONLY=${JDK_ONLY:-$root/runtime} && JAVA_HOME=$JDK_ONLY; }
   user_cache=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/leasehold
+  standard_data=${HOME:-$root}/.leasehold
   server_home=$root
   server_jars="$root/lib/*:$root/app/*"
   launcher_classes=$(echo "$root"/launcher/*.jar)
@@ -22,6 +23,7 @@ if [ -f "$root/jvm-options" ]; then
   cli_start_of_user=$user_cache/leasectl
 else
   is_installed=
+  standard_data=$root/.leasehold
   server_home=$root/lease-server/target/dist
   server_jars="$server_home/lib/*"
   launcher_classes=$root/clients/launcher/target/classes

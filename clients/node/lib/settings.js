@@ -6,6 +6,8 @@ const { fs, tls } = require("./node.js");
 /** @typedef {{host: string, port: number, text: string}} Endpoint */
 
 const ENDPOINT = /^(?:(https?):\/\/)?(\[([0-9a-f:.]+)\]|[\w.-]+)(?::([0-9]{1,5}))?\/?$/i;
+// Brackets around a whole list, as JSON and templates print them, unless the first opens an IPv6 address.
+const ARRAY = /^\[(?![0-9a-f:.]*:[0-9a-f.]*:[0-9a-f.]*\])(.*)\]$/is;
 const TEXTS = /** @type {const} */ (["name", "namespace", "user", "password", "cacert", "cert", "key"]);
 
 /**
@@ -49,7 +51,8 @@ class Settings {
     this.timeout = options.timeout ?? 10;
     if (!(this.timeout > 0)) throw new RangeError(`timeout must be more than 0 seconds: ${this.timeout}`);
     this.#files = { ca: text("cacert").trim(), cert: text("cert").trim(), key: text("key").trim() };
-    const words = String(endpoints ?? process.env["LEASE_CLIENT_ENDPOINTS"] ?? "").match(/[^\s,"']+/g) ?? [];
+    const list = String(endpoints ?? process.env["LEASE_CLIENT_ENDPOINTS"] ?? "").trim();
+    const words = list.replace(ARRAY, "$1").match(/[^\s,;"']+/g) ?? [];
     const schemes = words.map((word) => this.#addEndpoint(word));
     if (!words.length) throw new TypeError("no endpoints: pass them to connect, or set LEASE_CLIENT_ENDPOINTS");
     this.#hasTls = schemes.includes("https") || Object.values(this.#files).some(Boolean);

@@ -9,6 +9,8 @@ from datetime import timedelta
 from typing import NamedTuple, TypedDict, cast
 
 _ENDPOINT = re.compile(r"(?:(https?)://)?(?:\[([0-9a-f:.]+)\]|([\w.-]+))(?::([0-9]{1,5}))?/?", re.IGNORECASE)
+# Brackets around a whole list, as JSON and templates print them, unless the first opens an IPv6 address.
+_ARRAY = re.compile(r"\[(?![0-9a-f:.]*:[0-9a-f.]*:[0-9a-f.]*\])(.*)\]", re.IGNORECASE | re.DOTALL)
 
 Duration = float | timedelta
 
@@ -96,7 +98,8 @@ class Settings:
 def parse_endpoints(text: str) -> tuple[list[Endpoint], set[str]]:
     """Return the endpoints of a list, and their schemes."""
     endpoints, schemes = [], set()
-    for word in re.findall(r"""[^\s,"']+""", text):
+    array = _ARRAY.fullmatch(text.strip())
+    for word in re.findall(r"""[^\s,;"'\ufeff]+""", array[1] if array else text):
         if "=" in word:
             raise ValueError(f"endpoint {word}: this client has no key prefixes; connect once for each cluster")
         match = _ENDPOINT.fullmatch(word)

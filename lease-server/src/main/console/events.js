@@ -70,17 +70,19 @@ function sentence(event) {
   const by = [event.by_user, event.by_address].filter(Boolean).join(" from ");
   const isLost = event.cause === "EXPIRED";
   const mark = isLost ? "late" : event.cause === "OVERWRITTEN" ? "taken" : "own";
+  // A lease also expires when the cluster withholds its renewals.
+  const end = isLost ? ["the lease of ", who(event.former), " expired"] : [who(event.former), " no longer holds it"];
   switch (event.type) {
     case "ACQUIRED":
       return ["good", [who(hold), " acquired ", name]];
     case "HANDED_OVER":
-      return [mark, [name, " passed to ", who(hold), ": ", who(event.former), isLost ? " did not renew its lease" : " no longer holds it"]];
+      return [mark, [name, " passed to ", who(hold), ": ", ...end]];
     case "RELEASED":
-      return [mark, [name, " is free: ", who(event.former), isLost ? " did not renew its lease" : " no longer holds it"]];
+      return [mark, [name, " is free: ", ...end]];
     case "HAND_OVER_REQUESTED":
       return ["taken", [who(hold), " was asked to hand over ", name, requestDetails(hold.hand_over)]];
     case "HAND_OVER_OVERDUE":
-      return ["late", [who(hold), " did not hand over ", name, " in time, so its ", lease, " is no longer renewed"]];
+      return ["late", [who(hold), " did not hand over ", name, " in time, so the cluster withholds the renewals of its ", lease]];
     case "LEASE_GRANTED":
       return ["own", [who(hold), " was granted a ", lease]];
     case "LEASE_AT_RISK":

@@ -3,6 +3,7 @@
 import { call } from "./api.js";
 import { h, show } from "./dom.js";
 import { addressOf, isLongWait, isQueue, KINDS, LOCK_KINDS, troubleLabel, valueOf } from "./holds.js";
+import { labels } from "./partitions.js";
 import { status } from "./status.js";
 import { count, number, readable, visible } from "./text.js";
 
@@ -15,6 +16,7 @@ const STATUS_MILLIS = 2000;
 export function open(root, argument, options, app) {
   const top = status(app);
   let troubled = new Map();
+  let partitioned = [];
   let checkedAt = -Infinity;
   const search = h("input", {
     id: "search",
@@ -64,22 +66,32 @@ export function open(root, argument, options, app) {
   }
 
   async function refresh() {
+    const isDue = performance.now() - checkedAt > STATUS_MILLIS;
+    if (isDue) {
+      partitioned = (await call("/leasehold/v1/partitions")).sets ?? [];
+    }
+    const matching = partitioned.filter((set) => set.name.toLowerCase().includes(search.value.trim().toLowerCase()));
     const asked = {
       search: search.value.trim(),
       kinds: { "": [], LOCKS: LOCK_KINDS }[kind.lastChild.value] ?? [kind.lastChild.value],
       order: order.lastChild.value,
       after,
       limit: PAGE,
+      // A search for one partition, or for its holder, finds its lock.
+      without_partitions: search.value.trim() === "" || matching.length > 0,
     };
     const isUnfiltered = asked.search === "" && asked.kinds.length === 0 && asked.order === "BY_WAITERS";
     const answer = await call("/leasehold/v1/holds", { ...asked, with_acquired: true, with_totals: isUnfiltered });
-    if (performance.now() - checkedAt > STATUS_MILLIS) {
-      troubled = await top.update(isUnfiltered ? answer : await call("/leasehold/v1/holds", { order: "BY_WAITERS", limit: PAGE, with_totals: true }));
+    if (isDue) {
+      troubled = await top.update(isUnfiltered ? answer : await call("/leasehold/v1/holds", { order: "BY_WAITERS", limit: PAGE, with_totals: true, without_partitions: true }));
       checkedAt = performance.now();
     }
     const groups = answer.groups ?? [];
-    show(list, groups.length > 0 && h("ul", { class: "holds" }, heading(), groups.map((group) => row(group, troubled))));
-    show(found, summary(groups, asked, answer.more));
+    const hasSets = after === null && asked.kinds.length === 0;
+    const sets = hasSets ? matching.slice(0, PAGE) : [];
+    const rows = [...groups.map((group) => row(group, troubled)), ...sets.map(partitionsRow)];
+    show(list, rows.length > 0 && h("ul", { class: "holds" }, heading(), rows));
+    show(found, summary(rows, asked, answer.more));
     if (isSent && asked.search === search.value.trim()) {
       isSent = false;
       const links = list.querySelectorAll("a");
@@ -149,11 +161,25 @@ function row(group, troubled) {
     h("span", { class: "holder-name" },
       h("i", {}, "held by "), visible(holder.display_name ?? ""),
       detail && detail !== holder.display_name && h("small", {}, ` ${detail}`),
+      holder.hand_over && [" ", h("span", { class: "pill" }, "hand-over pending")],
       trouble && [" ", troubleLabel(trouble.status, holders.length > 1 ? `${visible(trouble.display_name)}: ` : "")]),
     " ",
     h("span", { class: "since" }, since > 0 && [h("i", {}, "for "), h("span", { "data-since": since })]),
     " ",
     h("span", { class: "waiting" }, queue(group)));
+}
+
+/** Builds the one row that stands for all locks and instances of a name with partitions. */
+function partitionsRow(set) {
+  return h("li", {},
+    h("span", { class: "name" },
+      h("a", { href: `#/partitions/${encodeURIComponent(set.name)}`, "data-key": `partitions ${set.name}` }, visible(set.name)),
+      " ", h("small", {}, count(set.count, "partition"))),
+    " ",
+    h("span", { class: "holder-name" }, h("i", {}, "held by "), count(set.present ?? 0, "instance")),
+    " ",
+    h("span", { class: "since" }),
+    h("span", { class: "waiting" }, labels(set)));
 }
 
 function queue(group) {

@@ -7,6 +7,9 @@ import { count, number, visible } from "./text.js";
 
 const RANGES_MAX = 12;
 
+/** Up to so many partitions, the picture has room for their numbers. */
+const NUMBERED_MAX = 512;
+
 export function open(root, name) {
   const answer = h("div");
 
@@ -39,7 +42,7 @@ function pill(tone, text) {
   return h("span", { class: `pill ${tone}` }, text);
 }
 
-function labels(set) {
+export function labels(set) {
   return [
     set.unowned ? pill("late", `${number(set.unowned)} unowned`) : pill("good", "all held"),
     set.moving && pill("", `${number(set.moving)} moving`),
@@ -49,8 +52,8 @@ function labels(set) {
 }
 
 function details(set) {
-  const instances = set.instances.map((instance) => [
-    [h("b", {}, visible(instance.name)), " ",
+  const instances = set.instances.map((instance, i) => [
+    [coloured(h("span", { class: "owner" }), i), " ", h("b", {}, visible(instance.name)), " ",
       instance.count !== set.count ? pill("bad", `refused: expects ${count(instance.count, "partition")}`) : instance.is_away && pill("", "away")],
     number(instance.held?.length ?? 0),
     ranges(set, instance.held ?? []),
@@ -64,10 +67,32 @@ function details(set) {
   ]);
   return [
     h("p", { class: "summary" }, `${count(set.count, "partition")}, ${count(set.present ?? 0, "instance")} present. `, labels(set)),
+    picture(set),
+    moves && h("p", { class: "summary" }, "A dashed square is moving, and an empty one is unowned."),
     moves && h("section", {}, h("h2", {}, "Unowned or moving"), grid(["From", "To", "Count", "Partitions"], moves)),
     h("h2", {}, "Instances"),
     grid(["Instance", "Holds", "Partitions", "Lease"], instances),
   ];
+}
+
+/** Gives an element the colour of an instance. The golden angle keeps neighbours apart. */
+function coloured(element, instance) {
+  element.style.setProperty("--hue", 210 + instance * 137.5);
+  return element;
+}
+
+/** Draws a square for each partition, in the colour of its owner. The tables say the same in words. */
+function picture(set) {
+  const owners = new Map(set.instances.flatMap((instance, i) => (instance.held ?? []).map((partition) => [partition, i])));
+  const moves = new Map(set.moves?.flatMap((move) => move.partitions.map((partition) => [partition, move])));
+  const isNumbered = set.count <= NUMBERED_MAX;
+  const squares = Array.from({ length: set.count }, (_, partition) => {
+    const [owner, move] = [owners.get(partition), moves.get(partition)];
+    const title = `${partition}: ${visible(set.instances[owner]?.name ?? move?.from ?? "unowned")}${move?.to ? `, moving to ${visible(move.to)}` : ""}`;
+    const square = h("span", { class: `${owner === undefined ? "" : "owner"} ${move ? "moving" : ""}`, title }, isNumbered && partition);
+    return coloured(square, owner ?? 0);
+  });
+  return h("div", { class: isNumbered ? "owners" : "owners dense", role: "img", "aria-label": "The owner of each partition" }, squares);
 }
 
 /** Formats ascending numbers as "0–3, 7". Each number links to its partition's lock. */

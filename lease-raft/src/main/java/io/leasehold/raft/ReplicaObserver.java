@@ -27,4 +27,7 @@ public interface ReplicaObserver extends LessorObserver {
   default PeerObserver peer(long memberId) {
     return PeerObserver.NONE;
   }
+
+  /** The start of this member waits for other members, as a line for operators says. */
+  default void startWaits(String line) {}
 }

@@ -324,7 +324,8 @@ final class ClientServices implements ClientPort.Services {
             new KeyRequestCheck(config.transactionOperationsMax(), config.requestBytesMax()),
             quota,
             headers,
-            keyMetrics),
+            keyMetrics,
+            threads.largeRanges),
         new WatchService(
             new WatchContext(
                 auth.watches(), watchHub, router, catchUp, headers, openStreams, threads.router),
@@ -397,6 +398,11 @@ final class ClientServices implements ClientPort.Services {
 
   RequestRouter router() {
     return router;
+  }
+
+  /** Returns how many leases, watchers and streams keep objects on the heap. */
+  long liveObjects() {
+    return replica.state().leases().size() + watchHub.watchers() + openStreams.size();
   }
 
   boolean checksPermissions() {

@@ -91,11 +91,12 @@ public final class LeaseholdServer implements AutoCloseable {
     StartupPages operatorPages = new StartupPages();
     AdminPort adminPort = new AdminPort(operatorPages, tls.metrics(), environment.clock());
     LeaseholdServer server;
-    try (AdminPort probes = AdminPort.forProbes(tls.client(), environment.clock())) {
+    try (AdminPort probes = AdminPort.forProbes(operatorPages, tls.client(), environment.clock())) {
       listen(probes, clientAddresses, "--listen-client-urls", config.listenClient());
       listenForMetrics(adminPort, adminAddresses, config);
       server =
-          new LeaseholdServer(config, starter, environment, fatal, tls, clientAddresses, adminPort);
+          new LeaseholdServer(
+              config, starter, environment, fatal, tls, clientAddresses, adminPort, operatorPages);
     } catch (StartException | RuntimeException e) {
       adminPort.close();
       tls.close();
@@ -144,7 +145,8 @@ public final class LeaseholdServer implements AutoCloseable {
       Consumer<String> fatal,
       MemberTls tls,
       List<SocketAddress> clientAddresses,
-      AdminPort adminPort)
+      AdminPort adminPort,
+      StartupPages startup)
       throws StartException {
     this.config = config;
     this.adminPort = adminPort;
@@ -154,6 +156,7 @@ public final class LeaseholdServer implements AutoCloseable {
     ServerEventLoops loops = new ServerEventLoops();
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     ServerMetrics metrics = new ServerMetrics(registry);
+    metrics.onStartWait(startup::waits);
     MemberInsightService peerInsight = new MemberInsightService(threads.leaseLists);
     MemberEngine started = null;
     ClientServices assembled = null;
@@ -220,7 +223,8 @@ public final class LeaseholdServer implements AutoCloseable {
   private ClientPort.Http1 http1(Pages statusPages) {
     return (grpcServices, messageBytesMax, memory) -> {
       Gateway gateway = new Gateway(grpcServices, messageBytesMax, memory, threads.bulkReads);
-      Console console = new Console(services::checksPermissions);
+      Console console =
+          new Console(() -> config.browsers().isConsoleOpen() || services.checksPermissions());
       HttpService pages = new PageService(statusPages);
       return new BrowserGuard(
           config.browsers().origins(),
@@ -351,6 +355,15 @@ public final class LeaseholdServer implements AutoCloseable {
         config.listenClient().get(0).withPort(port),
         leader);
     isReady.countDown();
+  }
+
+  /**
+   * Returns the heap of a burst to the system from now on. Only for a member that has its JVM to
+   * itself.
+   */
+  void collectWhenIdle() {
+    new IdleCollector(config.electionTimeoutMillis(), services::liveObjects)
+        .start(threads.spaceQuota);
   }
 
   /** Blocks until the member has first caught up and knows a leader. */

@@ -85,6 +85,7 @@ public final class Main {
     all.addAll(errors);
     if (all.isEmpty()) {
       System.out.print(Usage.summary(config));
+      report.changed().forEach(line -> System.out.println("# " + line));
     } else {
       exit(EXIT_USAGE, all);
     }
@@ -143,6 +144,7 @@ public final class Main {
               e.toString());
     }
     server.awaitReady();
+    server.collectWhenIdle();
     SystemdNotifier.ready(System.getenv("NOTIFY_SOCKET"));
     new CountDownLatch(1).await();
   }

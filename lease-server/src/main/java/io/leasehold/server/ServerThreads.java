@@ -25,6 +25,8 @@ final class ServerThreads implements AutoCloseable {
   final ExecutorService forwardAnswers = pool("forward-answers", 1);
   final ExecutorService leaseLists = pool("lease-lists", 1);
   final ExecutorService bulkReads = pool("bulk-reads", 1);
+  final ExecutorService largeRanges =
+      pool("large-ranges", Math.max(2, Runtime.getRuntime().availableProcessors() / 2));
   final ExecutorService maintenance = pool("maintenance", 1);
   final ExecutorService watchDispatch = pool("watch-dispatch", 1);
   final ExecutorService watchReads = pool("watch-reads", WATCH_READERS);

@@ -124,10 +124,23 @@ final class MainTest {
   @Test
   void settingsAreCheckedWithoutStarting() throws Exception {
     Path data = directory.resolve("data");
-    assertThat(run("--check-config", "--name=n1", "--data-dir=" + data).waitFor()).isZero();
+    assertThat(
+            run(
+                    "--check-config",
+                    "--name=n1",
+                    "--data-dir=" + data,
+                    "--initial-cluster-token=secret",
+                    "--log-level=info")
+                .waitFor())
+        .isZero();
     assertThat(Files.readString(directory.resolve("out")))
         .isEqualTo(
-            "name: n1\ndata-dir: " + data + "\nadvertise-client-urls: http://localhost:2379\n");
+            "name: n1\ndata-dir: "
+                + data
+                + "\nadvertise-client-urls: http://localhost:2379\n"
+                + "# name = n1 (from --name)\n# data-dir = "
+                + data
+                + " (from --data-dir)\n# initial-cluster-token = (hidden) (from --initial-cluster-token)\n");
     assertThat(data).doesNotExist();
     String[] wrong = {
       "--check-config",

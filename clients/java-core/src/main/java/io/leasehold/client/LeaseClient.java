@@ -363,7 +363,12 @@ public final class LeaseClient implements AutoCloseable {
      */
     public Builder endpoints(List<String> endpoints) {
       for (String endpoint : endpoints) {
-        for (String one : endpoint.split(",", -1)) {
+        // A prefix may contain spaces and quotes.
+        for (String one :
+            endpoint.contains("=") ? List.of(endpoint.split(",", -1)) : Address.split(endpoint)) {
+          if (one.isBlank()) {
+            continue;
+          }
           int equals = one.lastIndexOf('=');
           String prefix = one.substring(0, Math.max(0, equals)).strip();
           addresses

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * <pre>
  * cluster   "SIZE BASE_PORT", where 0 stands for the well-known ports. Once a member was added or
  *           removed, the numbers of all members follow
+ * endpoints those of all members, for the script leasectl
  * flags     further server flags, one a line
  * tls/      certificates, if the cluster uses TLS
  * nI/       the data directory of member I, with nI.log and nI.pid beside it
@@ -65,6 +66,8 @@ final class ClusterDirectory {
   void save() {
     String listed = isResized ? numbers.stream().map(n -> " " + n).collect(joining()) : "";
     write("cluster", size() + " " + basePort + listed);
+    write(
+        "endpoints", numbers.stream().map(n -> "127.0.0.1:" + clientPort(n)).collect(joining(",")));
   }
 
   /** Replaces a file atomically, since another launcher may read it. */

@@ -163,7 +163,7 @@ public final class Leasectl {
     }
     try (Invocation invocation = new Invocation(flags, environment, terminal, clocks)) {
       checkFormat(command, invocation.format());
-      return command.action().run(invocation);
+      return invocation.run(command);
     }
   }
 

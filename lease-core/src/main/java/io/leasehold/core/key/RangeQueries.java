@@ -181,7 +181,7 @@ public final class RangeQueries {
     return (descends ? byTarget.reversed() : byTarget).thenComparing(byKey);
   }
 
-  private static boolean passes(RangeQuery query, VersionedKeyValue keyValue) {
+  static boolean passes(RangeQuery query, VersionedKeyValue keyValue) {
     return isWithin(keyValue.modRevision(), query.minModRevision(), query.maxModRevision())
         && isWithin(
             keyValue.createRevision(), query.minCreateRevision(), query.maxCreateRevision());
@@ -191,11 +191,11 @@ public final class RangeQueries {
     return (min == 0 || revision >= min) && (max == 0 || revision <= max);
   }
 
-  private static long limit(RangeQuery query) {
+  static long limit(RangeQuery query) {
     return query.limit() <= 0 ? Long.MAX_VALUE : query.limit();
   }
 
-  private static VersionedKeyValue asked(RangeQuery query, VersionedKeyValue keyValue) {
+  static VersionedKeyValue asked(RangeQuery query, VersionedKeyValue keyValue) {
     return query.keysOnly() ? keyValue.withoutValue() : keyValue;
   }
 

@@ -38,6 +38,11 @@ public record RangeQuery(
     DESCEND
   }
 
+  /** Returns whether the keys are wanted in the order in which they are stored. */
+  public boolean isInOrderOfKeys() {
+    return sortTarget == SortTarget.KEY && sortOrder != SortOrder.DESCEND;
+  }
+
   /** Returns the query for everything in a range, newest revision, in key order. */
   public static RangeQuery all(KeyBounds range) {
     return new RangeQuery(range, 0, 0, SortTarget.KEY, SortOrder.NONE, 0, 0, 0, 0, false, false);

@@ -4,6 +4,7 @@ import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.time.RandomSource;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -38,8 +39,7 @@ public final class DataDirectory implements AutoCloseable {
   public static final String VARIABLES_MARKER = "reads-etcd-variables";
 
   private static final String CHOOSE_ANOTHER = "; choose another with --data-dir";
-  private static final String NOT_WRITABLE =
-      " not writable; change its owner, or choose another data directory";
+
   private static final String MOVE_ASIDE =
       "; move the data directory aside and start the member once with --replace-member";
 
@@ -109,7 +109,7 @@ public final class DataDirectory implements AutoCloseable {
       throw new DataDirectoryException(subject + " not a directory" + CHOOSE_ANOTHER);
     }
     if (!Files.isWritable(existing)) {
-      throw new DataDirectoryException(subject + NOT_WRITABLE);
+      throw new DataDirectoryException(subject + whyNotWritable(existing));
     }
     try {
       open(root, memberName, clusterId, () -> NOT_DRAWN, null).close();
@@ -403,7 +403,7 @@ public final class DataDirectory implements AutoCloseable {
           root + ": cannot create the data directory: " + reason(e) + CHOOSE_ANOTHER, e);
     }
     if (!Files.isWritable(root)) {
-      throw new DataDirectoryException(root + ":" + NOT_WRITABLE);
+      throw new DataDirectoryException(root + ":" + whyNotWritable(root));
     }
   }
 
@@ -496,5 +496,20 @@ public final class DataDirectory implements AutoCloseable {
       return e.getMessage() + " does not exist";
     }
     return String.valueOf(e.getMessage()).replaceAll("\\s*\\R\\s*", " ");
+  }
+
+  private static String whyNotWritable(Path directory) {
+    try {
+      directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
+    } catch (IOException e) {
+      if (!(e instanceof AccessDeniedException)) {
+        return " not writable: "
+            + reason(e)
+            + "; under systemd, ProtectSystem is the cause: run \"systemctl edit leasehold\", and add ReadWritePaths="
+            + directory
+            + " under [Service]";
+      }
+    }
+    return " not writable; change its owner, or choose another data directory";
   }
 }

@@ -15,6 +15,7 @@ import io.leasehold.raft.member.MembershipService;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.TwinFinder;
 import io.leasehold.raft.proto.v1.RegisterReply;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,10 +54,11 @@ public final class ClusterJoin implements MembershipService.Self {
       LogProgress progress,
       VotingRight votingRight,
       Quarantine quarantine,
-      NanoClock clock) {
+      NanoClock clock,
+      Consumer<String> waits) {
     this.config = config;
     this.directory = directory;
-    this.join = new JoinContext(config, directory, roster, calls, log, clock);
+    this.join = new JoinContext(config, directory, roster, calls, log, clock, waits);
     this.progress = progress;
     this.quarantine = quarantine;
     Adoption adoption = new Adoption(join);

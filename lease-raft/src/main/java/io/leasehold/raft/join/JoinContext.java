@@ -11,9 +11,11 @@ import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.MessageFormatter;
 
 /** Holds what the steps of one start share, and paces their retries. One thread at a time. */
 final class JoinContext {
@@ -32,6 +34,7 @@ final class JoinContext {
   boolean isRaftRunning;
 
   private final NanoClock clock;
+  private final Consumer<String> waits;
   private final long begunNanos;
   private long reportedNanos;
   private String reportedFinding = "";
@@ -42,7 +45,9 @@ final class JoinContext {
       Roster roster,
       MembershipClient calls,
       ReplicatedLog log,
-      NanoClock clock) {
+      NanoClock clock,
+      Consumer<String> waits) {
+    this.waits = waits;
     this.config = config;
     this.directory = directory;
     this.roster = roster;
@@ -98,6 +103,7 @@ final class JoinContext {
   }
 
   void report(String format, Object... arguments) {
+    waits.accept(MessageFormatter.basicArrayFormat(format, arguments));
     long now = clock.nanoTime();
     if (now - reportedNanos > REPORT_NANOS) {
       reportedNanos = now;

@@ -259,7 +259,7 @@ public final class RaftMember implements AutoCloseable {
           DataDirectory.open(
               config.dataDirectory(), config.name(), member.cluster().id(), environment.random());
       running = new RaftMember(config, member, directory, environment, tls, observer, fatal);
-      running.join(peerServices.apply(running.replica), fatal);
+      running.join(peerServices.apply(running.replica), observer, fatal);
       RaftMember started = running;
       running = null;
       return started;
@@ -276,7 +276,8 @@ public final class RaftMember implements AutoCloseable {
   }
 
   /** Opens the peer port, waits to be admitted to the cluster, and starts Raft. */
-  private void join(List<BindableService> peerServices, FatalErrorHandler fatal)
+  private void join(
+      List<BindableService> peerServices, ReplicaObserver observer, FatalErrorHandler fatal)
       throws RaftStartException, DataDirectoryException, IOException, InterruptedException {
     LogProgress log = replica.progress();
     RaftLinkService links =
@@ -304,7 +305,8 @@ public final class RaftMember implements AutoCloseable {
             log,
             votingRight,
             quarantine,
-            environment.clock());
+            environment.clock(),
+            observer::startWaits);
     List<BindableService> forMembers = new ArrayList<>(peerServices);
     forMembers.add(new MemberChangeService(changes));
     forMembers.add(links);

@@ -45,8 +45,8 @@ public final class AdminPort implements AutoCloseable {
   }
 
   /** Returns a port that answers health probes in place of the client port, until that opens. */
-  public static AdminPort forProbes(@Nullable TlsPort tls, NanoClock clock) {
-    return new AdminPort(new StartupPages(), tls, clock, true);
+  public static AdminPort forProbes(StartupPages pages, @Nullable TlsPort tls, NanoClock clock) {
+    return new AdminPort(pages, tls, clock, true);
   }
 
   private AdminPort(Pages pages, @Nullable TlsPort tls, NanoClock clock, boolean isForProbesOnly) {

@@ -14,6 +14,12 @@ public final class StartupPages implements Pages {
   private static final int UNAVAILABLE = 503;
 
   private volatile @Nullable Pages started;
+  private volatile String detail = "";
+
+  /** Adds to the answers for whom the start waits. */
+  public void waits(String line) {
+    detail = ": " + line;
+  }
 
   /** Serves these pages from now on. */
   public void started(Pages pages) {
@@ -31,7 +37,9 @@ public final class StartupPages implements Pages {
           case "/livez" -> Page.text(OK, "ok\n");
           case "/health" ->
               Page.json(UNAVAILABLE, "{\"health\":\"false\",\"reason\":\"STARTING\"}");
-          default -> Page.text(UNAVAILABLE, "[-]serving failed: the member is starting\nnot ok\n");
+          default ->
+              Page.text(
+                  UNAVAILABLE, "[-]serving failed: the member is starting" + detail + "\nnot ok\n");
         };
     return query -> CompletableFuture.completedFuture(page);
   }

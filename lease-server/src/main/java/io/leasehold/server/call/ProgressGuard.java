@@ -144,7 +144,9 @@ public final class ProgressGuard implements ServerInterceptor {
     if (refuses(method)) {
       boolean isWrite =
           KVGrpc.SERVICE_NAME.equals(method.getServiceName())
-              && !method.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName());
+              && !method
+                  .getFullMethodName()
+                  .startsWith(KVGrpc.getRangeMethod().getFullMethodName());
       call.close(
           (isWrite ? EtcdError.BEHIND_FOR_WRITES : EtcdError.BEHIND).status(), new Metadata());
       return new ServerCall.Listener<>() {};

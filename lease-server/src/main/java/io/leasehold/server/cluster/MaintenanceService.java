@@ -296,7 +296,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
           HashKVResponse.newBuilder()
               .setHeader(headers.at(view.revision()))
               .setHash(hash.hash())
-              .setCompactRevision(hash.compactedRevision())
+              .setCompactRevision(hash.compactedRevision() == 0 ? -1 : hash.compactedRevision())
               .setHashRevision(hash.revision())
               .build());
     }

@@ -221,10 +221,12 @@ final class AddressReader {
       if (part.strip().startsWith("=") && isJoining) {
         continue; // "member add" lists a member that has not started yet without a name
       }
+      if (part.isBlank()) {
+        continue;
+      }
       if (equals <= 0) {
         throw setting.wrong(
-            part.isBlank() ? "has an empty entry" : part.strip() + " is not NAME=URL",
-            "use NAME=http://HOST:PORT for each member");
+            part.strip() + " is not NAME=URL", "use NAME=http://HOST:PORT for each member");
       }
       String member = part.substring(0, equals).strip();
       if (!NAME.matcher(member).matches()) {

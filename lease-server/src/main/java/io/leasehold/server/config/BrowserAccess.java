@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
  *
  * @param origins allowed origins; {@code *} for all
  * @param hosts allowed host names; {@code *} for all
+ * @param isConsoleOpen whether the console is served beyond loopback without authentication
  */
-public record BrowserAccess(Set<String> origins, Set<String> hosts) {
+public record BrowserAccess(Set<String> origins, Set<String> hosts, boolean isConsoleOpen) {
   private static final Pattern ORIGIN = Pattern.compile("\\*|[A-Za-z][\\w+.-]*://[^\\s/?#@]+");
   private static final Pattern HOST =
       Pattern.compile("\\*|[\\w.-]+|[0-9A-Fa-f]*:[0-9A-Fa-f:]*:[0-9A-Fa-f.]*");
@@ -25,12 +26,16 @@ public record BrowserAccess(Set<String> origins, Set<String> hosts) {
   }
 
   /**
-   * Reads both settings.
+   * Reads the settings.
    *
    * @param urls of the client port, whose hosts are allowed without being listed
    */
   static BrowserAccess of(
-      Setting cors, Setting hostWhitelist, Collection<HttpUrl> urls, SettingsReport report) {
+      Setting cors,
+      Setting hostWhitelist,
+      Collection<HttpUrl> urls,
+      boolean isConsoleOpen,
+      SettingsReport report) {
     Set<String> hosts =
         new LinkedHashSet<>(
             list(
@@ -44,7 +49,8 @@ public record BrowserAccess(Set<String> origins, Set<String> hosts) {
         new LinkedHashSet<>(
             list(
                 cors, ORIGIN, "is not an origin", "use https://HOST without a path, or *", report)),
-        hosts);
+        hosts,
+        isConsoleOpen);
   }
 
   private static List<String> list(

@@ -252,6 +252,10 @@ final class ConfigurationReader {
     List<HttpUrl> known =
         Stream.concat(urls.listenClient().stream(), urls.advertisedClient().stream()).toList();
     return BrowserAccess.of(
-        settings.given(Option.CORS), settings.given(Option.HOST_WHITELIST), known, report);
+        settings.given(Option.CORS),
+        settings.given(Option.HOST_WHITELIST),
+        known,
+        values.isSet(Option.OPEN_CONSOLE),
+        report);
   }
 }

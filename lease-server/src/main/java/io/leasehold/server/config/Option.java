@@ -157,6 +157,11 @@ public enum Option {
       "",
       "Web sites whose pages may use the client port from a browser, such as https://example.com;"
           + " * allows all."),
+  OPEN_CONSOLE(
+      "open-console",
+      "true|false",
+      "false",
+      "Serves the read-only console on all addresses while authentication is off, as for a published container port."),
   HOST_WHITELIST(
       "host-whitelist",
       "HOST,...",
@@ -346,6 +351,7 @@ public enum Option {
           AUTO_REPLACE_MEMBER,
           LEASE_CHECKPOINT_INTERVAL,
           LEASE_REVOKE_RATE,
+          OPEN_CONSOLE,
           LEASE_EXPIRY_MARGIN,
           LEADER_LEASE,
           MIN_LEASE_TTL,

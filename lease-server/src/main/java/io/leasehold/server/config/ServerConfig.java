@@ -106,6 +106,8 @@ public record ServerConfig(
    */
   public static ServerConfig read(
       List<String> arguments, Map<String, String> environment, SettingsReport report) {
-    return new ConfigurationReader(Settings.of(arguments, environment, report), report).read();
+    Settings settings = Settings.of(arguments, environment, report);
+    settings.reportChanged(report);
+    return new ConfigurationReader(settings, report).read();
   }
 }

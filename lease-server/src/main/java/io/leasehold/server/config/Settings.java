@@ -138,6 +138,16 @@ final class Settings {
     }
   }
 
+  void reportChanged(SettingsReport report) {
+    for (Option option : Option.values()) {
+      Setting setting = given(option);
+      if (!setting.value().equals(option.defaultValue())) {
+        String value = option == Option.INITIAL_CLUSTER_TOKEN ? "(hidden)" : setting.value();
+        report.changed(option.flag() + " = " + value + " (from " + setting.origin() + ")");
+      }
+    }
+  }
+
   /** Returns where these settings put the data; a wrong setting is reported when it is read. */
   private DataLocation location() {
     return new SettingsReport()

@@ -1,5 +1,6 @@
 package io.leasehold.server.config;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +20,7 @@ public final class SettingsReport {
   private final Set<String> doubts = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
   private final Set<String> remarks = new LinkedHashSet<>();
+  private final List<String> changed = new ArrayList<>();
 
   /** Returns what prevents a start. */
   public List<String> errors() {
@@ -38,6 +40,15 @@ public final class SettingsReport {
   /** Returns where settings and data come from, if that is not obvious. */
   public List<String> remarks() {
     return List.copyOf(remarks);
+  }
+
+  /** Returns each setting that differs from its default, with its source and without secrets. */
+  public List<String> changed() {
+    return List.copyOf(changed);
+  }
+
+  void changed(String line) {
+    changed.add(oneLine(line));
   }
 
   void error(String line) {

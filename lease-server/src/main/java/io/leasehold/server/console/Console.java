@@ -76,14 +76,14 @@ public final class Console implements HttpService {
   /** In the jar of uPlot, whose version it names. */
   private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.";
 
-  private final BooleanSupplier checksPermissions;
+  private final BooleanSupplier isOpen;
   private final Map<String, Page> pages = new HashMap<>();
 
   /**
-   * @param checksPermissions whether permissions are currently enforced
+   * @param isOpen whether permissions are enforced, or a setting opens it to all clients
    */
-  public Console(BooleanSupplier checksPermissions) {
-    this.checksPermissions = checksPermissions;
+  public Console(BooleanSupplier isOpen) {
+    this.isOpen = isOpen;
     FILES.forEach(file -> add(file, read(file)));
     add("", read("index.html"));
     add("uplot.css", read(UPLOT + "min.css"));
@@ -137,13 +137,14 @@ public final class Console implements HttpService {
     if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
       exchange.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
       exchange.send(Page.text(HttpResponseStatus.METHOD_NOT_ALLOWED.code(), "only GET\n"));
-    } else if (!checksPermissions.getAsBoolean() && !isOnLoopback(exchange.channel())) {
+    } else if (!isOpen.getAsBoolean() && !isOnLoopback(exchange.channel())) {
       exchange.send(
           Page.text(
               HttpResponseStatus.FORBIDDEN.code(),
               "Authentication is disabled, so the console is served on loopback only.\n"
                   + "Open it on this member's machine, or through ssh -L;"
-                  + " or add users and run: leasectl auth enable\n"));
+                  + " or add users and run: leasectl auth enable\n"
+                  + "For a published port of a container, set LEASEHOLD_OPEN_CONSOLE=true.\n"));
     } else if (exchange.path().equals(PATH) || exchange.path().equals(ROOT)) {
       exchange.headers().set(HttpHeaderNames.LOCATION, PATHS);
       var unused =

@@ -107,6 +107,7 @@ final class RpcRules {
 
   private void keysAndLeases() {
     add(KVGrpc.getRangeMethod(), Kind.READ, KeyRequestPermissions::of);
+    add(KVGrpc.getRangeStreamMethod(), Kind.READ, KeyRequestPermissions::of);
     add(KVGrpc.getPutMethod(), Kind.CHANGE, KeyRequestPermissions::of);
     add(KVGrpc.getDeleteRangeMethod(), Kind.CHANGE, KeyRequestPermissions::of);
     add(KVGrpc.getTxnMethod(), Kind.CHANGE, KeyRequestPermissions::of);

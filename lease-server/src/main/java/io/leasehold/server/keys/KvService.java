@@ -1,5 +1,7 @@
 package io.leasehold.server.keys;
 
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.CompactionResponse;
@@ -10,6 +12,7 @@ import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.RangeResponse;
+import io.leasehold.api.etcdserverpb.RangeStreamResponse;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.core.auth.RequiredPermission;
@@ -19,17 +22,17 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.BranchResult;
 import io.leasehold.core.key.KeyRefusal;
-import io.leasehold.core.key.KeySpace;
+import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.RangeQueries;
 import io.leasehold.core.key.RangeQuery;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.TxnOpResult;
-import io.leasehold.core.key.TxnOutcome;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.KeyAnswer;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.metrics.KeyMetrics;
@@ -37,6 +40,9 @@ import io.leasehold.server.metrics.KeyMetrics.Call;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.RequestRouter;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -56,7 +62,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final ReplicatedState state;
   private final RequestRouter router;
   private final KvReader reader;
-  private final ReadMemory readMemory = ReadMemory.ofHeap(Runtime.getRuntime().maxMemory());
+  private final RangeReads ranges;
   private final TransactionProposer transactions;
   private final KeyRequestCheck check;
   private final SpaceQuota quota;
@@ -71,7 +77,9 @@ public final class KvService extends KVGrpc.KVImplBase {
       KeyRequestCheck check,
       SpaceQuota quota,
       ResponseHeaders headers,
-      KeyMetrics metrics) {
+      KeyMetrics metrics,
+      Executor largeRanges) {
+    this.ranges = new RangeReads(state, largeRanges, headers, metrics::nanoTime);
     this.state = state;
     this.router = router;
     this.reader = reader;
@@ -86,6 +94,25 @@ public final class KvService extends KVGrpc.KVImplBase {
   @Override
   public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
     KeyAnswer<RangeResponse> answer = answer(observer, Call.RANGE);
+    FramedAnswer frames = FramedAnswer.current();
+    read(request, answer, (view, query) -> ranges.range(view, query, answer, frames));
+  }
+
+  @Override
+  public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> observer) {
+    KeyAnswer<RangeStreamResponse> answer = answer(observer, Call.RANGE);
+    RangeSink sink =
+        new RangeSink.Messages((ServerCallStreamObserver<RangeStreamResponse>) observer, answer);
+    if (KeyMessages.query(request).isInOrderOfKeys()) {
+      read(request, answer, (view, query) -> ranges.stream(view, query, sink));
+    } else {
+      answer.sendError(
+          Status.UNIMPLEMENTED.withDescription("leasehold: RangeStream cannot sort; use Range"));
+    }
+  }
+
+  private void read(
+      RangeRequest request, KeyAnswer<?> answer, BiConsumer<KeyView, RangeQuery> read) {
     EtcdError error = check.range(request);
     if (error != null) {
       answer.refuse(error);
@@ -101,15 +128,8 @@ public final class KvService extends KVGrpc.KVImplBase {
           KeyRefusal refusal = RangeQueries.refusal(view, query);
           if (refusal != null) {
             answer.refuse(EtcdError.of(refusal));
-            return;
-          }
-          try (ReadMemory.Share memory = readMemory.share()) {
-            TxnOpResult.Range found = RangeQueries.answer(view, query, memory);
-            if (found == null) {
-              answer.refuse(memory.refusal());
-            } else {
-              answer.send(KeyMessages.rangeResponse(found, headers.at(view.revision())));
-            }
+          } else {
+            read.accept(view, query);
           }
         });
   }
@@ -169,19 +189,7 @@ public final class KvService extends KVGrpc.KVImplBase {
           KeyMessages.isSerializable(request),
           readsSingleKeys(txn),
           answer,
-          view -> {
-            try (ReadMemory.Share memory = readMemory.share()) {
-              TxnOutcome read = KeySpace.read(view, txn, memory);
-              if (read instanceof TxnOutcome.Ran ran) {
-                answer.send(KeyMessages.txnResponse(ran.result(), headers.at(view.revision())));
-              } else if (read instanceof TxnOutcome.Refused refused) {
-                answer.refuse(
-                    refused.why() == KeyRefusal.TOO_LARGE
-                        ? memory.refusal()
-                        : EtcdError.of(refused.why()));
-              }
-            }
-          });
+          view -> ranges.transaction(view, txn, answer));
     } else {
       transact(
           txn,
@@ -225,16 +233,28 @@ public final class KvService extends KVGrpc.KVImplBase {
   /** Proposes a transaction. A small response is sent from the thread that has the result. */
   private <T> void transact(
       Transaction txn, KeyAnswer<T> answer, Function<Outcome.Transacted, T> response) {
+    Consumer<Outcome> applied =
+        outcome -> {
+          Outcome.Transacted transacted = (Outcome.Transacted) outcome;
+          if (bytes(transacted.result()) <= SMALL_BYTES) {
+            answer.send(response.apply(transacted));
+          } else {
+            reader.reads().execute(() -> answer.send(response.apply(transacted)));
+          }
+        };
     transactions.propose(
         Caller.current().identity(),
         txn,
-        answer.whenApplied(
+        answer.then(
             outcome -> {
-              Outcome.Transacted transacted = (Outcome.Transacted) outcome;
-              if (bytes(transacted.result()) <= SMALL_BYTES) {
-                answer.send(response.apply(transacted));
+              EtcdError refusal = EtcdError.refusal(outcome);
+              if (refusal == EtcdError.REQUEST_TOO_LARGE) {
+                ranges.warn("a transaction", "it reads or changes more than 64 MiB; split it");
+              }
+              if (refusal == null) {
+                applied.accept(outcome);
               } else {
-                reader.reads().execute(() -> answer.send(response.apply(transacted)));
+                answer.refuse(refusal);
               }
             }));
   }

@@ -29,18 +29,38 @@ public final class ReadMemory {
 
   /** Returns one read's reservation. Close it after sending the response. */
   Share share() {
-    return new Share();
+    return new Share(bytesMax);
+  }
+
+  /**
+   * Returns the reservation of a read that can be sent in parts instead. It leaves room for those
+   * that cannot.
+   */
+  Share smallShare() {
+    return new Share(bytesMax / 8);
+  }
+
+  long bytesMax() {
+    return bytesMax;
   }
 
   /** One read's reservation. Used by one thread. */
   final class Share implements AnswerBudget, AutoCloseable {
+    private final long ownMax;
     private long own;
 
     /** Whether other reads also held memory when it ran out. */
     private boolean isCrowded;
 
+    private Share(long ownMax) {
+      this.ownMax = ownMax;
+    }
+
     @Override
     public boolean take(long bytes) {
+      if (own + bytes > ownMax) {
+        return false;
+      }
       long all = taken.addAndGet(bytes);
       if (all > bytesMax) {
         isCrowded = all > own + bytes;

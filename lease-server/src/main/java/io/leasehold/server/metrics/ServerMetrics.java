@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /**
  * Counts and times the requests that a member serves. No metric carries a lease ID.
@@ -77,6 +78,7 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
   private final Counter proposalsRejected;
   private final Counter proposalsUnknown;
   private final EtcdMetrics etcd;
+  private volatile Consumer<String> startWaits = line -> {};
 
   public ServerMetrics(MeterRegistry registry) {
     this.etcd = new EtcdMetrics(registry);
@@ -284,5 +286,15 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
   @Override
   public void batchReceived(int requests) {
     batchesReceived.record(requests);
+  }
+
+  /** Passes on for whom the start of this member waits. */
+  public void onStartWait(Consumer<String> listener) {
+    startWaits = listener;
+  }
+
+  @Override
+  public void startWaits(String line) {
+    startWaits.accept(line);
   }
 }

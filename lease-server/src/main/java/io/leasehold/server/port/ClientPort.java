@@ -17,6 +17,7 @@ import io.leasehold.net.LogThrottle;
 import io.leasehold.net.NettyEventLoops;
 import io.leasehold.net.tls.TlsPort;
 import io.leasehold.server.call.ExceptionInterceptor;
+import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.config.ClientConnections;
 import io.leasehold.server.config.ServerConfig;
@@ -93,6 +94,7 @@ public final class ClientPort implements AutoCloseable {
     FrameInterceptingNegotiator negotiator =
         new FrameInterceptingNegotiator(
             connection -> {
+              new FramedAnswer.Filter(connection).install();
               new StaleCallFilter(Objects.requireNonNull(stalls.get(loops.current())), connection)
                   .install();
               new LargeRequestLimiter(memory, messageBytesMax, connection).install();
@@ -131,6 +133,7 @@ public final class ClientPort implements AutoCloseable {
     interceptors.forEach(builder::intercept);
     // The last one added is asked first.
     builder.intercept(new ExceptionInterceptor());
+    builder.intercept(new FramedAnswer.Interceptor());
     this.server = builder.build();
     health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
   }

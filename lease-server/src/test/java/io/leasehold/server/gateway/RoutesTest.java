@@ -46,6 +46,8 @@ final class RoutesTest {
     for (ServiceDescriptor service : SERVICES) {
       service.getMethods().stream().map(MethodDescriptor::getFullMethodName).forEach(methods::add);
     }
+    // etcd has no route for it either.
+    methods.remove(KVGrpc.getRangeStreamMethod().getFullMethodName());
     // It needs full duplex; Follow stands in for it.
     methods.remove(LocksGrpc.getExchangeMethod().getFullMethodName());
     assertThat(new TreeSet<>(Routes.read().values())).isEqualTo(methods);

@@ -40,7 +40,7 @@ final class BankIT {
 
   @TempDir Path home;
 
-  private enum Protection {
+  enum Protection {
     FENCE,
     NONE,
     TOKEN_IN_EACH_UPDATE

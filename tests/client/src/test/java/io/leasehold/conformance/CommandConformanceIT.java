@@ -125,9 +125,9 @@ final class CommandConformanceIT {
         case HAND_OVER -> assertThat(rival.handOver(lock).request().isTold()).isTrue();
         case CUT -> network.setDown(true);
       }
-      rival
-          .tryHold(lock, Adapter.SOON, Duration.ofMinutes(1))
-          .orElseThrow(() -> new AssertionError(caller.output()));
+      assertThat(rival.tryHold(lock, Adapter.SOON, Duration.ofMinutes(1)))
+          .as(caller::output)
+          .isPresent();
       assertThat(Files.readAllLines(pids)).noneMatch(CommandConformanceIT::isAlive);
       if (isInTime) {
         assertThat(Files.readAllLines(directory.resolve("stopped")))

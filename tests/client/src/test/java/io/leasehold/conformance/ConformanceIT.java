@@ -4,6 +4,7 @@ import static io.leasehold.conformance.Adapter.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.leasehold.cli.it.Operator;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaderElection;
@@ -470,6 +471,19 @@ final class ConformanceIT {
             assertThat(pair.client.ask(command))
                 .matches("[-0-9T:Z]+")
                 .isIn(before, pair.rival.ask(command));
+          }
+        });
+  }
+
+  @Test
+  void endpointsAreReadAsATemplateWritesThem() {
+    String list = "[\"" + cluster.endpoints().replaceFirst(",", "\";\r\n ") + ", ]\n";
+    assertThat(Operator.output(list, "endpoint", "status")).hasLineCount(3);
+    Parallel.each(
+        pairs,
+        pair -> {
+          try (Adapter client = new Adapter(pair.language, "listed", list, Map.of())) {
+            client.await("holder none", "");
           }
         });
   }

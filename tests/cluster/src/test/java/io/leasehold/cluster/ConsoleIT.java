@@ -21,6 +21,8 @@ import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.PutRequest;
+import io.leasehold.api.v1.HandOverRequest;
+import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.LockResponse;
@@ -211,11 +213,26 @@ final class ConsoleIT {
       put(member, "orders/instances/a", "partitions=2", leaseId);
       put(member, "orders/instances/" + HOSTILE, "partitions=2", standby);
       put(member, "orders/partitions/0/" + Long.toHexString(standby), "", standby);
+      browser.evaluate("location.hash = '#/locks?search=orders'");
+      browser.awaitText(".holds", "2 partitions");
+      browser.await(
+          "!/orders.(instances|partitions)/.test(document.querySelector('.holds').innerText)");
+      browser.evaluate("location.hash = '#/locks?search=orders/partitions/0'");
+      browser.awaitText(".holds", "orders/partitions/0");
       browser.evaluate("location.hash = '#/partitions'");
       browser.awaitText(".grid", "1 unowned");
       browser.evaluate("document.querySelector('.grid a').click()");
       browser.awaitText("section .grid", "unowned\ta\t1\t1");
       browser.awaitText("h2 + .grid:not(section *)", HOSTILE);
+      browser.await(
+          "document.querySelectorAll('.owners span').length === 2 && document.querySelector('.owners .owner').title.startsWith('0: <img')");
+
+      put(member, "asked/" + Long.toHexString(standby), "", standby);
+      member.ask(
+          LocksGrpc.getHandOverMethod(),
+          HandOverRequest.newBuilder().setName(bytes("asked")).build());
+      browser.evaluate("location.hash = '#/locks?search=asked'");
+      browser.awaitText(".holds", "hand-over pending");
       assertThat(browser.errors()).isEmpty();
     }
   }

@@ -9,6 +9,7 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.KubeApiServer;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
 import io.leasehold.harness.TlsFixtures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,6 +87,30 @@ final class KubernetesIT {
           .isNotEmpty()
           .allMatch(event -> event.getLease() != 0);
       assertThat(api.isReady()).isTrue();
+    }
+  }
+
+  @Test
+  void theApiServerRestartsOnSecretsThatExceedAnEighthOfTheHeap() throws Exception {
+    KubeApiServer.assumeInstalled();
+    TlsFixtures tls = new TlsFixtures(home.resolve("tls"));
+    String secrets = "/api/v1/namespaces/default/secrets";
+    try (LoopbackCluster cluster =
+        LoopbackCluster.startSecured(
+            Server.LEASEHOLD, home.resolve("cluster"), "410m", 1, tls.client(), tls.flags())) {
+      try (KubeApiServer first = new KubeApiServer(home, cluster, tls)) {
+        for (int i = 0; i < 120; i++) {
+          String secret =
+              "{\"metadata\": {\"name\": \"s%d\"}, \"stringData\": {\"a\": \"%s\"}}"
+                  .formatted(i, "x".repeat(500_000));
+          assertThat(first.send("POST", secrets, secret).statusCode()).isEqualTo(201);
+        }
+      }
+      try (KubeApiServer second = new KubeApiServer(home, cluster, tls)) {
+        api = second;
+        assertThat(second.isReady()).isTrue();
+        assertThat(get(secrets).path("items").size()).isEqualTo(120);
+      }
     }
   }
 

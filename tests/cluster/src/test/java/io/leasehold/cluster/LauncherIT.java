@@ -63,6 +63,7 @@ final class LauncherIT {
         .contains("leader", "follower");
     assertRefused(leasehold("up", "--no-build"), "already running");
 
+    assertThat(up).contains("Endpoints: " + Files.readString(home.resolve("endpoints")));
     String kill = succeed("kill", "leader");
     String killed = kill.substring(1, 2);
     Conditions.await(

@@ -169,4 +169,17 @@ final class DeploymentFilesTest {
   private static String published(String port) {
     return port.substring(port.indexOf(':') + 1, port.lastIndexOf(':'));
   }
+
+  @Test
+  void eachImageIsBuiltByOneServiceAndTheConsoleIsOpen() throws Exception {
+    OptionalPrograms.assume(Compose.isInstalled(), "no Compose to read the files with");
+    for (String file : List.of("docker-compose.yml", "deploy/docker-compose.5.yml")) {
+      JsonNode services = services(file, "tls");
+      assertThat(services.findParents("build"))
+          .extracting(service -> service.path("image"))
+          .doesNotHaveDuplicates()
+          .contains(services.at("/n2/image"));
+      assertThat(services.at("/n2/environment/LEASEHOLD_OPEN_CONSOLE").asText()).isEqualTo("true");
+    }
+  }
 }

@@ -2,8 +2,12 @@ package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -32,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class InstallIT {
   private static final String ENDPOINTS =
       "--endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379 --command-timeout 300s";
+  private static final String SETTINGS = "/etc/leasehold/leasehold.yaml";
   private static final String MAIN_PID = "systemctl show -p MainPID --value leasehold";
 
   @TempDir static Path directory;
@@ -204,6 +209,78 @@ final class InstallIT {
 
   @Test
   @Order(5)
+  void filesAndCommandsOfThePagesExist() {
+    Machine machine = machine(1);
+    machine.run(
+        "cd /usr/share/leasehold; ls prometheus/alerts.yml grafana/dashboards kubernetes/leasehold.yaml");
+    assertThat(machine.run(script("--prepare"))).doesNotContainIgnoringCase("denied", "warn");
+  }
+
+  @Test
+  @Order(6)
+  void backupIsRestoredAsPrinted() throws Exception {
+    machine(1).run(script("snapshot save"));
+    Path backup = directory.resolve("backup.db");
+    Files.write(
+        backup, Base64.getMimeDecoder().decode(machine(1).run("base64 backup.db; rm backup.db")));
+    for (Machine machine : machines.all()) {
+      machine.put(backup);
+      assertThat(
+              machine.run(
+                  script("snapshot restore").replace("--name n1", "--name " + machine.name())))
+          .contains("Restored revision")
+          .doesNotContainIgnoringCase("denied", "warn");
+      machine.run(
+          "printf 'initial-cluster-token: second\\ninitial-cluster-state: existing\\n' >>"
+              + SETTINGS);
+    }
+    onAll(machine -> machine.run("systemctl start leasehold"));
+    assertThat(machine(1).run("leasectl " + ENDPOINTS + " get kept")).contains("value");
+  }
+
+  @Test
+  @Order(7)
+  void survivorRecoversAsPrintedAndTheOthersJoin() throws Exception {
+    onAll(machine -> machine.run("leasectl --command-timeout 300s get kept"));
+    onAll(machine -> machine.run("systemctl stop leasehold"));
+    String recover = Packages.code("leasectl recover").get(0).substring("$ ".length());
+    assertThat(machine(2).run(recover)).contains("can start a new cluster");
+    assertThat(machine(2).run(recover + " --dry-run=false; systemctl start leasehold"))
+        .doesNotContainIgnoringCase("denied", "warn");
+    for (Machine lost : List.of(machine(1), machine(3))) {
+      lost.run("rm -r /var/lib/leasehold/member; echo 'replace-member: true' >>" + SETTINGS);
+      assertThat(lost.run("systemctl start leasehold; leasectl --command-timeout 300s get kept"))
+          .contains("value");
+      lost.run("sed -i /replace-member/d " + SETTINGS);
+    }
+  }
+
+  @Test
+  @Order(8)
+  void dataOnAnotherDiskNamesTheUnitAndWorksAsPrinted() {
+    Machine machine = machine(3);
+    machine.run("systemctl stop leasehold; mkdir /mnt/ssd; mv /var/lib/leasehold/member /mnt/ssd");
+    machine.run(
+        "sed -i 's,^data-dir.*,data-dir: /mnt/ssd/member,' "
+            + SETTINGS
+            + "; systemctl start leasehold");
+    Conditions.await(
+        "the log names the cause",
+        Duration.ofMinutes(1),
+        () -> machine.run("journalctl -u leasehold").contains("ReadWritePaths=/mnt/ssd/member"));
+
+    machine.run(script("ReadWritePaths"));
+    assertThat(machine.run("systemctl restart leasehold; leasectl --command-timeout 300s get kept"))
+        .contains("value");
+    System.out.println("JOURNAL " + machine.run("journalctl -u leasehold -o cat | grep -v INFO"));
+  }
+
+  private static String script(String text) {
+    return String.join("\n", Packages.code(text));
+  }
+
+  @Test
+  @Order(9)
   void removalLeavesTheData() {
     Machine machine = machine(2);
     machine.run("dpkg --purge leasehold");

@@ -49,16 +49,20 @@ final class Packages {
     OptionalPrograms.assume(Files.exists(file), "no " + file + "; build it with make dist");
   }
 
-  /** Returns the lines of the code in docs/run/deployment.md that contains a text. */
+  /** Returns the lines of the code in deployment.md or operations.md that contains a text. */
   static List<String> code(String text) {
+    String pages =
+        SourceTree.text("docs/run/deployment.md")
+            + "\n"
+            + SourceTree.text("docs/run/operations.md");
     // Such code has no empty lines.
-    for (String part : SourceTree.text("docs/run/deployment.md").split("\n\n", -1)) {
+    for (String part : pages.split("\n\n", -1)) {
       boolean isCode = part.startsWith("    ") || part.startsWith("```");
       if (isCode && part.contains(text)) {
         return part.lines().filter(line -> !line.startsWith("```")).map(String::strip).toList();
       }
     }
-    throw new AssertionError("docs/run/deployment.md has no code with " + text);
+    throw new AssertionError("the pages have no code with " + text);
   }
 
   /**

@@ -70,7 +70,7 @@ public final class SqlServer implements AutoCloseable {
         manual.stream()
             .filter(line -> line.startsWith("CREATE TABLE"))
             .toList()
-            .get(kind.ordinal()));
+            .get(kind == Kind.POSTGRESQL ? 0 : 1));
     return server;
   }
 

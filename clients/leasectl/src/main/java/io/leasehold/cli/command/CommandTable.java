@@ -11,7 +11,10 @@ public final class CommandTable {
 
   private static final List<Flag> GLOBAL =
       List.of(
-          Flag.text("endpoints", "127.0.0.1:2379", "members to connect to, separated by commas"),
+          Flag.text(
+              "endpoints",
+              System.getProperty("leasehold.cli.endpoints", "127.0.0.1:2379"),
+              "members to connect to, separated by commas"),
           Flag.text("write-out", "simple", "output format: simple, table or json").letter('w'),
           Flag.duration("dial-timeout", "2s", "timeout for connecting to a member"),
           Flag.duration("command-timeout", "5s", "timeout for a request"),

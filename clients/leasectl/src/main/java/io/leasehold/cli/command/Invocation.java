@@ -12,16 +12,19 @@ import io.leasehold.cli.output.TablePrinter;
 import io.leasehold.cli.time.Clocks;
 import io.leasehold.cli.wire.EndpointList;
 import io.leasehold.cli.wire.FailoverClient;
+import io.leasehold.cli.wire.StartingMembers;
 import io.leasehold.cli.wire.Tls;
 import io.leasehold.cli.wire.WireException;
 import io.leasehold.cli.wire.WireSettings;
 import io.leasehold.cli.wire.WireSettings.Login;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.client.LeaseholdException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -150,6 +153,23 @@ public final class Invocation implements AutoCloseable {
   /** Prints a response as JSON, or else the given text. */
   void printResponse(Message response, String simple) {
     print(printer().response(response, simple));
+  }
+
+  /** Runs a command, and adds to the failure of a request what the user can do about it. */
+  public int run(CliCommand command) throws InterruptedException {
+    try {
+      return command.action().run(this);
+    } catch (WireException | LeaseholdException e) {
+      String text = String.valueOf(e.getMessage());
+      if (text.endsWith("request is too large") && Set.of("get", "txn").contains(command.name())) {
+        throw CommandException.failed(
+            text
+                + "; for a read, ask for fewer keys with --limit, or read them unsorted and outside a transaction. The member's log names the limit");
+      }
+      WireSettings settings = settings();
+      throw CommandException.failed(
+          StartingMembers.explain(text, settings.endpoints(), settings.tls()));
+    }
   }
 
   /** Returns how members are reached. */

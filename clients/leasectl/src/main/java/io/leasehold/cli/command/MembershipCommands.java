@@ -19,6 +19,7 @@ import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.output.GoText;
 import io.leasehold.core.text.Words;
+import io.leasehold.tls.net.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -113,7 +114,7 @@ final class MembershipCommands {
     if (urls.isEmpty()) {
       throw CommandException.badArguments("member peer urls not provided");
     }
-    return List.of(urls.split(",", -1));
+    return Address.split(urls);
   }
 
   /** Returns a line in etcdctl's format, with the member ID padded to 16 characters. */

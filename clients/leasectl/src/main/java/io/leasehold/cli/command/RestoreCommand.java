@@ -143,7 +143,7 @@ final class RestoreCommand {
   /** Reads a list such as {@code n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380}. */
   private static SortedMap<String, PeerAddress> members(String list) {
     SortedMap<String, PeerAddress> members = new TreeMap<>();
-    for (String one : list.split(",", -1)) {
+    for (String one : Address.split(list)) {
       int equals = one.indexOf('=');
       if (equals <= 0
           || members.put(one.substring(0, equals), address(one.substring(equals + 1))) != null) {

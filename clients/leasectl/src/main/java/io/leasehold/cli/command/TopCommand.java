@@ -11,6 +11,7 @@ import io.leasehold.cli.output.TopView.Rates;
 import io.leasehold.cli.wire.EndpointList;
 import io.leasehold.cli.wire.HttpPage;
 import io.leasehold.cli.wire.WireException;
+import io.leasehold.tls.net.Address;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,9 +83,7 @@ final class TopCommand {
     }
     List<String> endpoints = MemberCommands.endpoints(call);
     String pages = call.flags().text("metrics");
-    TopCommand top =
-        new TopCommand(
-            call, endpoints, pages.isEmpty() ? List.of() : List.of(pages.split(",", -1)));
+    TopCommand top = new TopCommand(call, endpoints, Address.split(pages));
     boolean isOnce = call.flags().isSet("once");
     boolean isLive = !isOnce && isOnTerminal();
     while (true) {

@@ -335,7 +335,7 @@ public final class InsightPrinter {
       case RELEASED -> name + " is free, last held by " + former + because;
       case HAND_OVER_REQUESTED -> request(event.getHold(), name);
       case HAND_OVER_OVERDUE ->
-          name + " was not handed over in time: " + held + " is no longer renewed";
+          name + " was not handed over in time: the cluster withholds the renewals of " + held;
       case LEADER_CHANGED ->
           plain(event.getMember()) + " became the cluster's leader in term " + event.getTerm();
       case MEMBER_CHANGED ->

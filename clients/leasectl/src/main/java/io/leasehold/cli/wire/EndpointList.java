@@ -1,7 +1,6 @@
 package io.leasehold.cli.wire;
 
 import io.leasehold.tls.net.Address;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -17,9 +16,12 @@ public final class EndpointList {
    * @throws IllegalArgumentException with the reason, if an endpoint is invalid
    */
   public static List<String> parse(String list) {
-    List<String> endpoints = new ArrayList<>();
-    for (String one : list.split(",", -1)) {
-      String endpoint = one.strip();
+    List<String> endpoints = Address.split(list);
+    if (endpoints.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--endpoints names no member; use host:port, or a URL with a port");
+    }
+    for (String endpoint : endpoints) {
       try {
         var unused = Address.parseEndpoint(endpoint);
       } catch (IllegalArgumentException e) {
@@ -33,7 +35,6 @@ public final class EndpointList {
                 + "; use host:port, or a URL with a port",
             e);
       }
-      endpoints.add(endpoint);
     }
     return endpoints;
   }

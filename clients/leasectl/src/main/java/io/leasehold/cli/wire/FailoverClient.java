@@ -118,7 +118,12 @@ public final class FailoverClient implements AutoCloseable {
                 .callAt(at(endpoint), method, request, most.toNanos(), Status::asRuntimeException));
       } catch (StatusRuntimeException e) {
         if (!isFirst || !Failures.isLoggedOut(e.getStatus())) {
-          throw WireException.of(e.getStatus());
+          Status status = e.getStatus();
+          throw new WireException(
+              status.getCode(),
+              StartingMembers.explain(
+                  WireException.text(status), List.of(endpoint), settings.tls()),
+              status.getCause());
         }
       }
     }

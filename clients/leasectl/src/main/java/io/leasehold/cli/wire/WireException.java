@@ -17,7 +17,7 @@ public final class WireException extends RuntimeException {
     this(code, message, null);
   }
 
-  private WireException(Status.Code code, String message, @Nullable Throwable cause) {
+  WireException(Status.Code code, String message, @Nullable Throwable cause) {
     super(message, cause, false, false);
     this.code = code;
   }

@@ -6,9 +6,13 @@ import io.leasehold.api.v1.EndCause;
 import io.leasehold.api.v1.Hold;
 import io.leasehold.api.v1.Holder;
 import io.leasehold.api.v1.LastRenewal;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.core.state.LockNote;
+import io.leasehold.core.state.LockNotes;
 import io.leasehold.raft.proto.v1.ContactRecord;
+import io.leasehold.server.keys.HandOverMessages;
 import io.leasehold.server.keys.KeyMessages;
 
 /**
@@ -89,5 +93,15 @@ public final class HolderMessages {
             })
         .setConnectionMillis(record.getConnectionMillis())
         .build();
+  }
+
+  /** Adds the priority and a pending hand-over. */
+  static void addNote(LockNotes notes, Hold.Builder hold) {
+    LockNote note = notes.of(hold.getLeaseId(), KeyMessages.bytes(hold.getKey()));
+    hold.setPriority(note.priority());
+    HandOverRecord request = note.request();
+    if (request != null && request.token() == hold.getFencingToken()) {
+      hold.setHandOver(HandOverMessages.pending(request));
+    }
   }
 }

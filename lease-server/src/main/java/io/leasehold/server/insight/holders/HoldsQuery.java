@@ -6,6 +6,7 @@ import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
+import io.leasehold.core.state.LockNotes;
 import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.keys.KeyMessages;
 import java.util.HashMap;
@@ -28,17 +29,23 @@ final class HoldsQuery {
 
   private final CurrentKeys present;
   private final EndedKeys past;
+  private final LockNotes notes;
   private final HolderMessages messages;
 
   HoldsQuery(ReplicatedState state) {
     this.present = new CurrentKeys(state.leases());
+    this.notes = state.locks().notes();
     this.past = new EndedKeys(state);
     this.messages = new HolderMessages(state.leases());
   }
 
   HoldsResponse.Builder list(KeyReadTransaction view, Visibility visibility, HoldsRequest request) {
     int limit = request.getLimit() <= 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
-    ListingFilter filter = new ListingFilter(request, visibility);
+    ListingFilter filter =
+        new ListingFilter(
+            request,
+            visibility,
+            request.getWithoutPartitions() ? new PartitionNames(view, visibility) : name -> false);
     HoldsResponse.Builder page =
         NameSelector.isNeeded(request)
             ? listChosen(view, filter, limit)
@@ -92,7 +99,7 @@ final class HoldsQuery {
     visit(
         view,
         (role, leased) -> {
-          if (filter.request().getWithTotals() && filter.visibility().isVisible(leased)) {
+          if (filter.request().getWithTotals() && filter.isCounted(role, leased)) {
             totals.add(role, leased);
           }
           if (filter.accepts(role, leased)) {
@@ -165,6 +172,7 @@ final class HoldsQuery {
           messages.hold(
               valuesChange ? present.withValue(view, leased) : leased, ClusterLastRenewals.NONE));
     }
+    HolderMessages.addNote(notes, message.getHoldsBuilder(0));
     return message.build();
   }
 

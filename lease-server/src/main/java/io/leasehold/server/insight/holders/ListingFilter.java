@@ -4,11 +4,17 @@ import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.core.key.ByteArray;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
 
-/** Selects the leased keys that a listing asks for and that its user may see. Any thread. */
-record ListingFilter(HoldsRequest request, Visibility visibility) {
+/** Selects the leased keys that a listing asks for and that its user may see. One thread. */
+record ListingFilter(HoldsRequest request, Visibility visibility, Predicate<ByteArray> leftOut) {
   boolean accepts(KeyRole role, LeasedKey leased) {
-    return isWanted(role.kind()) && isWanted(role.name()) && visibility.isVisible(leased);
+    return isWanted(role.kind()) && isWanted(role.name()) && isCounted(role, leased);
+  }
+
+  /** Returns whether a key counts in the totals. */
+  boolean isCounted(KeyRole role, LeasedKey leased) {
+    return visibility.isVisible(leased) && !leftOut.test(role.name());
   }
 
   /** Judges a role that was derived without the key's value, so that a lock may be an election. */

@@ -32,7 +32,7 @@ final class PartitionsQuery {
   /** Bounds the response, which repeats the names of instances. */
   private static final int INSTANCE_NAME_LENGTH_MAX = 128;
 
-  private static final ByteArray INSTANCE_VALUE = ByteArray.utf8("partitions=");
+  static final ByteArray INSTANCE_VALUE = ByteArray.utf8("partitions=");
 
   private final KeyReadTransaction view;
   private final Visibility visibility;

@@ -248,7 +248,7 @@ record WhyExplanation(
           case EXPIRED ->
               end.wasOverdue()
                   ? name
-                      + " missed the deadline of a hand-over, so its lease was not renewed and expired at "
+                      + " missed the deadline of a hand-over, so the cluster withheld its renewals, and its lease expired at "
                       + at
                   : expiry(name, contact, at);
           case REVOKED ->

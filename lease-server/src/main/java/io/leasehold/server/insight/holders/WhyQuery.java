@@ -4,21 +4,17 @@ import io.grpc.Status;
 import io.leasehold.api.v1.Hold;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.WhyResponse;
-import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
-import io.leasehold.core.state.LockNote;
 import io.leasehold.core.state.LockNotes;
 import io.leasehold.core.text.Words;
 import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.insight.holders.WhySubject.Coverage;
-import io.leasehold.server.keys.HandOverMessages;
-import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
 import java.nio.charset.StandardCharsets;
@@ -169,7 +165,7 @@ final class WhyQuery {
         .forEach(leased -> response.addHolds(messages.hold(leased, seen)));
     found.ends().stream().limit(ENDS_MAX).forEach(end -> response.addEnds(messages.end(end, seen)));
     for (Hold.Builder hold : response.getHoldsBuilderList()) {
-      addNote(hold);
+      HolderMessages.addNote(notes, hold);
       // Without a leader no holder can renew, so none is to blame.
       if (explanation.remainingMillis() >= 0 && hold.getTtlMillis() > 0) {
         long left =
@@ -193,15 +189,6 @@ final class WhyQuery {
       }
     }
     return response;
-  }
-
-  private void addNote(Hold.Builder hold) {
-    LockNote note = notes.of(hold.getLeaseId(), KeyMessages.bytes(hold.getKey()));
-    hold.setPriority(note.priority());
-    HandOverRecord request = note.request();
-    if (request != null && request.token() == hold.getFencingToken()) {
-      hold.setHandOver(HandOverMessages.pending(request));
-    }
   }
 
   private void remaining(List<LeasedKey> keys, Consumer<Long> done) {

@@ -19,9 +19,11 @@ import io.leasehold.tls.TlsException;
 import io.leasehold.tls.TlsMaterial;
 import io.leasehold.tls.TlsSettings;
 import io.leasehold.tls.TrustManagers;
+import java.security.interfaces.EdECKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /**
@@ -43,7 +45,7 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
   /** Go's short names of two suites, which etcd takes as well. */
   private static final String SHORT_SUFFIX = "_WITH_CHACHA20_POLY1305";
 
-  private static final Set<String> KEYS = Set.of("RSA", "EC");
+  private static final Set<String> KEYS = Set.of("RSA", "EC", "EdDSA");
 
   /**
    * The protocols that clients may choose from, the preferred first. Clients of gRPC offer HTTP/2
@@ -72,15 +74,20 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
                   SslContextBuilder.forServer(material.own().key(), material.own().chain()),
                   settings,
                   SERVED)
+              .sslProvider(providerFor(material))
               .clientAuth(settings.needsCertificate() ? ClientAuth.REQUIRE : ClientAuth.NONE)
               .trustManager(TrustManagers.of(material.authorities(), rules))
               .build();
       if (server.sessionContext() instanceof OpenSslSessionContext sessions) {
         // A resumed session presents no certificate, and the original one may have been revoked.
         sessions.setSessionCacheEnabled(false);
+      } else {
+        // The JDK cannot turn it off.
+        server.sessionContext().setSessionTimeout(1);
       }
       SslContextBuilder client =
           SslContextBuilder.forClient()
+              .sslProvider(providerFor(material))
               .keyManager(material.dialling().key(), material.dialling().chain())
               .endpointIdentificationAlgorithm("HTTPS");
       if (settings.selfSigned() != null) {
@@ -97,6 +104,15 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
     }
   }
 
+  /** Netty's BoringSSL is faster, but neither signs nor verifies a handshake with Ed25519. */
+  private static SslProvider providerFor(TlsMaterial material) {
+    boolean hasEdwardsKey =
+        Stream.of(material.own().chain(), material.dialling().chain(), material.authorities())
+            .flatMap(List::stream)
+            .anyMatch(certificate -> certificate.getPublicKey() instanceof EdECKey);
+    return hasEdwardsKey ? SslProvider.JDK : PROVIDER;
+  }
+
   private static void requireKnownKey(Credentials credentials) throws TlsException {
     if (!KEYS.contains(credentials.key().getAlgorithm())) {
       throw new TlsException(
@@ -104,14 +120,13 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
               + credentials
               + " is of type "
               + credentials.key().getAlgorithm()
-              + "; members need an RSA or an ECDSA key");
+              + "; members need an RSA, ECDSA or Ed25519 key");
     }
   }
 
   private static SslContextBuilder shared(
       SslContextBuilder builder, TlsSettings settings, String[] protocols) throws TlsException {
     return builder
-        .sslProvider(PROVIDER)
         .protocols(settings.versions())
         .ciphers(cipherSuites(settings), SupportedCipherSuiteFilter.INSTANCE)
         .applicationProtocolConfig(

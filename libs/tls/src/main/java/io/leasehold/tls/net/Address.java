@@ -4,7 +4,10 @@ import java.net.IDN;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -18,9 +21,33 @@ public record Address(String scheme, String host, int port) {
   private static final String SEPARATOR = "://";
   private static final Pattern LABEL = Pattern.compile("[\\w-]{1,63}");
   private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
+
+  /**
+   * Brackets around a whole list, as JSON and templates print them, unless the first opens an IPv6
+   * address.
+   */
+  private static final Pattern ARRAY =
+      Pattern.compile(
+          "\\[(?![\\p{XDigit}:.]*:[\\p{XDigit}.]*:[\\p{XDigit}.]*[]%])(.*)]", Pattern.DOTALL);
+
+  private static final Pattern ENTRY = Pattern.compile("[^\\s\\h,;\"'\\x{feff}]+");
+
   private static final int NAME_LENGTH_MAX = 254;
   private static final int PORT_MAX = 65_535;
   private static final int CLIENT_PORT = 2379;
+
+  /**
+   * Splits a list as people and templates write it: with commas, spaces, lines, quotes, brackets or
+   * empty entries.
+   */
+  public static List<String> split(String list) {
+    Matcher array = ARRAY.matcher(list.strip());
+    return ENTRY
+        .matcher(array.matches() ? array.group(1) : list)
+        .results()
+        .map(MatchResult::group)
+        .toList();
+  }
 
   /**
    * Parses a member's client address. An IPv6 address without a port means port 2379.

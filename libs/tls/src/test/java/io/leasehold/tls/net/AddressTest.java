@@ -80,4 +80,11 @@ final class AddressTest {
     }
     assertThat(parsed).isGreaterThan(100);
   }
+
+  @Test
+  void theBracketsOfIpv6AreNotThoseOfAList() {
+    assertThat(Address.split("[::1]:1, [fe80::2]")).containsExactly("[::1]:1", "[fe80::2]");
+    assertThat(Address.split("[[::1]:1 a:2]")).containsExactly("[::1]:1", "a:2");
+    assertThat(Address.split("[10.0.0.1:2379]")).containsExactly("10.0.0.1:2379");
+  }
 }

@@ -60,4 +60,15 @@ final class StartIT {
     assertThat(Files.getLastModifiedTime(arguments)).isEqualTo(at);
     assertThat(Files.readAllBytes(arguments)).isEqualTo(made);
   }
+
+  @Test
+  void besideARunningLocalClusterAllItsMembersAreTheDefault() throws Exception {
+    Path script = checkout();
+    Files.writeString(home.resolve("clients/leasectl/target/start"), "no archive");
+    Path local = Files.createDirectory(home.resolve(".leasehold"));
+    Files.writeString(local.resolve("endpoints"), "127.0.0.1:1,127.0.0.1:2\n");
+    assertThat(run(script, "--help").output()).contains("127.0.0.1:2379");
+    Files.writeString(local.resolve("n2.pid"), ProcessHandle.current().pid() + "\n");
+    assertThat(run(script, "--help").output()).contains("127.0.0.1:1,127.0.0.1:2");
+  }
 }

@@ -1,0 +1,212 @@
+package io.leasehold.server.keys;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.api.etcdserverpb.RangeResponse;
+import io.leasehold.api.etcdserverpb.ResponseHeader;
+import io.leasehold.core.key.KeyReadTransaction;
+import io.leasehold.core.key.KeyRefusal;
+import io.leasehold.core.key.KeyView;
+import io.leasehold.core.key.RangeCursor;
+import io.leasehold.core.key.RangeQueries;
+import io.leasehold.core.key.RangeQuery;
+import io.leasehold.core.state.StateStoreException;
+import io.leasehold.server.call.EtcdError;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends ranges of any size, each from one snapshot and one part at a time. No thread waits for a
+ * client. A few run at once, at most half of them for one connection, and the others wait without a
+ * snapshot. Any thread.
+ */
+final class RangeTransfers {
+  private static final Logger LOG = LoggerFactory.getLogger(RangeTransfers.class);
+
+  static final long PART_BYTES = 512 << 10;
+  private static final int WAITING_MAX = 1024;
+
+  private final Supplier<KeyReadTransaction> views;
+  private final Executor readers;
+  private final LongFunction<ResponseHeader> headers;
+  private final Duration idleMax;
+  private final int runningMax;
+
+  @GuardedBy("this")
+  private final Queue<Transfer> waiting = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private final List<Transfer> running = new ArrayList<>();
+
+  /**
+   * @param idleMax how long a client may take for one part
+   */
+  RangeTransfers(
+      Supplier<KeyReadTransaction> views,
+      Executor readers,
+      LongFunction<ResponseHeader> headers,
+      int runningMax,
+      Duration idleMax) {
+    this.views = views;
+    this.readers = readers;
+    this.headers = headers;
+    this.runningMax = runningMax;
+    this.idleMax = idleMax;
+  }
+
+  /** Sends the answer to a query in the order of keys, as of now or later. */
+  void start(RangeQuery query, RangeSink sink) {
+    if (add(new Transfer(query, sink))) {
+      startNext();
+    } else {
+      sink.fail(EtcdError.TOO_MANY_REQUESTS);
+    }
+  }
+
+  private synchronized boolean add(Transfer transfer) {
+    waiting.removeIf(one -> one.sink.isGivenUp());
+    return waiting.size() < WAITING_MAX && waiting.add(transfer);
+  }
+
+  private synchronized boolean remove(Transfer transfer) {
+    return running.remove(transfer);
+  }
+
+  private synchronized @Nullable Transfer admit() {
+    if (running.size() < runningMax) {
+      for (Iterator<Transfer> all = waiting.iterator(); all.hasNext(); ) {
+        Transfer next = all.next();
+        long own =
+            running.stream()
+                .filter(one -> one.sink.connection().equals(next.sink.connection()))
+                .count();
+        if (2 * own < runningMax) {
+          all.remove();
+          running.add(next);
+          return next;
+        }
+      }
+    }
+    return null;
+  }
+
+  private void startNext() {
+    Transfer next = admit();
+    if (next != null) {
+      next.plan(next::open);
+    }
+  }
+
+  private final class Transfer {
+    private final RangeQuery query;
+    private final RangeSink sink;
+    private Runnable closeView = () -> {};
+    private ResponseHeader header = ResponseHeader.getDefaultInstance();
+
+    Transfer(RangeQuery query, RangeSink sink) {
+      this.query = query;
+      this.sink = sink;
+    }
+
+    /** Runs a step, which plans the next one or ends the transfer. */
+    void plan(Runnable step) {
+      Runnable guarded =
+          () -> {
+            try {
+              if (sink.isGivenUp()) {
+                end(null);
+              } else {
+                step.run();
+              }
+            } catch (StateStoreException e) {
+              LOG.info("a large range is aborted: {}", e.getMessage());
+              end(EtcdError.STOPPED);
+            } catch (RuntimeException | OutOfMemoryError e) {
+              LOG.error("a large range failed", e);
+              end(EtcdError.FAILED);
+            }
+          };
+      try {
+        readers.execute(guarded);
+      } catch (RejectedExecutionException e) {
+        // The member stops, which ends all calls and snapshots.
+        LOG.debug("a large range is aborted", e);
+      }
+    }
+
+    void open() {
+      KeyReadTransaction view = views.get();
+      closeView = view::close;
+      header = headers.apply(view.revision());
+      KeyRefusal refusal = RangeQueries.refusal(view, query);
+      if (refusal != null) {
+        end(EtcdError.of(refusal));
+      } else if (sink.needsLength()) {
+        measure(view, new RangeCursor(view, query), 0);
+      } else {
+        send(new RangeCursor(view, query));
+      }
+    }
+
+    private void measure(KeyView view, RangeCursor cursor, long before) {
+      long bytes = before + next(cursor).getSerializedSize();
+      if (cursor.hasNext()) {
+        plan(() -> measure(view, cursor, bytes));
+      } else if (sink.begin(bytes)) {
+        send(new RangeCursor(view, query));
+      } else {
+        end(null);
+      }
+    }
+
+    private void send(RangeCursor cursor) {
+      RangeResponse part = next(cursor);
+      var unused =
+          sink.send(part, !cursor.hasNext())
+              .orTimeout(idleMax.toMillis(), TimeUnit.MILLISECONDS)
+              .whenComplete(
+                  (sent, failure) ->
+                      plan(
+                          () -> {
+                            if (failure instanceof TimeoutException) {
+                              LOG.warn(
+                                  "a large range is aborted: its client has not read for {} s",
+                                  idleMax.toSeconds());
+                              end(EtcdError.TIMED_OUT);
+                            } else if (failure == null && cursor.hasNext()) {
+                              send(cursor);
+                            } else {
+                              end(null);
+                            }
+                          }));
+    }
+
+    private RangeResponse next(RangeCursor cursor) {
+      RangeResponse part = KeyMessages.rangeResponse(cursor.next(PART_BYTES), header);
+      return cursor.hasNext() ? part.toBuilder().clearHeader().build() : part;
+    }
+
+    private void end(@Nullable EtcdError failure) {
+      if (!remove(this)) {
+        return;
+      }
+      closeView.run();
+      startNext();
+      if (failure != null) {
+        sink.fail(failure);
+      }
+    }
+  }
+}
