@@ -18,25 +18,36 @@ final class IdleCollector {
   private static final Logger LOG = LoggerFactory.getLogger(IdleCollector.class);
 
   private static final long INTERVAL_MILLIS = 30_000;
-  private static final long IDLE_CPU_MILLIS = INTERVAL_MILLIS / 20;
+  private static final long IDLE_CPU_MILLIS = INTERVAL_MILLIS / 10;
   private static final long BURST_BYTES = 48 << 20;
 
-  /** With these limits, the pause is about 70 ms on two cores. */
+  /** By then {@link MemoryReleaser} has emptied its buffers. */
+  private static final int IDLE_CHECKS = 4;
+
+  /** The JVM reports one processor for any smaller CPU quota, which would stretch the pause. */
+  private static final int PROCESSORS_MIN = 2;
+
   private static final long OBJECTS_MAX = 10_000;
 
   private static final long USED_BYTES_MAX = 512 << 20;
   private static final long ELECTION_TIMEOUT_MIN_MILLIS = 1000;
 
-  /** Longer ordinary pauses show a slow machine or a small CPU quota. */
-  private static final long MEAN_PAUSE_MAX_MILLIS = 25;
+  /** Longer ordinary pauses show a slow machine. */
+  private static final long MEAN_PAUSE_MAX_MILLIS = 100;
 
   /** Describes the process at one moment. */
   record Reading(
-      long cpuMillis, long heapBytes, long usedBytes, long objects, long meanPauseMillis) {}
+      long cpuMillis,
+      long heapBytes,
+      long usedBytes,
+      long objects,
+      long meanPauseMillis,
+      int processors) {}
 
   private final long electionTimeoutMillis;
   private final LongSupplier objects;
   private long cpuMillis;
+  private int idleChecks;
 
   /** The smallest heap since the last collection. */
   private long quietHeapBytes = Long.MAX_VALUE;
@@ -68,13 +79,15 @@ final class IdleCollector {
   }
 
   boolean isDue(Reading now) {
-    boolean isIdle = now.cpuMillis() - cpuMillis < IDLE_CPU_MILLIS;
+    idleChecks = now.cpuMillis() - cpuMillis < IDLE_CPU_MILLIS ? idleChecks + 1 : 0;
     boolean isShort =
         now.objects() <= OBJECTS_MAX
             && now.usedBytes() <= USED_BYTES_MAX
+            && now.processors() >= PROCESSORS_MIN
             && now.meanPauseMillis() <= MEAN_PAUSE_MAX_MILLIS
             && electionTimeoutMillis >= ELECTION_TIMEOUT_MIN_MILLIS;
-    boolean isDue = isIdle && isShort && now.heapBytes() - quietHeapBytes >= BURST_BYTES;
+    boolean isDue =
+        idleChecks >= IDLE_CHECKS && isShort && now.heapBytes() - quietHeapBytes >= BURST_BYTES;
     cpuMillis = now.cpuMillis();
     quietHeapBytes = isDue ? now.heapBytes() : Math.min(quietHeapBytes, now.heapBytes());
     return isDue;
@@ -96,6 +109,7 @@ final class IdleCollector {
         heap,
         heap - Runtime.getRuntime().freeMemory(),
         objects.getAsLong(),
-        total(GarbageCollectorMXBean::getCollectionTime) / Math.max(1, pauses));
+        total(GarbageCollectorMXBean::getCollectionTime) / Math.max(1, pauses),
+        Runtime.getRuntime().availableProcessors());
   }
 }

@@ -503,9 +503,7 @@ public final class DataDirectory implements AutoCloseable {
       directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
     } catch (IOException e) {
       if (!(e instanceof AccessDeniedException)) {
-        return " not writable: "
-            + reason(e)
-            + "; under systemd, ProtectSystem is the cause: run \"systemctl edit leasehold\", and add ReadWritePaths="
+        return " mounted read-only; under systemd, ProtectSystem is the cause: run \"systemctl edit leasehold\", and add ReadWritePaths="
             + directory
             + " under [Service]";
       }

@@ -30,7 +30,8 @@ final class ArchiveIT {
     Path home = directory.resolve("leasehold-" + Packages.VERSION);
     List<String> command =
         Stream.concat(Stream.of("./" + script), Arrays.stream(arguments)).toList();
-    return HostPrograms.run(home, Map.of("HOME", directory.toString()), command).stripTrailing();
+    return HostPrograms.run(home, Map.of("HOME", directory.toString(), "JDK_ONLY", ""), command)
+        .stripTrailing();
   }
 
   private Path unpack(String architecture) {

@@ -272,7 +272,6 @@ final class InstallIT {
     machine.run(script("ReadWritePaths"));
     assertThat(machine.run("systemctl restart leasehold; leasectl --command-timeout 300s get kept"))
         .contains("value");
-    System.out.println("JOURNAL " + machine.run("journalctl -u leasehold -o cat | grep -v INFO"));
   }
 
   private static String script(String text) {

@@ -15,6 +15,20 @@ final class Machine implements AutoCloseable {
   private static final Duration BOOT_MAX = Duration.ofMinutes(2);
   private static final long HALT_SECONDS_MAX = 60;
 
+  /**
+   * In a shared control group, one machine's systemd would remove the groups of another's services.
+   */
+  private static final String IN_OWN_CGROUP =
+      """
+      own=$(sed -n 's/^0:://p' /proc/self/cgroup)/$0
+      for tree in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
+        [ -e $tree/cgroup.procs ] || continue
+        mkdir -p "$tree$own"
+        echo $$ >"$tree$own/cgroup.procs"
+      done
+      exec "$@"
+      """;
+
   private final int number;
   private final String namespace;
   private final Path root;
@@ -31,6 +45,10 @@ final class Machine implements AutoCloseable {
     connect(network);
     container =
         new ProcessBuilder(
+                "sh",
+                "-ec",
+                IN_OWN_CGROUP,
+                "leasehold-" + name(),
                 "systemd-nspawn",
                 "--quiet",
                 "--boot",

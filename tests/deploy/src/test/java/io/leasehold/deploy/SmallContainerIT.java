@@ -40,7 +40,7 @@ final class SmallContainerIT {
       var all =
           HostPrograms.attempt(
               "", "docker", "exec", name, "sh", "-c", "leasectl get --prefix k >/dev/null");
-      assertThat(all.output()).containsAnyOf("OutOfMemoryError", "Killed");
+      assertThat(all.output()).containsAnyOf("too little memory", "OutOfMemoryError", "Killed");
       assertThat(HostPrograms.run("docker", "exec", name, "/opt/leasehold/bin/health")).isEmpty();
     } finally {
       HostPrograms.run("docker", "rm", "-fv", name);

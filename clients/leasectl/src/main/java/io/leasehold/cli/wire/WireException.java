@@ -33,6 +33,11 @@ public final class WireException extends RuntimeException {
       // gRPC describes its own timers.
       return "timed out";
     }
+    for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof OutOfMemoryError) {
+        return "leasectl has too little memory for the answer; read fewer keys with --limit, or run it on a larger machine";
+      }
+    }
     String text = Failures.text(status);
     return text.equals(Failures.UNKNOWN_HOST) ? "unknown host" : text;
   }

@@ -42,7 +42,8 @@ final class FirstStartIT {
                     + (port + 4)
                     + ",n3="
                     + urls
-                    + (port + 5) + ","));
+                    + (port + 5)
+                    + ","));
     flags.addAll(List.of(more));
     return Distribution.command("128m", flags);
   }
