@@ -1,7 +1,8 @@
 """Imports a feed on one worker at a time: celery --app celery_tasks worker"""
 
-import leasehold
 from celery import Celery
+
+import leasehold
 
 app = Celery("feeds")
 client = leasehold.connect(lazy=True)

@@ -1,11 +1,12 @@
 """Bills an order in one request at a time: gunicorn --preload --worker-class gevent django_site"""
 
-import leasehold
 from django.conf import settings
 from django.core.wsgi import get_wsgi_application
 from django.db import connection
 from django.http import HttpRequest, HttpResponse
 from django.urls import path
+
+import leasehold
 
 client = leasehold.connect(lazy=True)
 

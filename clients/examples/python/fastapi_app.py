@@ -1,7 +1,8 @@
 """Bills an order in one request at a time: uvicorn fastapi_app:app"""
 
-import leasehold.aio
 from fastapi import FastAPI
+
+import leasehold.aio
 
 app = FastAPI()
 client = leasehold.aio.connect(lazy=True)
