@@ -24,11 +24,19 @@ import org.slf4j.event.Level;
 @Timeout(60)
 final class LeaseClientTest {
   @ParameterizedTest
-  @ValueSource(strings = {"", "host", "host:", "host:port", "http://host", "http://host:1/path"})
+  @ValueSource(strings = {"host", "host:", "host:port", "http://host", "http://host:1/path"})
   void invalidEndpointIsNamedInTheError(String endpoint) {
     assertThatThrownBy(() -> LeaseClient.builder(endpoint))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("the endpoint \"" + endpoint + "\" ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " , "})
+  void listWithoutAnyEndpointIsRefused(String list) {
+    assertThatThrownBy(() -> LeaseClient.builder(list).build())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("at least one endpoint");
   }
 
   @Test

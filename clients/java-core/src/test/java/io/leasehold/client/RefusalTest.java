@@ -94,8 +94,9 @@ final class RefusalTest {
   }
 
   private static void assertNamed(String endpoint, String reason) {
+    // The first connection of a JVM loads Netty's classes within this time.
     try (LeaseClient lost =
-        LeaseClient.builder(endpoint).requestTimeout(Duration.ofSeconds(1)).build()) {
+        LeaseClient.builder(endpoint).requestTimeout(Duration.ofSeconds(4)).build()) {
       assertThatThrownBy(() -> lost.keys().put(KEY, KEY, 0))
           .isInstanceOf(UnavailableException.class)
           .hasMessageContaining(endpoint + ": " + reason);

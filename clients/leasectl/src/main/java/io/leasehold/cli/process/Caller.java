@@ -22,6 +22,9 @@ public final class Caller {
    * Returns the arguments of the main method as they were before Java decoded them by the locale.
    */
   public static List<String> arguments(String[] decoded) {
+    if (String.join("", decoded).chars().allMatch(c -> c < 0x80)) {
+      return List.of(decoded);
+    }
     List<String> line = read("/proc/self/cmdline");
     return line.size() > decoded.length
         ? line.subList(line.size() - decoded.length, line.size())
