@@ -52,10 +52,20 @@ final class CommandConformanceIT {
   @BeforeAll
   static void start(@TempDir Path directory) {
     HostPrograms.run(LEASECTL, "--prepare");
+    cluster = LoopbackCluster.start(directory, "256m", 1);
     // Nothing listens at the advertised address, so a holder that is cut off finds no other way.
-    cluster =
-        LoopbackCluster.start(
-            directory, "256m", 1, "--advertise-client-urls=http://127.0.0.1:" + FreePorts.run(1));
+    String nowhere = "http://127.0.0.1:" + FreePorts.run(1);
+    cluster.member(0).kill();
+    cluster.member(0).set("--advertise-client-urls", nowhere);
+    cluster.member(0).start();
+    Conditions.await(
+        "the address is advertised",
+        Duration.ofMinutes(1),
+        () ->
+            HostPrograms.attempt(
+                    "", LEASECTL, "--endpoints=" + cluster.endpoints(), "member", "list")
+                .output()
+                .contains(nowhere));
     rival = LeaseClient.connect(cluster.endpoints());
   }
 
