@@ -252,14 +252,15 @@ final class SnapshotTest {
       "--initial-cluster",
       "n1=http://127.0.0.1:2380,n2=https://[::1]:2380,n3=http://c:2380"
     };
-    assertThat(run(restore))
+    CommandResult restored = run(restore);
+    assertThat(restored.code()).isZero();
+    assertThat(restored.out())
         .isEqualTo(
-            new CommandResult(
-                0,
-                "Restored revision 12 into "
-                    + data
-                    + "\nStart member n1 with --initial-cluster-token leasehold\n",
-                ""));
+            "Restored revision 12 into "
+                + data
+                + "\nStart member n1 with --initial-cluster-token leasehold\n");
+    // A restore reports its progress after a second.
+    assertThat(restored.err().lines()).allMatch(line -> line.endsWith(" s)"));
     assertThat(run(restore).err()).contains("is not empty");
     String[] recover = {"recover", "--data-dir", data.toString(), "--dry-run=false"};
     assertThat(run(Arrays.copyOf(recover, 3)))
