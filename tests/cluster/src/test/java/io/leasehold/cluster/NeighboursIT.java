@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members that know each other by host names, while a name leads to the wrong process. */
 @Timeout(300)
-@Tag("tools")
+@Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 final class NeighboursIT {
   private static final Duration SOON = Duration.ofSeconds(40);
