@@ -1,6 +1,5 @@
 // Waits for a lock, and holds it.
 "use strict";
-const { types } = require("node:util");
 const { SILENCE_SECONDS } = require("./cluster.js");
 const { HandOver, isError, LockLost, NotAcquired, Refused } = require("./errors.js");
 const { Fence } = require("./fence.js");
@@ -178,7 +177,8 @@ class Hold {
       this.require();
       if (this.signal.aborted)
         throw new LockLost(`lock ${this.name} was at risk, which tells its work to stop; take it again`);
-      if (types.isGeneratorObject(await work(this))) throw new TypeError("the work is a generator, and has not run");
+      if (/Generator$/.test(Object(await work(this))[Symbol.toStringTag]))
+        throw new TypeError("the work is a generator, and has not run");
       this.signal.throwIfAborted();
       if (this.#heedsHandOver) this.handOver.throwIfAborted();
       await named.record();
