@@ -276,4 +276,8 @@ final class LeaseClientTest {
         .isEqualTo(Bytes.copyOf(new byte[1]));
     assertThat(Bytes.copyOf(high)).isGreaterThan(Bytes.of("zzz").plus(Bytes.empty()).from(3));
   }
+
+@Test void aClientLeavesTheApplicationsNettyItsNativeTransport() {
+LeaseClient.builder("127.0.0.1:1").build().close();
+assertThat(System.getProperties().stringPropertyNames()).noneMatch(name -> name.endsWith("noNative"));}
 }

@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.condition.OS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -120,7 +121,7 @@ final class WhyIT {
   @Test
   @SuppressWarnings("try") // one of the holders ends before the others
   void theCauseOfEachLossIsNamedThroughTwoLeaderChanges() throws Exception {
-    OptionalPrograms.assume(Epoll.isAvailable(), "only Linux can cut a connection for this test");
+    OptionalPrograms.assume(OS.LINUX.isCurrentOs(), "only Linux can cut a connection for this test");
     try (LeaseClient client = LeaseClient.builder(cluster.endpoints()).name("heir-of-all").build();
         Session heir = client.openSession(Duration.ofSeconds(20));
         NetworkLink link = new NetworkLink(cluster.leader().clientPort());

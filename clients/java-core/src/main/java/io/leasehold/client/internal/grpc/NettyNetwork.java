@@ -40,8 +40,9 @@ final class NettyNetwork implements Network {
   NettyNetwork(String threadName, @Nullable SSLContext tls, Duration connectTimeout) {
     this.tls = tls;
     this.connectTimeout = connectTimeout;
-    // The name is specific to this jar's shaded Netty, so no other Netty is affected.
-    System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
+    if (NettyNetwork.class.getPackageName().contains(".shaded.")) {
+// lease-client has no native code, and a property of its own. Elsewhere this name is that of the application's Netty.
+System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");}
     eventLoop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory(threadName, true), NioIoHandler.newFactory());
