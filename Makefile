@@ -1,7 +1,9 @@
 # Tasks for contributors. To list them: make help
 .DEFAULT_GOAL := help
 MVN = ./mvnw -B
-IN = -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+# Tests are selected by tags, and then by name.
+ALL = -Dgroups='!containers'
+ONLY_ITS = -Dtest=NoUnitTest -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 SEED ?=
 RUNS ?= 10000
 VARIANT ?=
@@ -13,35 +15,55 @@ HOURS ?= 1
 ARGS ?=
 PYTHON = . ../examples/python
 
-.PHONY: help
-help: ## Show this list.
-	@sed -n 's/^\([a-z][a-z-]*\):.*## \(.*\)/  \1	\2/p' Makefile | while IFS='	' read -r t d; do printf '%-18s %s\n' "$$t" "$$d"; done
+##@ Start here
 
-.PHONY: fmt
-fmt: ## Format all sources; fixes a failed format check.
-	$(MVN) -q -P client-tests,services -pl '!libs/bom' spotless:apply
+.PHONY: up
+up: ## Start a local cluster; NODES=1, 3 or 5.
+	./leasehold up --nodes $(NODES)
 
-.PHONY: check
-check: ## Run all static checks without tests; includes Error Prone and NullAway on JDK 21 or newer.
-	$(MVN) -P client-tests,services -DskipTests package
+.PHONY: down
+down: ## Stop the local cluster.
+	./leasehold down
 
 .PHONY: test
 test: ## Run the unit tests, the simulation and the layering rules; starts no member processes.
 	$(MVN) test
 
 .PHONY: verify
-verify: ## Run the static checks, unit tests and cluster tests, except those of the next two targets.
+verify: ## Run the static checks, the unit tests and the cluster tests without a tag.
 	$(MVN) verify
+
+.PHONY: fmt
+fmt: ## Format all sources; fixes a failed format check.
+	$(MVN) -q $(ALL) -pl '!libs/bom' spotless:apply
+
+.PHONY: jepsen
+jepsen: jepsen-build ## Renew leases and take locks for two minutes, kill leaders, check the history; SEED=n, ARGS="--faults mixed".
+	./jepsen-style-tests/jepsen run --seconds 120 $(if $(SEED),--seed $(SEED)) $(ARGS)
+
+.PHONY: bench
+bench: bench-build ## Run benchmarks, ARGS="renew-leader grant-256 --target etcd"; ARGS=list lists them.
+	./tests/bench/bench $(if $(filter list ceiling help,$(firstword $(ARGS))),,run) $(ARGS)
+
+.PHONY: dist
+dist: ## Build a release in dist/target, with checksums, an SBOM and a Maven repository.
+	$(MVN) -P dist package -DskipTests
+
+##@ Other tasks
+
+.PHONY: check
+check: ## Run all static checks without tests; includes Error Prone and NullAway on JDK 21 or newer.
+	$(MVN) $(ALL) -DskipTests package
 
 .PHONY: verify-tools
 verify-tools: ## Test clients, scripts, the console, the integrations and the tools against real members.
 	./tools/former-release
-	$(MVN) -P tools,client-tests,services -pl '!clients/integrations/tests/boot-3' verify
+	$(MVN) -T1 -Dgroups='tools & !long & !containers' -pl '!clients/integrations/tests/boot-3' verify
 
 .PHONY: verify-long
 verify-long: ## Run the long tests, and those of verify-tools.
-	./tools/former-release
-	$(MVN) -T1 -P long,client-tests,services verify
+	./tools/former-release --all
+	$(MVN) -T1 -Dgroups='(tools | long) & !containers' -Dtest.jit=-XX:TieredStopAtLevel=4 -Dit.jdk=newest verify
 
 .PHONY: sim
 sim: ## Run the simulation; SEED=n traces one run, RUNS=n sets the count, VARIANT=name injects a bug.
@@ -51,11 +73,11 @@ sim: ## Run the simulation; SEED=n traces one run, RUNS=n sets the count, VARIAN
 
 .PHONY: it
 it: ## Run the cluster tests (members, kills, snapshots, clients); TEST=Name runs one, SEED=n replays.
-	$(MVN) -T1 -P client-tests -pl tests/cluster,tests/client -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dleasehold.servers=$(SERVERS) $(if $(TEST),-Dit.test=$(TEST)) $(if $(SEED),-Dseed=$(SEED))
+	$(MVN) -T1 $(ALL) -pl tests/cluster,tests/client -am verify $(ONLY_ITS) -Dleasehold.servers=$(SERVERS) $(if $(TEST),-Dit.test=$(TEST)) $(if $(SEED),-Dseed=$(SEED))
 
 .PHONY: conformance
 conformance: ## Test the clients for Java, Python and Node against the same rules; ADAPTER=command adds another.
-	$(MVN) -T1 -P client-tests -pl tests/client -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dit.test='*ConformanceIT' $(if $(ADAPTER),-Dadapter="$(ADAPTER)")
+	$(MVN) -T1 $(ALL) -pl tests/client -am verify $(ONLY_ITS) -Dit.test='*ConformanceIT' $(if $(ADAPTER),-Dadapter="$(ADAPTER)")
 
 .PHONY: lint-clients
 lint-clients: ## Check the format, style and types of the Python and Node clients; needs ruff, mypy and npm.
@@ -69,16 +91,12 @@ lint-scripts: ## Check the shell scripts and the workflow; needs shellcheck and 
 
 .PHONY: it-services
 it-services: ## Test the integrations on Spring Boot 3 and 4, and the examples; TEST=Name runs one.
-	$(MVN) -P services -pl clients/integrations/tests/boot-3,clients/integrations/tests/boot-4 -am verify -Dtest=NoUnitTest $(IN) $(if $(TEST),-Dit.test=$(TEST))
+	$(MVN) $(ALL) -pl clients/integrations/tests/boot-3,clients/integrations/tests/boot-4 -am verify $(ONLY_ITS) $(if $(TEST),-Dit.test=$(TEST))
 	$(if $(TEST),,./clients/examples/check)
 
 .PHONY: jepsen-build
 jepsen-build: ## Build the server and the fault-injection tests.
 	$(MVN) -q -pl lease-server,jepsen-style-tests -am package -DskipTests
-
-.PHONY: jepsen
-jepsen: jepsen-build ## Renew leases and take locks for two minutes, kill leaders, check the history; SEED=n, ARGS="--faults mixed".
-	./jepsen-style-tests/jepsen run --seconds 120 $(if $(SEED),--seed $(SEED)) $(ARGS)
 
 .PHONY: jepsen-matrix
 jepsen-matrix: jepsen-build ## Run every workload under every fault group and print a table; SEED=n.
@@ -104,7 +122,7 @@ jepsen-losses: jepsen-build ## Inject power loss on all members and bit flips; n
 .PHONY: jepsen-bank
 jepsen-bank: ## Move money and run a schedule from Java, Python and Node under faults; SEED=n, ARGS=-Dfaults=40.
 	cd clients/node && npm install --no-audit --no-fund
-	$(MVN) -T1 -P client-tests -pl tests/client -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dit.test=BankIT $(if $(SEED),-Dseed=$(SEED)) $(ARGS)
+	$(MVN) -T1 $(ALL) -pl tests/client -am verify $(ONLY_ITS) -Dit.test=BankIT $(if $(SEED),-Dseed=$(SEED)) $(ARGS)
 
 .PHONY: jepsen-compare
 jepsen-compare: jepsen-build ## Run the lease workloads on Leasehold and on Debian's etcd, and compare; SEED=n.
@@ -122,26 +140,17 @@ bench-locks: bench-build ## Benchmark locks with jetcd and with our client; ARGS
 bench-build: ## Build the load generator and the members it starts.
 	$(MVN) -q -pl tests/bench -am package -DskipTests
 
-.PHONY: bench
-bench: bench-build ## Run benchmarks, ARGS="renew-leader grant-256 --target etcd"; ARGS=list lists them.
-	./tests/bench/bench $(if $(filter list ceiling help,$(firstword $(ARGS))),,run) $(ARGS)
-
 .PHONY: bench-compare
 bench-compare: bench-build ## Benchmark Leasehold and Debian's etcd alternately, ARGS="renew-leader --rounds 3".
 	./tests/bench/bench compare $(ARGS)
 
 .PHONY: bench-jmh
-bench-jmh: ## Run micro-benchmarks, ARGS="LessorBenchmark -p leases=1000000"; ARGS=-l lists them.
-	$(MVN) -q -pl tests/jmh -am package -DskipTests
-	java -cp "tests/jmh/target/classes:tests/jmh/target/lib/*" org.openjdk.jmh.Main $(ARGS)
+bench-jmh: bench-build ## Run micro-benchmarks, ARGS="LessorBenchmark -p leases=1000000"; ARGS=-l lists them.
+	java -cp "tests/bench/target/classes:tests/bench/target/lib/*" org.openjdk.jmh.Main $(ARGS)
 
 .PHONY: bench-client
 bench-client: bench-build ## Benchmark one Java client that renews 100 000 leases; ARGS="10000 10 kill" kills members.
 	./tests/bench/bench client-leases $(ARGS)
-
-.PHONY: dist
-dist: ## Build a release in dist/target (archives, Debian packages, chart, image, wheel, npm tarball), plus Javadoc and source jars.
-	$(MVN) -P dist package -DskipTests
 
 .PHONY: image
 image: ## Build the image leasehold:local; without a registry, base images are built from Debian packages.
@@ -149,19 +158,15 @@ image: ## Build the image leasehold:local; without a registry, base images are b
 
 .PHONY: it-containers
 it-containers: ## Run the container tests on the existing image; TEST=Name runs one.
-	$(MVN) -T1 -P services -pl tests/deploy,jepsen-style-tests,clients/integrations/tests/boot-4 -am verify -Dtest=NoUnitTest $(IN) -Dit.groups=containers -Dit.excludedGroups=none $(if $(TEST),-Dit.test=$(TEST))
-
-.PHONY: up
-up: ## Start a local cluster; NODES=1, 3 or 5.
-	./leasehold up --nodes $(NODES)
+	$(MVN) -T1 -Dgroups=containers -pl tests/deploy,jepsen-style-tests,clients/integrations/tests/boot-4 -am verify $(ONLY_ITS) $(if $(TEST),-Dit.test=$(TEST))
 
 .PHONY: run-local
 run-local: up ## Alias for up.
 
-.PHONY: down
-down: ## Stop the local cluster.
-	./leasehold down
-
 .PHONY: clean
 clean: ## Remove build output; keeps the local cluster's data.
 	$(MVN) -q clean
+
+.PHONY: help
+help: ## Show this list.
+	@awk -F ':.*## ' '/^##@ / { print gap substr($$0, 5); gap = "\n" } /^[a-z-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' Makefile

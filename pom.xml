@@ -52,11 +52,9 @@
 
     <module>tests/sockets</module>
     <module>tests/harness</module>
-    <!-- Maven starts modules in this order, and the tests of this one take longest. -->
     <module>tests/client</module>
     <module>tests/cluster</module>
     <module>tests/bench</module>
-    <module>tests/jmh</module>
     <module>jepsen-style-tests</module>
     <module>tests/deploy</module>
 
@@ -146,16 +144,12 @@
     <test.archunit>-Darchunit.resolveMissingDependenciesFromClassPath=false</test.archunit>
     <test.jvm.args>-Dleasehold.root="${maven.multiModuleProjectDirectory}" -Xmx1g ${test.archunit} -XX:+UseSerialGC ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
     <test.native.args/>
-    <unit.skip>false</unit.skip>
-    <client-tests.skip>true</client-tests.skip>
     <!-- How many test classes run in parallel, each in its own JVM. Tests spend most of their time waiting. -->
     <test.forks>2</test.forks>
     <!-- The JDK that scripts use in tests. Each further JDK would train start-up archives of its own. -->
     <it.jdk>${java.home}</it.jdk>
-    <!-- JUnit tags: "long" tests take a minute or more; "tools" tests run scripts, a browser, other clients, the
-         fault injector or the load generator; "containers" tests need a container engine and the image. -->
-    <it.groups/>
-    <it.excludedGroups>long | tools | containers</it.excludedGroups>
+    <!-- Selects tests by their JUnit tags: tools, long, containers. See docs/internals/testing.md. -->
+    <groups>none()</groups>
   </properties>
 
   <dependencyManagement>
@@ -378,11 +372,6 @@
         <version>${jmh.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-generator-annprocess</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
@@ -504,7 +493,6 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <skip>${unit.skip}</skip>
             <argLine>${test.jvm.args} ${test.native.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
@@ -514,9 +502,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <groups>${it.groups}</groups>
             <runOrder>alphabetical</runOrder>
-            <excludedGroups>${it.excludedGroups}</excludedGroups>
             <environmentVariables>
               <JDK_ONLY>${it.jdk}</JDK_ONLY>
             </environmentVariables>
@@ -900,14 +886,17 @@
       </repositories>
     </profile>
     <profile>
-      <!-- Adds several minutes of tests against real members, for work on the client: -P client-tests. -->
-      <id>client-tests</id>
-      <properties>
-        <client-tests.skip>false</client-tests.skip>
-      </properties>
+      <!-- These modules have only tagged tests, and need libraries that no other build should have to fetch. -->
+      <id>tagged-modules</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
       <modules>
-        <module>tests/client/beside/older</module>
-        <module>tests/client/beside/newer</module>
+        <module>tests/client/beside</module>
+        <module>clients/integrations/tests/boot-3</module>
+        <module>clients/integrations/tests/boot-4</module>
       </modules>
     </profile>
     <profile>
@@ -923,26 +912,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- The integration tests tagged "tools", and nothing else: -P tools. -->
-      <id>tools</id>
-      <properties>
-        <unit.skip>true</unit.skip>
-        <it.groups>tools</it.groups>
-        <it.excludedGroups>long | containers</it.excludedGroups>
-      </properties>
-    </profile>
-    <profile>
-      <!-- The integration tests tagged "long" or "tools", and nothing else: -P long. -->
-      <id>long</id>
-      <properties>
-        <unit.skip>true</unit.skip>
-        <test.jit>-XX:TieredStopAtLevel=4</test.jit>
-        <it.jdk>newest</it.jdk>
-        <it.groups>long | tools</it.groups>
-        <it.excludedGroups>containers</it.excludedGroups>
-      </properties>
     </profile>
     <profile>
       <!-- Error Prone needs a compiler of JDK 21 or newer; the language level stays 17. -->

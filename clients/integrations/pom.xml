@@ -62,16 +62,4 @@
       </dependency>
     </dependencies>
   </dependencyManagement>
-
-  <profiles>
-    <profile>
-      <!-- Minutes more of real members and applications: -P services. -->
-      <id>services</id>
-      <modules>
-        <module>tests</module>
-        <module>tests/boot-3</module>
-        <module>tests/boot-4</module>
-      </modules>
-    </profile>
-  </profiles>
 </project>

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lease-bench</artifactId>
-  <description>The load generator: scenarios against Leasehold or etcd, over a lean HTTP/2 of its own</description>
+  <description>The load generator for Leasehold and etcd, and micro-benchmarks of the parts of a member</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -43,6 +43,20 @@
       <groupId>io.leasehold</groupId>
       <artifactId>lease-harness</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <!-- For the micro-benchmarks, with stores that need no disk. -->
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-raft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-core</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>org.openjdk.jmh</groupId>
+      <artifactId>jmh-core</artifactId>
     </dependency>
     <!-- For the benchmarks of clients. -->
     <dependency>
@@ -100,6 +114,18 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path>
+              <groupId>org.openjdk.jmh</groupId>
+              <artifactId>jmh-generator-annprocess</artifactId>
+              <version>${jmh.version}</version>
+            </path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
       <plugin>
         <!-- What the bench script runs with. -->
         <artifactId>maven-dependency-plugin</artifactId>

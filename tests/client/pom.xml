@@ -14,9 +14,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <skipITs>${client-tests.skip}</skipITs>
-    <!-- Also under -P long, which asks for tagged tests elsewhere. -->
-    <it.groups/>
   </properties>
 
   <dependencies>

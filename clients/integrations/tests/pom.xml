@@ -17,8 +17,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Each line has its own, as an application of it would. -->
     <spring-boot.version>${spring-boot-4.version}</spring-boot.version>
-    <!-- Also under -P long, which asks for tagged tests elsewhere. -->
-    <it.groups/>
   </properties>
 
   <dependencyManagement>

@@ -10,13 +10,15 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>beside-grpc</artifactId>
-  <packaging>pom</packaging>
   <description>The client in a project that has its own gRPC, Netty and protobuf</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Also under -P long, which asks for tagged tests elsewhere. -->
-    <it.groups/>
+    <grpc.version>1.58.0</grpc.version>
+    <protobuf.version>3.21.12</protobuf.version>
+    <netty.version>4.1.93.Final</netty.version>
+    <newer.grpc.version>1.85.1</newer.grpc.version>
+    <newer.protobuf.version>4.36.2</newer.protobuf.version>
   </properties>
 
   <dependencies>
@@ -80,7 +82,7 @@
   </dependencies>
 
   <build>
-    <testSourceDirectory>../src</testSourceDirectory>
+    <testSourceDirectory>src</testSourceDirectory>
     <plugins>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -89,6 +91,49 @@
             <beside.jars>grpc-api-${grpc.version}.jar,protobuf-java-${protobuf.version}.jar,netty-transport-${netty.version}.jar</beside.jars>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <!-- The same test once more, on the newest versions. -->
+            <id>newer</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <reportNameSuffix>newer</reportNameSuffix>
+              <classpathDependencyExcludes>io.grpc:*,io.netty:*,io.perfmark:*,com.google.*:*</classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <dependency>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-codec-http2</artifactId>
+                  <version>${jetcd.netty.version}</version>
+                </dependency>
+                <dependency>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>${newer.protobuf.version}</version>
+                </dependency>
+                <dependency>
+                  <groupId>io.grpc</groupId>
+                  <artifactId>grpc-netty</artifactId>
+                  <version>${newer.grpc.version}</version>
+                </dependency>
+                <dependency>
+                  <groupId>io.grpc</groupId>
+                  <artifactId>grpc-protobuf</artifactId>
+                  <version>${newer.grpc.version}</version>
+                </dependency>
+                <dependency>
+                  <groupId>io.grpc</groupId>
+                  <artifactId>grpc-stub</artifactId>
+                  <version>${newer.grpc.version}</version>
+                </dependency>
+              </additionalClasspathDependencies>
+              <systemPropertyVariables>
+                <beside.jars>grpc-api-${newer.grpc.version}.jar,protobuf-java-${newer.protobuf.version}.jar,netty-transport-${jetcd.netty.version}.jar</beside.jars>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

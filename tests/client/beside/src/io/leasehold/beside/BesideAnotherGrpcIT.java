@@ -1,4 +1,5 @@
 package io.leasehold.beside;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a process that calls its own gRPC service while it takes leases with the client. */
 @Timeout(240)
+@Tag("tools")
 final class BesideAnotherGrpcIT {
   private static final Duration TTL = Duration.ofSeconds(5);
 

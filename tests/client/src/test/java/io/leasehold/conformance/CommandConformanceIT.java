@@ -1,4 +1,5 @@
 package io.leasehold.conformance;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests {@code leasectl lock} with a command, through its script, and with each common shell as sh.
  */
 @Timeout(180)
+@Tag("tools")
 final class CommandConformanceIT {
   static final String LEASECTL = Distribution.ROOT.resolve("leasectl").toString();
   private static final Path TREE =

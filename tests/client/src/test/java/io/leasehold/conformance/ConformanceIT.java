@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests all clients against the same rules, each with a client of another language as its rival.
  */
 @Timeout(600)
+@Tag("tools")
 final class ConformanceIT {
   private static final Duration TTL = Duration.ofSeconds(5);
 

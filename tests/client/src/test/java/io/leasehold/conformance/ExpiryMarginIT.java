@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests whether {@code etcdctl lock} on a cut link gives up before its successor starts. */
 @Timeout(180)
+@Tag("tools")
 final class ExpiryMarginIT {
   private static final int TRIALS = 40;
 

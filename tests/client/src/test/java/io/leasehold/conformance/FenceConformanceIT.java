@@ -1,4 +1,5 @@
 package io.leasehold.conformance;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @EnumSource(Kind.class)
 @Timeout(180)
+@Tag("tools")
 final class FenceConformanceIT {
   private static final Duration TTL = Duration.ofMinutes(1);
 

@@ -1,4 +1,5 @@
 package io.leasehold.conformance;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the clients for Python and Node in the ways in which programs and their tests use them. */
 @Timeout(600)
+@Tag("tools")
 final class HostsConformanceIT {
   @TempDir static Path home;
   @AutoClose private static LoopbackCluster cluster;

@@ -1,4 +1,5 @@
 package io.leasehold.conformance;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that all clients know which cluster they talk to, and prove who they are. */
 @Timeout(300)
+@Tag("tools")
 final class IdentityConformanceIT {
   private static final Duration LONG_TTL = Duration.ofMinutes(3);
 

@@ -11,7 +11,7 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
-import io.leasehold.harness.WithTools;
+import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -29,7 +29,7 @@ final class EtcdctlKeysIT extends OnEachServer {
     Etcdctl.assumeInstalled();
   }
 
-  @WithTools
+  @Test
   void putGetAndDelOfOneKey() {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
@@ -52,7 +52,7 @@ final class EtcdctlKeysIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void rangeGetSupportsSortLimitAndPastRevisions() {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
@@ -92,7 +92,7 @@ final class EtcdctlKeysIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void putAttachesToLeasesAndRevokeDeletes() {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
@@ -121,7 +121,7 @@ final class EtcdctlKeysIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void txnTakesTheBranchThatItsComparisonsChoose() {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
@@ -164,7 +164,7 @@ final class EtcdctlKeysIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void watchPrintsPutsAndDeletesFromRevisionOnEveryMember() {
     MemberProcess writer = cluster.member(0);
     long first = Keys.put(writer, "watch/a", "1");
@@ -213,7 +213,7 @@ final class EtcdctlKeysIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void lockIsExclusiveAndReleasedOnInterrupt() {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
@@ -241,7 +241,7 @@ final class EtcdctlKeysIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void electNamesTheLeaderToCandidatesAndListeners() {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
@@ -270,7 +270,7 @@ final class EtcdctlKeysIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void compactionMakesOlderRevisionsUnreadable() {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
@@ -295,7 +295,7 @@ final class EtcdctlKeysIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void alarmForSpaceRefusesPutsUntilItIsDisarmed() {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
@@ -322,7 +322,7 @@ final class EtcdctlKeysIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void endpointStatusHealthAndHashkvWorkOnEveryMember() {
     for (MemberProcess member : cluster.members()) {
       String at = member.endpoint();

@@ -6,7 +6,7 @@ import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
 import io.leasehold.harness.OptionalPrograms;
-import io.leasehold.harness.WithTools;
+import org.junit.jupiter.api.Test;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ final class PythonIT extends OnEachServer {
   /** Debian's own, for which Debian's packages are; another may be first on the path. */
   private static final String PYTHON = "/usr/bin/python3";
 
-  @WithTools
+  @Test
   void leaseLockTransactionAndWatchWork() throws Exception {
     OptionalPrograms.assume(
         HostPrograms.works(PYTHON, "-c", "import etcd3"),

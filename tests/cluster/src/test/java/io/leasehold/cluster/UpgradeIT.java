@@ -1,4 +1,5 @@
 package io.leasehold.cluster;
+import org.junit.jupiter.api.TestInfo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -54,13 +55,12 @@ final class UpgradeIT {
   @TempDir Path home;
 
   @BeforeEach
-  void assumeFormerRelease() {
-    OptionalPrograms.assume(
-        Files.isDirectory(Distribution.RELEASE_0_2),
-        "the earlier releases are not built (tools/former-release)");
+  void assumeFormerRelease(TestInfo test) { OptionalPrograms.assume(
+Files.isDirectory(test.getTags().contains("long") ? Distribution.RELEASE_0_2 : Distribution.FORMER), "the earlier release is not built (tools/former-release --all)");
   }
 
   @Test
+  @Tag("long")
   void aMemberOfRelease02GoesOnWithoutEtcdsVariables() {
     int port = FreePorts.run(2);
     Path data = home.resolve("data");
@@ -138,6 +138,7 @@ final class UpgradeIT {
   }
 
   @Test
+  @Tag("long")
   void upgradeCanBeRolledBackUntilAllMembersAreUpgraded() throws Exception {
     try (LoopbackCluster cluster = LoopbackCluster.start(Server.RELEASE_0_2, home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
@@ -188,6 +189,7 @@ final class UpgradeIT {
   }
 
   @Test
+  @Tag("long")
   void holdersAndWaitersOfBothReleasesKeepTheirPositionsThroughAnUpgrade() throws Exception {
     try (LoopbackCluster cluster = LoopbackCluster.start(Server.RELEASE_0_2, home);
         LeaseClient client = LeaseClient.connect(cluster.endpoints())) {

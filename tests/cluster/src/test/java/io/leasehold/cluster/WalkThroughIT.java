@@ -10,7 +10,7 @@ import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
-import io.leasehold.harness.WithTools;
+import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ final class WalkThroughIT extends OnEachServer {
     Etcdctl.assumeInstalled();
   }
 
-  @WithTools
+  @Test
   @Execution(ExecutionMode.CONCURRENT)
   void killedServiceLeavesTheRegistryEverywhereInTimeAndAsOneEvent() {
     String prefix = "services/";
@@ -108,7 +108,7 @@ final class WalkThroughIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   @Execution(ExecutionMode.CONCURRENT)
   void lockOfKilledHolderGoesToTheNextInTimeWithLargerFencingToken() {
     String name = "walk-through-lock";

@@ -35,7 +35,7 @@ import io.grpc.stub.StreamObserver;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
-import io.leasehold.harness.WithTools;
+import org.junit.jupiter.api.Test;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ final class JetcdIT extends OnEachServer {
 
   @AutoClose private final Client client = clientOf(cluster.members());
 
-  @WithTools
+  @Test
   void leaseIsGrantedRenewedLookedAtAndRevoked() throws Exception {
     Lease leases = client.getLeaseClient();
     long id = get(leases.grant(TTL_SECONDS)).getID();
@@ -83,7 +83,7 @@ final class JetcdIT extends OnEachServer {
         .hasMessageContaining("NOT_FOUND: etcdserver: requested lease not found");
   }
 
-  @WithTools
+  @Test
   void keepAliveHoldsShortLeaseUntilItIsClosed() throws Exception {
     Lease leases = client.getLeaseClient();
     long id = get(leases.grant(5)).getID();
@@ -115,7 +115,7 @@ final class JetcdIT extends OnEachServer {
         () -> get(client.getKVClient().get(bytes("kept alive"))).getKvs().isEmpty());
   }
 
-  @WithTools
+  @Test
   void keysArePutReadAndDeleted() throws Exception {
     KV keys = client.getKVClient();
     long first = put("kv/a", "1", 0);
@@ -163,7 +163,7 @@ final class JetcdIT extends OnEachServer {
         .containsExactly(bytes("new"), bytes("2"), bytes("3"));
   }
 
-  @WithTools
+  @Test
   void transactionAppliesOneBranchAtomically() throws Exception {
     KV keys = client.getKVClient();
     Cmp isNew = new Cmp(bytes("txn"), Cmp.Op.EQUAL, CmpTarget.createRevision(0));
@@ -196,7 +196,7 @@ final class JetcdIT extends OnEachServer {
         .isEqualTo(1);
   }
 
-  @WithTools
+  @Test
   void watchFromARevisionDeliversEventsWithPreviousValues() throws Exception {
     long first = put("watch/a", "1", 0);
     try (RecordingWatch seen = new RecordingWatch(client, "watch/", first)) {
@@ -217,7 +217,7 @@ final class JetcdIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void watchOfACompactedRevisionFailsWithTheCompactRevision() throws Exception {
     long old = put("compacted", "1", 0);
     long newest = put("compacted", "2", 0);
@@ -240,7 +240,7 @@ final class JetcdIT extends OnEachServer {
             CompactedException.class, e -> assertThat(e.getCompactedRevision()).isEqualTo(newest));
   }
 
-  @WithTools
+  @Test
   void watchGoesOnWithoutGapAfterItsMemberWasKilled() throws Exception {
     MemberProcess victim = cluster.follower();
     try (Client watching = clientOf(List.of(victim));
@@ -274,7 +274,7 @@ final class JetcdIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void lockIsHeldByOneLeaseAtATime() throws Exception {
     Lock locks = client.getLockClient();
     long first = get(client.getLeaseClient().grant(TTL_SECONDS)).getID();
@@ -303,7 +303,7 @@ final class JetcdIT extends OnEachServer {
     assertThat(get(client.getKVClient().get(bytes("lock/"), prefix())).getKvs()).isEmpty();
   }
 
-  @WithTools
+  @Test
   void electionHasOneLeaderWhoProclaimsAndResigns() throws Exception {
     Election elections = client.getElectionClient();
     ByteSequence name = bytes("election");

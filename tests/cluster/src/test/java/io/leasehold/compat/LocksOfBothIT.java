@@ -14,7 +14,7 @@ import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.OnEachServer;
-import io.leasehold.harness.WithTools;
+import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,7 @@ final class LocksOfBothIT extends OnEachServer {
   @AutoClose private final Client jetcd = JetcdIT.clientOf(cluster.members());
   @AutoClose private final LeaseClient client = LeaseClient.connect(cluster.endpoints());
 
-  @WithTools
+  @Test
   void jetcdWaitsForALockOfTheLeaseholdClient() throws Exception {
     String name = "both/ours-first";
     Lock theirs = jetcd.getLockClient();
@@ -52,7 +52,7 @@ final class LocksOfBothIT extends OnEachServer {
     }
   }
 
-  @WithTools
+  @Test
   void leaseholdClientWaitsForALockOfJetcd() throws Exception {
     String name = "both/theirs-first";
     Lock theirs = jetcd.getLockClient();

@@ -91,7 +91,7 @@ final class ChartIT {
   void anUpgradeFromRelease02IsRefusedWhileAMemberIsDown() throws Exception {
     OptionalPrograms.assume(
         Files.isDirectory(Distribution.RELEASE_0_2),
-        "release 0.2 is not built (tools/former-release)");
+        "release 0.2 is not built (tools/former-release --all)");
     helm(Distribution.RELEASE_0_2.resolve("deploy/helm/leasehold"));
     awaitRollout(3);
     leasectl("put key kept");

@@ -1,4 +1,5 @@
 package io.leasehold.services;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,6 +34,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests a Spring Boot application with everything that the starter provides. */
 @Timeout(120)
+@Tag("tools")
 final class ApplicationIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
 

@@ -1,4 +1,5 @@
 package io.leasehold.services;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,6 +38,7 @@ import reactor.core.publisher.Mono;
 
 /** Tests when the client is created, and from which settings. */
 @Timeout(60)
+@Tag("tools")
 final class ConfigurationIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
 

@@ -1,4 +1,5 @@
 package io.leasehold.services;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -30,6 +31,7 @@ import org.springframework.integration.leader.event.OnRevokedEvent;
 
 /** Tests candidates of two processes that campaign for one role. */
 @Timeout(120)
+@Tag("tools")
 final class LeaderInitiatorIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
 

@@ -1,4 +1,5 @@
 package io.leasehold.services;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests migrations of one database by services that use a lease, and by one that does not. */
 @Timeout(120)
+@Tag("tools")
 final class LiquibaseIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
 

@@ -1,4 +1,5 @@
 package io.leasehold.services;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,6 +36,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 /** Tests Spring Integration's locks, with separate clients acting as two processes. */
 @Timeout(120)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with its registry
+@Tag("tools")
 final class LockRegistryIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
 

@@ -1,4 +1,5 @@
 package io.leasehold.services;
+import org.junit.jupiter.api.Tag;
 import io.leasehold.harness.SqlServer;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests migrations on a local PostgreSQL, where a session outlives its aborted connection. */
 @Timeout(120)
+@Tag("tools")
 final class PostgresIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
 

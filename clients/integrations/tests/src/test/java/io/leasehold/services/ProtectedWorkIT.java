@@ -1,4 +1,5 @@
 package io.leasehold.services;
+import org.junit.jupiter.api.Tag;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import io.leasehold.spring.boot.LeaseholdAutoConfiguration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import com.zaxxer.hikari.HikariDataSource;
 /** Tests the attributes {@code fenced} and {@code once} of {@link Locked}. */
 @Timeout(120)
+@Tag("tools")
 final class ProtectedWorkIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
 

@@ -1,4 +1,5 @@
 package io.leasehold.services;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,6 +23,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Tests an application against a cluster with mutual TLS and users. */
 @Timeout(60)
+@Tag("tools")
 final class SecuredClusterIT {
   private static final String USER = "billing";
   private static final String PASSWORD = "top-secret";

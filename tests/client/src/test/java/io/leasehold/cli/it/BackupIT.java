@@ -1,4 +1,5 @@
 package io.leasehold.cli.it;
+import org.junit.jupiter.api.Tag;
 
 import static io.leasehold.cli.it.Operator.output;
 import static io.leasehold.cli.it.Operator.refusal;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests backup and restore of whole clusters, and recovery from the loss of a majority. */
 @Timeout(400)
+@Tag("tools")
 final class BackupIT {
   private static final Duration SOON = Duration.ofSeconds(60);
 

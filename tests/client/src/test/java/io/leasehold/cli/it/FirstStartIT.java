@@ -1,4 +1,5 @@
 package io.leasehold.cli.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what an operator meets at the first start of a member. */
 @Timeout(180)
+@Tag("tools")
 final class FirstStartIT {
   private final int port = FreePorts.run(6);
 

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests clients whose cluster is restored or set up again, or whose endpoints name two clusters.
  */
 @Timeout(300)
+@Tag("tools")
 final class HistoriesIT {
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final Duration TTL = Duration.ofMinutes(3);

@@ -30,11 +30,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a member with a heap of 128 MiB returns a range of 500 MB. */
-@Tag("long")
+/** Tests that a member with a heap of 128 MiB returns ranges of 50 and 500 MB. */
+@Tag("tools")
 @Timeout(400)
 final class LargeRangesIT {
-  private static final int KEYS = 1000;
+  private static final int KEYS = 100; private static final int MANY_KEYS = 1000;
   private static final ByteString VALUE = ByteString.copyFromUtf8("0123456789".repeat(50_000));
   private static final RangeRequest ALL =
       RangeRequest.newBuilder()
@@ -49,27 +49,30 @@ final class LargeRangesIT {
   static void fill(@TempDir Path home) {
     cluster = LoopbackCluster.start(home, "128m", 1);
     member = cluster.member(0);
-    for (int i = 0; i < KEYS; i++) {
+    put("k", KEYS); }
+
+private static void put(String prefix, int count) { for (int i = 0; i < count; i++) {
       member
           .keys()
           .put(
               PutRequest.newBuilder()
-                  .setKey(ByteString.copyFromUtf8("k" + (KEYS + i)))
+                  .setKey(ByteString.copyFromUtf8(prefix + (MANY_KEYS + i)))
                   .setValue(VALUE)
                   .build());
     }
   }
 
   @Test
+  @Tag("long")
   void fourClientsAtOnceGetAllOfItWhileALockIsRenewed() throws Exception {
-    Etcdctl.assumeInstalled();
+    Etcdctl.assumeInstalled(); put("m", MANY_KEYS);
     try (LeaseClient client = LeaseClient.connect(cluster.endpoints());
         Hold hold =
             client.tryHold("held", Duration.ofSeconds(30), Duration.ofSeconds(5)).orElseThrow()) {
       CompletableFuture<Void> risk = hold.atRisk();
-      String get = "etcdctl --endpoints $0 --command-timeout 5m get --prefix k | wc -c & ";
+      String get = "etcdctl --endpoints $0 --command-timeout 5m get --prefix m | wc -c & ";
       assertThat(HostPrograms.run("sh", "-c", get.repeat(4) + "wait", cluster.endpoints()))
-          .isEqualTo((KEYS * (VALUE.size() + 7) + "\n").repeat(4));
+          .isEqualTo((MANY_KEYS * (VALUE.size() + 7) + "\n").repeat(4));
       assertThat(risk).isNotDone();
     }
     assertThat(member.logText()).doesNotContain("ERROR", "Exception");

@@ -1,4 +1,5 @@
 package io.leasehold.cli.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code leasectl lock} and {@code elect} as separate processes. */
+@Tag("tools")
 final class LockCommandIT extends WithLeasectl {
   /** Appends the time to a file in a loop, and ignores TERM. */
   private static final String IGNORES_TERM =

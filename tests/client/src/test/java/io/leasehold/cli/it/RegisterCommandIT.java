@@ -1,4 +1,5 @@
 package io.leasehold.cli.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code leasectl register} as a separate process. */
+@Tag("tools")
 final class RegisterCommandIT extends WithLeasectl {
   @Test
   void theKeyExistsOnlyWhileTheCheckPassesAndLeasectlRuns() throws IOException {

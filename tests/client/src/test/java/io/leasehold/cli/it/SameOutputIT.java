@@ -1,4 +1,5 @@
 package io.leasehold.cli.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * Tests that etcdctl and leasectl give the same output, exit codes and last error line for one
  * script. Ignores revisions, IDs and times.
  */
+@Tag("tools")
 final class SameOutputIT extends OnEachServer {
   private static final Pattern GRANTED = Pattern.compile("lease ([0-9a-f]{16}) granted");
 

@@ -1,4 +1,5 @@
 package io.leasehold.cli.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@code ./leasectl} script with and without a start-up archive. */
 @Timeout(180)
+@Tag("tools")
 final class StartIT {
 
   @TempDir Path home;

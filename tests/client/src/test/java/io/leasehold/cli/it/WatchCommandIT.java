@@ -1,4 +1,5 @@
 package io.leasehold.cli.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code leasectl watch}, {@code lease keep-alive} and {@code top} as separate processes. */
+@Tag("tools")
 final class WatchCommandIT extends WithLeasectl {
 
   private long put(String key, String value) {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a client's leases and locks during member failures. */
+@Tag("tools")
 final class ClientFailoverIT extends WithClient {
   private static final int LEASES = 10_000;
   private static final int GRANTS_AT_ONCE = 250;

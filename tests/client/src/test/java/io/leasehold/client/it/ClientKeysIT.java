@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** Tests keys, transactions and watches through the client. */
+@Tag("tools")
 final class ClientKeysIT extends WithClient {
   private static Bytes key(String text) {
     return Bytes.of(text);

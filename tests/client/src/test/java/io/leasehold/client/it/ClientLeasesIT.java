@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests granting, renewing and ending leases through the client. */
+@Tag("tools")
 final class ClientLeasesIT extends WithClient {
   private static final Duration TTL = Duration.ofMinutes(1);
 

@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests locks through the client. */
 @SuppressWarnings("LockNotBeforeTry") // the sessions end with the test, and their locks with them
+@Tag("tools")
 final class ClientLocksIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
 

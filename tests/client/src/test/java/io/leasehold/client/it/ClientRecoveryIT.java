@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 @SuppressWarnings("NullAway.Init")
+@Tag("tools")
 final class ClientRecoveryIT {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration SHORT_TTL = Duration.ofSeconds(3);

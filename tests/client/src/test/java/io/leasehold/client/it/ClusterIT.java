@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the client's queries for cluster status. */
+@Tag("tools")
 final class ClusterIT extends WithClient {
   @Test
   void endpointsAgreeOnMembershipAndLeader() {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests instances that share partitions, each with its own client. */
+@Tag("tools")
 final class PartitionsIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration GRACE = Duration.ofSeconds(5);

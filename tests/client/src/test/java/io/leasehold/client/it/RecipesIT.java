@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** Tests sessions, elections and the service registry through the client. */
+@Tag("tools")
 final class RecipesIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
 

@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a program compiled against the last release runs with the current jar. */
+@Tag("tools")
 final class ReleasedProgramIT extends WithClient {
   private static final String PROGRAM = "ReleasedProgram";
 

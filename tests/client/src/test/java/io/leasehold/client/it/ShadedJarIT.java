@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests the shaded jar that users depend on. */
+@Tag("tools")
 final class ShadedJarIT {
   private static final String OURS = "io/leasehold/client/";
   private static Path jar;

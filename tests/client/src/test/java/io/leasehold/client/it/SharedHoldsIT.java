@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests read-write locks and semaphores through the client. */
+@Tag("tools")
 final class SharedHoldsIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration NOW = Duration.ZERO;

@@ -1,4 +1,5 @@
 package io.leasehold.client.it;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.OS;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * locks.
  */
 @Timeout(240)
+@Tag("tools")
 final class WhyIT {
   private static final Duration SOON = Duration.ofSeconds(40);
   private static final String TTL_SECONDS = "3";
