@@ -33,10 +33,10 @@
     <!-- A member -->
     <module>lease-core</module>
     <module>lease-raft</module>
+    <module>lease-backup</module>
     <module>lease-server</module>
 
     <module>libs/api</module>
-    <module>libs/backup</module>
     <module>libs/bolt</module>
     <module>libs/bom</module>
     <module>libs/net</module>

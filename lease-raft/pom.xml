@@ -96,7 +96,7 @@
     </dependency>
     <dependency>
       <groupId>io.leasehold</groupId>
-      <artifactId>lease-net</artifactId>
+      <artifactId>lease-tls</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -119,6 +119,10 @@
                   <shadedPattern>io.leasehold.client.shaded.api</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>io.leasehold.net</pattern>
+                  <shadedPattern>io.leasehold.client.shaded.net</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.leasehold.tls</pattern>
                   <shadedPattern>io.leasehold.client.shaded.tls</shadedPattern>
                 </relocation>
@@ -143,6 +147,7 @@
                     <exclude>META-INF/license/**</exclude>
                     <exclude>module-info.class</exclude>
                     <exclude>**/*.proto</exclude>
+                    <exclude>io/leasehold/tls/port/**</exclude>
                   </excludes>
                 </filter>
                 <!-- What gRPC over HTTP/2 never comes to. -->

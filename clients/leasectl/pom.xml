@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.leasehold</groupId>
+      <artifactId>lease-net</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
       <artifactId>lease-tls</artifactId>
     </dependency>
     <dependency>

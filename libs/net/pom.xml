@@ -10,18 +10,10 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lease-net</artifactId>
-  <name>Leasehold ports</name>
-  <description>What the ports of a member share: addresses, event loops, a limit on connections, and TLS</description>
+  <name>Leasehold networking</name>
+  <description>Addresses, name resolution, event loops and limits on connections</description>
 
   <dependencies>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-tls</artifactId>
-    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
@@ -30,38 +22,12 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-core</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-raft-proto</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
         <groupId>de.thetaphi</groupId>
         <artifactId>forbiddenapis</artifactId>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

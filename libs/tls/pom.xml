@@ -11,12 +11,30 @@
   </parent>
   <artifactId>lease-tls</artifactId>
   <name>Leasehold TLS</name>
-  <description>Members' addresses, and the certificates, keys and revocation lists that secure them</description>
+  <description>Certificates, keys and revocation lists, and TLS on a member's ports</description>
 
   <dependencies>
     <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-net</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
-      <artifactId>grpc-api</artifactId>
+      <artifactId>grpc-netty-shaded</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-raft-proto</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
   <build>
@@ -24,6 +42,16 @@
       <plugin>
         <groupId>de.thetaphi</groupId>
         <artifactId>forbiddenapis</artifactId>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

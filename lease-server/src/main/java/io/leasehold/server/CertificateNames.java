@@ -2,7 +2,7 @@ package io.leasehold.server;
 
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.leasehold.net.tls.ClientCertificate;
+import io.leasehold.tls.port.ClientCertificate;
 import io.leasehold.server.auth.CertificateUsers;
 import io.leasehold.server.config.CertificateName;
 import java.security.cert.CertificateParsingException;

@@ -2,7 +2,7 @@ package io.leasehold.server;
 
 import io.grpc.BindableService;
 import io.grpc.Channel;
-import io.leasehold.net.tls.TlsPort;
+import io.leasehold.tls.port.TlsPort;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaObserver;

@@ -1,7 +1,7 @@
 package io.leasehold.server;
 
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.net.tls.TlsPort;
+import io.leasehold.tls.port.TlsPort;
 import io.leasehold.server.config.HttpUrl;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.tls.TlsException;
@@ -55,7 +55,7 @@ record MemberTls(@Nullable TlsPort client, @Nullable TlsPort metrics) implements
         urls.stream().filter(url -> !url.isTls()).map(HttpUrl::port).collect(Collectors.toSet());
     try {
       return new TlsPort(
-          name, settings, takesPlainText, plainPorts, new SystemInstantSource(), clock);
+          name, settings, takesPlainText, plainPorts, new SystemInstantSource(), clock::nanoTime);
     } catch (TlsException e) {
       throw new StartException(String.valueOf(e.getMessage()));
     }

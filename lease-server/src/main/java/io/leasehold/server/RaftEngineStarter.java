@@ -3,8 +3,8 @@ package io.leasehold.server;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.net.tls.PeerTls;
-import io.leasehold.net.tls.TlsPort;
+import io.leasehold.tls.port.PeerTls;
+import io.leasehold.tls.port.TlsPort;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.RaftMemberConfig;
@@ -92,7 +92,7 @@ final class RaftEngineStarter implements MemberEngine.Starter {
               config.security().takesPlainText(),
               Set.of(),
               new SystemInstantSource(),
-              environment.clock()),
+              environment.clock()::nanoTime),
           own != null && own.isTls());
     } catch (TlsException e) {
       throw new StartException(String.valueOf(e.getMessage()));

@@ -1,6 +1,6 @@
 package io.leasehold.server;
 
-import io.leasehold.net.tls.TlsPort;
+import io.leasehold.tls.port.TlsPort;
 import io.leasehold.raft.directory.NativeLibraries;
 import io.leasehold.raft.time.SystemWallClock;
 import io.leasehold.server.auth.KeyFileException;

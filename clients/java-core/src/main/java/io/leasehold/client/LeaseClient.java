@@ -7,7 +7,7 @@ import io.leasehold.client.internal.grpc.Transport;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.tls.ClientTls;
 import io.leasehold.tls.TlsException;
-import io.leasehold.tls.net.Address;
+import io.leasehold.net.Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

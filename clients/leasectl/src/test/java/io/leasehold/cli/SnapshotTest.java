@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SnapshotTest {
   private static final Path OF_ETCD =
       Path.of(System.getProperty("leasehold.root"))
-          .resolve("libs/backup/src/test/resources/etcd-3.5.db");
+          .resolve("lease-backup/src/test/resources/etcd-3.5.db");
 
   private static final int PART_BYTES = 10_000;
 

@@ -6,7 +6,7 @@ import io.grpc.ClientInterceptor;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.net.tls.PeerTls;
+import io.leasehold.tls.port.PeerTls;
 import io.leasehold.raft.net.PeerConnection;
 import io.leasehold.raft.net.PeerNetwork;
 import io.leasehold.raft.net.PeerRoutes;

@@ -12,7 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.net.tls.PeerTls;
+import io.leasehold.tls.port.PeerTls;
 
 /**
  * Connects to one member's peer port, and fails over to the member's next address when one does not

@@ -13,7 +13,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.NettyEventLoops;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.net.tls.PeerTls;
+import io.leasehold.tls.port.PeerTls;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.FatalErrorHandler;
@@ -443,7 +443,7 @@ public final class RaftMember implements AutoCloseable {
                 tls.forServer())
             .channelFactory(
                 NettyEventLoops.serverChannels(
-                    ConnectionLimit.ofProcess("peer port", environment.clock())))
+                    ConnectionLimit.ofProcess("peer port", environment.clock()::nanoTime)))
             .bossEventLoopGroup(loops.acceptor())
             .workerEventLoopGroup(loops.server())
             .directExecutor()

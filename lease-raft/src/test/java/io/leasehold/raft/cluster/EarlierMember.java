@@ -4,7 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.net.tls.PeerTls;
+import io.leasehold.tls.port.PeerTls;
 import io.leasehold.raft.net.PeerChannel;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
 import io.leasehold.raft.proto.v1.RegisterReply;

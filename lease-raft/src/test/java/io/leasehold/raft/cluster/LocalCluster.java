@@ -13,7 +13,7 @@ import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.net.tls.PeerTls;
+import io.leasehold.tls.port.PeerTls;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.ClusterMembers.Answer;
 import io.leasehold.raft.ClusterMembers.ChangeResult;

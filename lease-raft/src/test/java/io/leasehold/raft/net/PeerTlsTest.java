@@ -3,9 +3,9 @@ package io.leasehold.raft.net;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.net.tls.PeerTls;
-import io.leasehold.net.tls.TestFiles;
-import io.leasehold.net.tls.TlsPort;
+import io.leasehold.tls.port.PeerTls;
+import io.leasehold.tls.port.TestFiles;
+import io.leasehold.tls.port.TlsPort;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.TlsException;

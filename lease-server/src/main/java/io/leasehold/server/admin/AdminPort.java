@@ -11,7 +11,7 @@ import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.NettyEventLoops;
-import io.leasehold.net.tls.TlsPort;
+import io.leasehold.tls.port.TlsPort;
 import io.leasehold.server.http.HttpConnection;
 import io.leasehold.server.http.HttpService;
 import io.leasehold.server.http.PageService;
@@ -62,7 +62,7 @@ public final class AdminPort implements AutoCloseable {
         new ServerBootstrap()
             .group(loop)
             .channelFactory(
-                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("metrics port", clock)))
+                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("metrics port", clock::nanoTime)))
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override

@@ -52,7 +52,7 @@ final class RangeReads {
     this.transfers =
         new RangeTransfers(state::openKeys, readers, headers::at, transfersMax, IDLE_MAX);
     this.headers = headers;
-    this.refusals = new LogThrottle(clock);
+    this.refusals = new LogThrottle(clock::nanoTime);
   }
 
   /**

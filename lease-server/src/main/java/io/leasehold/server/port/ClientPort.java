@@ -15,7 +15,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.LogThrottle;
 import io.leasehold.net.NettyEventLoops;
-import io.leasehold.net.tls.TlsPort;
+import io.leasehold.tls.port.TlsPort;
 import io.leasehold.server.call.ExceptionInterceptor;
 import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.ServerEventLoops;
@@ -103,13 +103,13 @@ public final class ClientPort implements AutoCloseable {
             },
             http1.over(intercepted(services, interceptors), messageBytesMax, memory),
             served.traffic(),
-            new LogThrottle(clock),
+            new LogThrottle(clock::nanoTime),
             tls);
     boolean pings = connections.pingMillis() > 0;
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(addresses.get(0), negotiator.credentials())
             .channelFactory(
-                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("client port", clock)))
+                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("client port", clock::nanoTime)))
             .bossEventLoopGroup(loops.acceptor())
             .workerEventLoopGroup(loops.workers())
             .withOption(

@@ -30,7 +30,7 @@ final class RequestMemory implements BodyMemory {
 
   /** Returns the request budget for a heap of this size. */
   static RequestMemory ofHeap(long heapBytes, NanoClock clock) {
-    return new RequestMemory(heapBytes / HEAP_SHARE, new LogThrottle(clock));
+    return new RequestMemory(heapBytes / HEAP_SHARE, new LogThrottle(clock::nanoTime));
   }
 
   /**

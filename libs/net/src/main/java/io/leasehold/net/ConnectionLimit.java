@@ -4,7 +4,7 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler.Sharable;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
-import io.leasehold.core.time.NanoClock;
+import java.util.function.LongSupplier;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,12 +43,12 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   }
 
   /** Returns the limit of a port of this process. */
-  public static ConnectionLimit ofProcess(String port, NanoClock clock) {
+  public static ConnectionLimit ofProcess(String port, LongSupplier nanoTime) {
     return new ConnectionLimit(
         port,
-        FileDescriptorBudget.ofProcess(clock),
+        FileDescriptorBudget.ofProcess(nanoTime),
         Runtime.getRuntime().maxMemory(),
-        new LogThrottle(clock));
+        new LogThrottle(nanoTime));
   }
 
   @Override

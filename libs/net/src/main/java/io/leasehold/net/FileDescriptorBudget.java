@@ -1,7 +1,6 @@
 package io.leasehold.net;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.leasehold.core.time.NanoClock;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -25,7 +24,7 @@ public final class FileDescriptorBudget {
 
   private static final long COUNT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private final NanoClock clock;
+  private final LongSupplier nanoTime;
   private final LongSupplier open;
   private final long clientsMax;
   private long estimate;
@@ -35,21 +34,21 @@ public final class FileDescriptorBudget {
    * @param open counts the open files
    * @param max the limit on open files
    */
-  FileDescriptorBudget(NanoClock clock, LongSupplier open, long max) {
-    this.clock = clock;
+  FileDescriptorBudget(LongSupplier nanoTime, LongSupplier open, long max) {
+    this.nanoTime = nanoTime;
     this.open = open;
     this.clientsMax = max - Math.min(RESERVED, max / RESERVED_FRACTION_MAX);
     this.estimate = open.getAsLong();
-    this.countedNanos = clock.nanoTime();
+    this.countedNanos = nanoTime.getAsLong();
   }
 
   /** Returns the instance for this process; unlimited if the system has no readable limit. */
-  public static FileDescriptorBudget ofProcess(NanoClock clock) {
+  public static FileDescriptorBudget ofProcess(LongSupplier nanoTime) {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
       return new FileDescriptorBudget(
-          clock, system::getOpenFileDescriptorCount, system.getMaxFileDescriptorCount());
+          nanoTime, system::getOpenFileDescriptorCount, system.getMaxFileDescriptorCount());
     }
-    return new FileDescriptorBudget(clock, () -> 0, Long.MAX_VALUE);
+    return new FileDescriptorBudget(nanoTime, () -> 0, Long.MAX_VALUE);
   }
 
   /** Returns whether a client may keep the file descriptor that it just opened. */
@@ -59,7 +58,7 @@ public final class FileDescriptorBudget {
       return true;
     }
     // Some files may have been closed since the last count.
-    long nowNanos = clock.nanoTime();
+    long nowNanos = nanoTime.getAsLong();
     if (nowNanos - countedNanos >= COUNT_INTERVAL_NANOS) {
       countedNanos = nowNanos;
       estimate = open.getAsLong();

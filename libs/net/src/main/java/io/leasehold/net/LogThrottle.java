@@ -1,6 +1,6 @@
 package io.leasehold.net;
 
-import io.leasehold.core.time.NanoClock;
+import java.util.function.LongSupplier;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -13,18 +13,18 @@ public final class LogThrottle {
 
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final NanoClock clock;
+  private final LongSupplier nanoTime;
   private boolean isFirst = true;
   private long lastNanos;
   private long heldBack;
 
-  public LogThrottle(NanoClock clock) {
-    this.clock = clock;
+  public LogThrottle(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
   }
 
   /** Returns how many messages were suppressed before the one to log now, or {@link #SILENT}. */
   public synchronized long next() {
-    long nowNanos = clock.nanoTime();
+    long nowNanos = nanoTime.getAsLong();
     if (!isFirst && nowNanos - lastNanos < INTERVAL_NANOS) {
       heldBack++;
       return SILENT;

@@ -1,4 +1,4 @@
-/** Provides what all ports of a member share: addresses, event loops and a limit on connections. */
+/** Parses and resolves addresses, creates event loops, and limits connections. */
 @NullMarked
 package io.leasehold.net;
 

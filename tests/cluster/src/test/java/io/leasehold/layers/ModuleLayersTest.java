@@ -60,7 +60,7 @@ final class ModuleLayersTest {
         .that()
         .resideInAPackage("io.leasehold.tls..")
         .and()
-        .resideOutsideOfPackage("io.leasehold.tls.net")
+        .resideOutsideOfPackage("io.leasehold.tls.port")
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage("io.leasehold.tls..", "java..", "javax..", "org.jspecify..")
@@ -136,14 +136,11 @@ final class ModuleLayersTest {
   }
 
   @Test
-  void contractsDependOnNoOtherModule() {
-    noClasses()
-        .that()
-        .resideInAnyPackage("io.leasehold.api..", "io.leasehold.raft.proto..")
+  void librariesDependOnNoPartOfAMember() { noClasses().that().resideInAnyPackage("io.leasehold.api..", "io.leasehold.raft.proto..", "io.leasehold.net..", "io.leasehold.tls..", "io.leasehold.bolt..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.leasehold.core..", "io.leasehold.server..", "io.leasehold.launch..")
-        .because("what is on the wire is a promise of its own")
+        .because("members and clients build on libs, never the reverse")
         .check(PRODUCT);
   }
 

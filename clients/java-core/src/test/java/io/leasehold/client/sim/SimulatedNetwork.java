@@ -16,7 +16,7 @@ import io.leasehold.client.internal.grpc.Network;
 import io.leasehold.client.internal.grpc.Platform;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.time.JitterSource;
-import io.leasehold.tls.net.HostResolver;
+import io.leasehold.net.HostResolver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -19,7 +19,7 @@ import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.output.GoText;
 import io.leasehold.core.text.Words;
-import io.leasehold.tls.net.Address;
+import io.leasehold.net.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -9,7 +9,7 @@ import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.start.RestoredMember;
 import io.leasehold.raft.time.SecureRandomSource;
-import io.leasehold.tls.net.Address;
+import io.leasehold.net.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;

@@ -11,7 +11,7 @@ import io.leasehold.cli.output.TopView.Rates;
 import io.leasehold.cli.wire.EndpointList;
 import io.leasehold.cli.wire.HttpPage;
 import io.leasehold.cli.wire.WireException;
-import io.leasehold.tls.net.Address;
+import io.leasehold.net.Address;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.leasehold.cli.wire;
 
-import io.leasehold.tls.net.Address;
+import io.leasehold.net.Address;
 import java.util.List;
 
 /**

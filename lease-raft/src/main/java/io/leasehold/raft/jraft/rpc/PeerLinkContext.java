@@ -5,7 +5,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.net.tls.PeerTls;
+import io.leasehold.tls.port.PeerTls;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
 import io.leasehold.raft.member.PeerGuard;

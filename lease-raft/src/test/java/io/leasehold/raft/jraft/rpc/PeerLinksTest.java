@@ -32,7 +32,7 @@ import io.grpc.stub.StreamObserver;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.NettyEventLoops;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.net.tls.PeerTls;
+import io.leasehold.tls.port.PeerTls;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
 import io.leasehold.raft.leaderlease.VoteWindow;

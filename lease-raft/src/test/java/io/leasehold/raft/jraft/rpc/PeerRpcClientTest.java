@@ -12,7 +12,7 @@ import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.stub.MetadataUtils;
 import io.leasehold.net.NettyEventLoops;
-import io.leasehold.net.tls.PeerTls;
+import io.leasehold.tls.port.PeerTls;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
 import io.leasehold.raft.leaderlease.VoteWindow;

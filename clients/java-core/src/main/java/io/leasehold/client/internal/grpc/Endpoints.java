@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ClientInterceptor;
 import io.leasehold.api.history.HistoryPin;
 import io.leasehold.client.internal.time.MonotonicClock;
-import io.leasehold.tls.net.HostResolver;
+import io.leasehold.net.HostResolver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -10,7 +10,7 @@ import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
-import io.leasehold.tls.net.Address;
+import io.leasehold.net.Address;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

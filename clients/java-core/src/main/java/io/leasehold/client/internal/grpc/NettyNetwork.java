@@ -17,7 +17,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
-import io.leasehold.tls.net.HostResolver;
+import io.leasehold.net.HostResolver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,7 @@ package io.leasehold.client.internal.grpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
-import io.leasehold.tls.net.HostResolver;
+import io.leasehold.net.HostResolver;
 import java.util.List;
 import java.util.concurrent.Executor;
 

@@ -1,7 +1,7 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.leasehold.core.time.NanoClock;
+import java.util.function.LongSupplier;
 import io.leasehold.net.LogThrottle;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -25,11 +25,11 @@ final class HandshakeLog {
   /**
    * @param port the port's name in log messages
    */
-  HandshakeLog(String port, NanoClock clock) {
+  HandshakeLog(String port, LongSupplier nanoTime) {
     this.port = port;
-    this.failures = new LogThrottle(clock);
-    this.plainTexts = new LogThrottle(clock);
-    this.crowds = new LogThrottle(clock);
+    this.failures = new LogThrottle(nanoTime);
+    this.plainTexts = new LogThrottle(nanoTime);
+    this.crowds = new LogThrottle(nanoTime);
   }
 
   void succeeded() {

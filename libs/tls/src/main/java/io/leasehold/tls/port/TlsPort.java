@@ -1,4 +1,4 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -6,7 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
-import io.leasehold.core.time.NanoClock;
+import java.util.function.LongSupplier;
 import io.leasehold.tls.Credentials;
 import io.leasehold.tls.FileContents;
 import io.leasehold.tls.TlsException;
@@ -61,13 +61,13 @@ public final class TlsPort implements AutoCloseable {
       boolean takesPlainText,
       Set<Integer> plainPorts,
       InstantSource wallClock,
-      NanoClock clock)
+      LongSupplier nanoTime)
       throws TlsException {
     this.name = name;
     this.live = new ReloadingTlsContexts(name + " port", settings, wallClock);
     this.takesPlainText = takesPlainText;
     this.plainPorts = Set.copyOf(plainPorts);
-    this.log = new HandshakeLog(name + " port", clock);
+    this.log = new HandshakeLog(name + " port", nanoTime);
     this.connections =
         new SecuredConnections(name + " port", live.current().material().revocations());
     live.onChange(contexts -> connections.revoke(contexts.material().revocations()));

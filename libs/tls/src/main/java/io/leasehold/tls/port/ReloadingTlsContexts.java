@@ -1,4 +1,4 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.tls.FileContents;

@@ -1,4 +1,4 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;

@@ -1,4 +1,4 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -7,7 +7,6 @@
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold</artifactId>
     <version>0.4.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lease-backup</artifactId>
   <name>Leasehold backups</name>

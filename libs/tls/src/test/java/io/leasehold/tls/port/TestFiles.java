@@ -1,4 +1,4 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.CertificateSpec;

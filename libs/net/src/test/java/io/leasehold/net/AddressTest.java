@@ -1,4 +1,4 @@
-package io.leasehold.tls.net;
+package io.leasehold.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.leasehold.tls.CertificateId;

@@ -1,4 +1,4 @@
-package io.leasehold.tls.net;
+package io.leasehold.net;
 
 import java.net.IDN;
 import java.net.URI;

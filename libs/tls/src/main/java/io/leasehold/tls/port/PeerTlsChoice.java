@@ -1,4 +1,4 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 /**
  * Chooses between TLS and plain text for the connections to one member. While a cluster changes

@@ -1,4 +1,4 @@
-package io.leasehold.tls.net;
+package io.leasehold.net;
 
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;

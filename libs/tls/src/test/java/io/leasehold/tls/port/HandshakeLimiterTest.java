@@ -1,8 +1,8 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.net.tls.HandshakeLimiter.Turn;
+import io.leasehold.tls.port.HandshakeLimiter.Turn;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

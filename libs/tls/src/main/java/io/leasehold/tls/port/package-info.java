@@ -3,6 +3,6 @@
  * TlsPort} is for listening ports, {@link PeerTls} for connections between members.
  */
 @NullMarked
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.leasehold.net.tls;
+package io.leasehold.tls.port;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
