@@ -141,7 +141,7 @@ class SecondFoundingTest {
     try (RocksStateStore state =
         RocksStateStore.open(cluster.dataDirectory("crashed").resolve("state"))) {
       List<MemberRecord> records = new ArrayList<>();
-      state.forEachMember(records::add);
+      state.records().forEachMember(records::add);
       return records.size() == 3;
     }
   }

@@ -57,7 +57,7 @@ import io.leasehold.server.lock.KeyAccess;
 import io.leasehold.server.lock.LockClaims;
 import io.leasehold.server.lock.LockContext;
 import io.leasehold.server.lock.LockProposer;
-import io.leasehold.server.lock.LockService;
+import io.leasehold.server.lock.EtcdLockService;
 import io.leasehold.server.lock.LocksService;
 import io.leasehold.server.metrics.CallMetrics;
 import io.leasehold.server.metrics.KeyMetrics;
@@ -81,14 +81,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Assembles the gRPC services that clients call, and the components that they share.
+ * Assembles the gRPC services that clients call from their parts, and starts and stops these in order.
  *
  * <p>Created, started and closed on one thread.
  */
 final class ClientServices implements ClientPort.Services {
-  /** Recent changes kept in memory for watchers that lag: some hundred thousand small ones. */
-  private static final long WATCH_RECENT_BYTES_MAX =
-      Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
+  
 
   private final ServerConfig config;
   private final Environment environment;
@@ -98,28 +96,15 @@ final class ClientServices implements ClientPort.Services {
   private final ServerMetrics metrics;
   private final ServerEventLoops loops;
 
-  private final ForwardClient forwardClient;
-  private final RequestRouter router;
-  private final StartupCatchUp catchUp;
-  private final OpenStreams openStreams;
-  private final ProgressGuard progress;
-  private final ResponseHeaders headers;
+  private final RoutingParts routing;
   private final KeyReads keyReads;
-  private final KeyMetrics keyMetrics;
   private final MemberAuth auth;
-  private final WatchHub watchHub;
-  private final LockClaims lockClaims;
-  private final SpaceQuota quota;
-  private final HistoryGrowth historyGrowth = new HistoryGrowth();
+  private final KeyParts keys;
   private final BackupSender backups;
   private final ClientProbers connections;
-  private final LastRenewals lastRenewals;
   private final RenewalContext renewals;
   private final BypassedInterceptors bypassed;
-  private final HolderQueries holders;
-  private final EventStreams events;
-  private final LeaseEndMetrics leaseEnds;
-  private final InsightService insight;
+  private final InsightParts insight;
   private final MemberGauges gauges;
 
   /**
@@ -142,61 +127,31 @@ final class ClientServices implements ClientPort.Services {
     this.replica = engine.replica();
     this.threads = threads;
     this.loops = loops;
-    this.metrics = metrics;
-    long memberId = engine.memberId(config.name());
-
-    PendingCommands pending = new PendingCommands(memberId, environment.random().nextLong());
-    this.forwardClient = new ForwardClient(engine::channel, pending, loops::afterReads, metrics);
-    this.router = newRouter(pending);
-    this.catchUp = new StartupCatchUp(router, threads.router);
-    this.openStreams = new OpenStreams(config.electionTimeoutMillis(), threads.router);
-    this.progress = new ProgressGuard(replica.maintenance(), catchUp::isOver, openStreams);
-    this.headers =
-        new ResponseHeaders(engine.clusterId(), memberId, replica.log(), replica.state());
-    this.keyReads =
+    this.metrics = metrics; ServiceContext member = new ServiceContext(config, environment, engine, threads, loops, registry); this.routing = new RoutingParts(member, metrics); this.keyReads =
         new KeyReads(
             replica.state()::openKeys,
             Math.max(2, Runtime.getRuntime().availableProcessors()),
             ServerThreads.named("key-reads"),
             ServerThreads.named("key-scans"));
-    this.keyMetrics = new KeyMetrics(registry, environment.clock());
     this.auth =
         new MemberAuth(
             config.auth(),
             environment,
             replica.state(),
-            router,
+            routing.router,
             keyReads,
-            headers,
+            routing.headers,
             loops,
             registry);
-    this.watchHub =
-        new WatchHub(
-            WATCH_RECENT_BYTES_MAX,
-            replica.state()::revision,
-            replica.state()::openKeys,
-            threads.watchDispatch,
-            threads.watchReads);
-    LockTable locks = replica.state().locks();
-    this.lockClaims = new LockClaims(locks.queues(), locks::wasReleased, locks::attemptOf);
-    this.quota =
-        new SpaceQuota(
-            memberId,
-            config.quotaBytes(),
-            !config.historyRetention().isOff(),
-            replica.state(),
-            replica.maintenance(),
-            router,
-            threads.spaceQuota);
-    this.backups =
+    this.keys = new KeyParts(member, routing, keyReads, auth); this.backups =
         new BackupSender(
             replica.maintenance(),
-            router,
+            routing.router,
             environment.clock(),
             environment.wallClock(),
             ServerThreads.named("backups"));
     this.connections = new ClientProbers(environment.wallClock());
-    this.lastRenewals =
+    LastRenewals lastRenewals =
         new LastRenewals(
             replica.state().leases(),
             environment.leaseClock(),
@@ -204,83 +159,29 @@ final class ClientServices implements ClientPort.Services {
             connections);
     this.renewals =
         new RenewalContext(
-            router,
+            routing.router,
             auth.renewals(),
-            headers,
-            openStreams,
+            routing.headers,
+            routing.openStreams,
             lastRenewals,
             environment.clock(),
             metrics);
     this.bypassed =
         new BypassedInterceptors(
             auth.callers(),
-            new RequireLeader(replica.log(), openStreams),
+            new RequireLeader(replica.log(), routing.openStreams),
             new HistoryInterceptor(engine.clusterId(), replica.log(), replica.state()),
-            progress,
+            routing.progress,
             new CallMetrics(registry, environment.clock()));
-    PeerFanOut peers =
-        new PeerFanOut(config.name(), replica.log(), replica.state(), engine::channel);
-    this.holders =
-        new HolderQueries(
-            replica.log(),
-            replica.state(),
-            environment,
-            keyReads,
-            router,
-            lastRenewals,
-            peers,
-            threads.insight);
-    this.events = new EventStreams(replica.state(), replica.maintenance(), holders.atRisk());
-    this.leaseEnds = new LeaseEndMetrics(registry);
-    this.insight = newInsight(peerInsight, peers);
-    this.gauges = new MemberGauges(registry, replica, router, openStreams, watchHub, lockClaims);
-    EtcdGauges.register(registry, replica, pending, quota, memberId, this::isLearner);
-  }
-
-  private RequestRouter newRouter(PendingCommands pending) {
-    LocalLeader localLeader =
-        new LocalLeader(
-            replica.log(),
-            replica.state(),
-            environment.leaseClock(),
-            metrics::proposed,
-            (request, why) -> pending.refused(request.number(), why));
-    return new RequestRouter(
-        replica.log(),
-        replica.state(),
-        new RequestRouter.Leaders(config.name(), localLeader, forwardClient::to),
-        pending,
-        environment.clock(),
-        environment.random(),
-        threads.router);
-  }
-
-  private InsightService newInsight(MemberInsightService peerInsight, PeerFanOut peers) {
-    MemberDiagnostics facts =
-        new MemberDiagnostics(
-            config,
-            replica,
-            engine.members(),
-            environment.leaseClock(),
-            environment.wallClock(),
-            () -> UnsecuredPorts.open(config, checksPermissions()),
-            () -> UnsecuredPorts.readable(config, checksPermissions()));
-    peerInsight.start(lastRenewals, facts);
-    return new InsightService(
-        holders,
-        events,
-        new DiagnosticsCollector(facts, peers, threads.insight),
-        new OverviewCollector(facts, peers, auth.access()),
-        auth.access(),
-        headers,
-        openStreams);
+    this.insight = new InsightParts(member, routing, keyReads, auth.access(), lastRenewals, peerInsight); this.gauges = new MemberGauges(registry, replica, routing.router, routing.openStreams, keys.watchHub, keys.lockClaims);
+    EtcdGauges.register(registry, replica, routing.pending, keys.quota, member.id(), this::isLearner);
   }
 
   /** Returns all gRPC services; the JSON gateway calls the same. */
   @Override
   public List<BindableService> services() {
     List<BindableService> services =
-        Stream.of(auth.services(), leaseServices(), keyServices(), clusterServices())
+        Stream.of(auth.services(), leaseServices(), keys.services(), clusterServices())
             .flatMap(List::stream)
             .toList();
     services.stream()
@@ -298,53 +199,8 @@ final class ClientServices implements ClientPort.Services {
             config.minTtl(),
             threads.bulkReads,
             keyReads,
-            quota),
-        new RenewalsService(renewals, loops),
-        insight);
-  }
-
-  private List<BindableService> keyServices() {
-    Function<Caller, KeyAccess> keysOf =
-        caller ->
-            new ClientKeyAccess(router, keyReads, watchHub, auth.access(), lockClaims, caller);
-    LockProposer proposer =
-        new LockProposer(
-            router,
-            replica.state(),
-            quota,
-            new LockProposer.Limits(config.minTtl(), config.requestBytesMax()),
-            environment.random(),
-            auth.access(),
-            keyReads);
-    return List.of(
-        new KvService(
-            replica.state(),
-            router,
-            new KvReader(auth.access(), replica.state(), router, catchUp, keyReads),
-            new KeyRequestCheck(config.transactionOperationsMax(), config.requestBytesMax()),
-            quota,
-            headers,
-            keyMetrics,
-            threads.largeRanges),
-        new WatchService(
-            new WatchContext(
-                auth.watches(), watchHub, router, catchUp, headers, openStreams, threads.router),
-            loops,
-            environment.random(),
-            config.watchProgressMillis()),
-        new LocksService(
-            new LockContext(
-                proposer,
-                lockClaims,
-                replica.state().locks(),
-                keysOf,
-                headers,
-                openStreams,
-                threads.router,
-                auth.watches()),
-            loops),
-        new LockService(keysOf, headers, openStreams),
-        new ElectionService(keysOf, headers, openStreams));
+            keys.quota),
+        new RenewalsService(renewals, loops), insight.service);
   }
 
   private List<BindableService> clusterServices() {
@@ -352,16 +208,16 @@ final class ClientServices implements ClientPort.Services {
     HttpUrl ownPeerUrl = config.initialCluster().get(config.name());
     return List.of(
         new MemberService(config.name(), replica, engine.members(), keyReads::execute),
-        new LeadershipService(replica.log(), transfers, engine::channel, headers),
+        new LeadershipService(replica.log(), transfers, engine::channel, routing.headers),
         new ClusterService(
-            engine.members(), router, headers, ownPeerUrl != null && ownPeerUrl.isTls()),
+            engine.members(), routing.router, routing.headers, ownPeerUrl != null && ownPeerUrl.isTls()),
         new MaintenanceService(
             replica,
-            router,
+            routing.router,
             keyReads,
-            quota,
+            keys.quota,
             new MaintenanceService.LongOperations(transfers, threads.maintenance, backups),
-            headers,
+            routing.headers,
             engine::memberId,
             this::isLearner));
   }
@@ -379,7 +235,7 @@ final class ClientServices implements ClientPort.Services {
         new HolderInterceptor(),
         auth.interceptor(),
         // These two refuse at once, so they run before a call can wait for its authentication.
-        progress,
+        routing.progress,
         bypassed.requireLeader(),
         bypassed.history(),
         bypassed.calls());
@@ -397,12 +253,12 @@ final class ClientServices implements ClientPort.Services {
   }
 
   RequestRouter router() {
-    return router;
+    return routing.router;
   }
 
   /** Returns how many leases, watchers and streams keep objects on the heap. */
   long liveObjects() {
-    return replica.state().leases().size() + watchHub.watchers() + openStreams.size();
+    return replica.state().leases().size() + keys.watchHub.watchers() + routing.openStreams.size();
   }
 
   boolean checksPermissions() {
@@ -411,12 +267,12 @@ final class ClientServices implements ClientPort.Services {
 
   /** Returns whether this member has caught up since its start, and keeps up. */
   boolean isServing() {
-    return catchUp.isOver() && !progress.refuses();
+    return routing.catchUp.isOver() && !routing.progress.refuses();
   }
 
   /** As {@link StartupCatchUp#whenOver}. */
   void whenCaughtUp(Runnable action) {
-    catchUp.whenOver(action);
+    routing.catchUp.whenOver(action);
   }
 
   /**
@@ -426,67 +282,27 @@ final class ClientServices implements ClientPort.Services {
    */
   void start(Runnable servingChanged) {
     HandOverNotifier handOvers =
-        new HandOverNotifier(replica, lockClaims, router, environment.wallClock(), threads.router);
-    replica
-        .state()
-        .onKeyChange(
-            new KeyListeners(
-                List.of(
-                    lockClaims, keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener()),
-                () -> {
-                  events.skipped();
-                  handOvers.stateChanged();
-                }));
-    // Covers revisions applied between the creation of the hub and its first change.
-    watchHub.reset(replica.state().revision());
-    Consumer<EntryEvents> buffer = events::applied;
-    replica
-        .state()
-        .onEvents(
-            buffer
-                .andThen(leaseEnds)
-                .andThen(holders::applied)
-                .andThen(applied -> handOvers.stateChanged()));
-    events.start(threads.insight);
-    router.start();
+        new HandOverNotifier(replica, keys.lockClaims, routing.router, environment.wallClock(), threads.router);
+    keys.subscribe(() -> { insight.skipped(); handOvers.stateChanged(); }); insight.start(handOvers::stateChanged); routing.router.start();
     handOvers.start();
-    catchUp.start();
-    progress.start(threads.router, config.electionTimeoutMillis(), servingChanged);
-    catchUp.whenOver(quota::caughtUp);
-    quota.start();
-    auth.start(threads.spaceQuota);
-    new MemoryReleaser(watchHub, replica.maintenance()).start(threads.spaceQuota);
-    new AutoCompactor(
-            config.name(),
-            config.historyRetention(),
-            replica,
-            router,
-            quota,
-            historyGrowth,
-            environment.clock(),
-            threads.maintenance)
-        .start(threads.spaceQuota);
-    if (!config.historyRetention().isOff()) {
-      new AbsentMemberAlarms(
-              engine::memberId, replica.log(), replica.state(), router, environment.clock())
-          .start(threads.spaceQuota);
-    }
-  }
+    routing.catchUp.start();
+    routing.progress.start(threads.router, config.electionTimeoutMillis(), servingChanged);
+    keys.start(); auth.start(threads.spaceQuota); }
 
-  void leadershipChanged(Leadership leadership) {
+void leadershipChanged(Leadership leadership) {
     metrics.etcd().leadershipChanged(leadership);
-    forwardClient.leadershipChanged(leadership);
-    openStreams.leadershipChanged(leadership);
+    routing.forwardClient.leadershipChanged(leadership);
+    routing.openStreams.leadershipChanged(leadership);
   }
 
   /** Ends the clients' open streams, so that the client port can drain. */
   void endStreams() {
-    openStreams.cutAll(EtcdError.STOPPED);
+    routing.openStreams.cutAll(EtcdError.STOPPED);
   }
 
   /** Stops the work that uses the engine in the background. Call before the engine closes. */
   void releaseEngine() {
-    forwardClient.close();
+    routing.forwardClient.close();
     threads.watchReads.shutdownNow();
     threads.watchDispatch.shutdownNow();
     backups.close();

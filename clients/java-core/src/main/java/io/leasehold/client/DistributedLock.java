@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class DistributedLock implements Lock {
   private final Session session;
   private final ClientContext core;
-  private final LockTable table;
+  private final SessionLocks table;
   private final WaitQueue queue;
 
   /** Orders the threads of this process, and guards the fields below. */
@@ -42,7 +42,7 @@ public final class DistributedLock implements Lock {
   /** Written by the thread that has {@link #local}, read by any. */
   private volatile @Nullable HeldKey held;
 
-  DistributedLock(Session session, LockTable table, WaitQueue queue) {
+  DistributedLock(Session session, SessionLocks table, WaitQueue queue) {
     this.session = session;
     this.core = session.core();
     this.table = table;

@@ -38,7 +38,7 @@ public final class Session implements AutoCloseable {
   private final Set<CompletableFuture<OwnedLease>> leaseWaiters =
       Collections.synchronizedSet(new LinkedHashSet<>());
 
-  private final LockTable locks = new LockTable(this);
+  private final SessionLocks locks = new SessionLocks(this);
 
   private final AtomicLong holds = new AtomicLong();
   private final Retry retry;
@@ -248,7 +248,7 @@ public final class Session implements AutoCloseable {
     return lease().map(OwnedLease::kept);
   }
 
-  LockTable locks() {
+  SessionLocks locks() {
     return locks;
   }
 

@@ -248,7 +248,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     CommittedKeyChanges keyChanges = new CommittedKeyChanges();
     this.local =
         new LocalState(
-            new LeaseStateMachine(store, store.keys(), lessors, keyChanges),
+            new LeaseStateMachine(store.records(), store.keys(), lessors, keyChanges),
             store,
             keyChanges,
             new Snapshots(store, snapshotWriter, fatal));

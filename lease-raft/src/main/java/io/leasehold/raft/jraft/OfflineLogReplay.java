@@ -120,7 +120,7 @@ public final class OfflineLogReplay implements AutoCloseable {
       store.replaceWith(newer);
     }
     LeaseStateMachine machine =
-        new LeaseStateMachine(store, store.keys(), NO_RESPONSE, KeyListener.NONE);
+        new LeaseStateMachine(store.records(), store.keys(), NO_RESPONSE, KeyListener.NONE);
     machine.reload();
     long last = lastIndex();
     for (long index = store.appliedIndex() + 1; index <= last; index++) {

@@ -61,8 +61,8 @@ public final class QuorumLossRecovery implements AutoCloseable {
   }
 
   private void readMembers(RocksStateStore state) {
-    state.forEachMember(member -> members.put(member.name(), member));
-    state.forEachMembership(
+    state.records().forEachMember(member -> members.put(member.name(), member));
+    state.records().forEachMembership(
         member -> {
           boolean isVoter = member.isPresent() && !member.isLearner() && !member.name().isEmpty();
           if (isVoter || member.name().equals(directory.memberName())) {

@@ -54,13 +54,13 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Persists the replicated state in RocksDB.
+ * Opens, commits, copies and replaces the RocksDB database of the replicated state.
  *
  * <p>Threads: one thread, the apply thread, writes and replaces; any thread may read committed
  * keys, take a checkpoint, read metrics or close. Failures are {@link StateStoreException}s of one
  * line that names the directory or file; none of them destroys anything.
  */
-public final class RocksStateStore implements StateStore, AutoCloseable {
+public final class RocksStateStore implements AutoCloseable {
   /** The size of a key counter interval, in cleanup batches. */
   private static final int INTERVAL_BATCHES = 2;
 
@@ -74,7 +74,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   private final ReadAhead readAhead;
   private final RocksKeyStore keys;
   private final HistoryCompactor compactor;
-  private final EventRows events;
+  private final EventRows events; private final StateStore records;
   private volatile long appliedIndex;
   private volatile long appliedTerm;
 
@@ -89,7 +89,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
         new RocksKeyStore(
             database, cleaner, counter, readAhead, currentRows, batchKeys, cacheBytes);
     this.compactor = new HistoryCompactor(database, cleaner, counter);
-    this.events = new EventRows(database);
+    this.events = new EventRows(database); this.records = new RocksRecords(database, events);
   }
 
   /**
@@ -166,6 +166,9 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     return appliedTerm;
   }
 
+/** Returns all state except keys. Apply thread. */
+public StateStore records() { return records; }
+
   /** Returns the key space; what is written to it is committed with the rest. Apply thread. */
   public KeyStore keys() {
     return keys;
@@ -201,33 +204,6 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     compactor.whenPurged(revision, done);
   }
 
-  @Override
-  public void putLease(long leaseId, long ttlMillis, long endMillis, Holder holder) {
-    put(StateCodec.leaseKey(leaseId), StateCodec.lease(ttlMillis, endMillis, holder));
-  }
-
-  @Override
-  public void putEvents(long index, ByteArray record) {
-    events.put(index, record);
-  }
-
-  @Override
-  public void deleteEvents(long fromIndex, long beforeIndex) {
-    events.delete(fromIndex, beforeIndex);
-  }
-
-  @Override
-  public List<StoredEvents> events(long fromIndex, long beforeIndex) {
-    return events.between(fromIndex, beforeIndex);
-  }
-
-  @Override
-  public void forEachEvents(EventsVisitor visitor) {
-    scan(
-        StateCodec.KIND_EVENTS,
-        (key, value) -> visitor.events(StateCodec.indexOfEvents(key), ByteArray.wrap(value)));
-  }
-
   /**
    * Returns committed event records, newest first. Any thread.
    *
@@ -238,131 +214,9 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     return events.before(beforeIndex, bytesMax);
   }
 
-  @Override
-  public void putAuth(AuthState before, AuthState now) {
-    AuthRows.write(before, now, database.batch());
-  }
-
-  @Override
-  public AuthState auth() {
-    AuthRows rows = new AuthRows();
-    for (byte kind = StateCodec.KIND_AUTH; kind <= StateCodec.KIND_LIMIT; kind++) {
-      scan(kind, rows::add);
-    }
-    return rows.state();
-  }
-
-  @Override
-  public void putLeaseTime(long millis) {
-    put(StateCodec.leaseTimeKey(), StateCodec.leaseTime(millis));
-  }
-
-  @Override
-  public long leaseTimeMillis() {
-    AtomicLong millis = new AtomicLong();
-    scan(StateCodec.KIND_LEASE_TIME, (key, value) -> millis.set(StateCodec.leaseTimeMillis(value)));
-    return millis.get();
-  }
-
-  @Override
-  public void putClusterVersion(int version) {
-    put(StateCodec.clusterVersionKey(), StateCodec.clusterVersion(version));
-  }
-
-  @Override
-  public int clusterVersion() {
-    AtomicInteger version = new AtomicInteger(ClusterVersion.NONE);
-    scan(
-        StateCodec.KIND_CLUSTER_VERSION,
-        (key, value) -> version.set(StateCodec.clusterVersion(value)));
-    return version.get();
-  }
-
-  @Override
-  public @Nullable RestoreMarker restoration() {
-    byte[] value = database.ask("cannot read the state", db -> db.get(StateCodec.restorationKey()));
-    return value == null ? null : StateCodec.restoration(value);
-  }
-
-  @Override
-  public void endRestoration() {
-    delete(StateCodec.restorationKey());
-  }
-
   /** As {@link Database#flushSoon}. */
   public void flushSoon() {
     database.flushSoon();
-  }
-
-  @Override
-  public void putRelease(ReleaseRecord release) {
-    put(StateCodec.releaseKey(release.keyHash()), StateCodec.release(release));
-  }
-
-  @Override
-  public void deleteRelease(long keyHash) {
-    delete(StateCodec.releaseKey(keyHash));
-  }
-
-  @Override
-  public void forEachRelease(Consumer<ReleaseRecord> visitor) {
-    scan(StateCodec.KIND_RELEASE, (key, value) -> visitor.accept(StateCodec.release(key, value)));
-  }
-
-  @Override
-  public void putLockNote(LockNote note) {
-    put(LockNoteRows.key(note), LockNoteRows.value(note));
-  }
-
-  @Override
-  public void deleteLockNote(LockNote note) {
-    delete(LockNoteRows.key(note));
-  }
-
-  @Override
-  public void forEachLockNote(Consumer<LockNote> visitor) {
-    scan(StateCodec.KIND_LOCK_NOTE, (key, value) -> visitor.accept(LockNoteRows.note(key, value)));
-  }
-
-  @Override
-  public void putHistory(History history) {
-    put(StateCodec.historyKey(), StateCodec.history(history));
-  }
-
-  @Override
-  public History history() {
-    byte[] value = database.ask("cannot read the state", db -> db.get(StateCodec.historyKey()));
-    return value == null ? History.NONE : StateCodec.history(value);
-  }
-
-  @Override
-  public void deleteLease(long leaseId) {
-    delete(StateCodec.leaseKey(leaseId));
-  }
-
-  @Override
-  public void putMember(MemberRecord member) {
-    put(StateCodec.memberKey(member.name()), StateCodec.member(member));
-  }
-
-  @Override
-  public void deleteMember(String name) {
-    delete(StateCodec.memberKey(name));
-  }
-
-  @Override
-  public void putMembership(Membership membership) {
-    put(MembershipRow.key(membership.id()), MembershipRow.value(membership));
-  }
-
-  @Override
-  public void putAlarm(AlarmRecord alarm) {
-    put(StateCodec.alarmKey(alarm), StateCodec.alarm());
-  }
-
-  @Override
-  public void deleteAlarm(AlarmRecord alarm) {
-    delete(StateCodec.alarmKey(alarm));
   }
 
   /**
@@ -375,7 +229,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     }
     compactor.requireHealthy();
     keys.prepareCommit();
-    put(StateCodec.appliedKey(), StateCodec.applied(index, term));
+    database.batch().put(StateCodec.appliedKey(), StateCodec.applied(index, term));
     database.commit(keys::written);
     events.committed();
     appliedTerm = term;
@@ -383,35 +237,6 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     if (keys.committed()) {
       compactor.wakeUp();
     }
-  }
-
-  @Override
-  public void forEachLease(LeaseVisitor visitor) {
-    scan(
-        StateCodec.KIND_LEASE,
-        (key, value) ->
-            visitor.lease(
-                StateCodec.leaseId(key),
-                StateCodec.ttlMillis(value),
-                StateCodec.endMillis(value),
-                StateCodec.holder(value)));
-  }
-
-  @Override
-  public void forEachMember(Consumer<MemberRecord> visitor) {
-    scan(StateCodec.KIND_MEMBER, (key, value) -> visitor.accept(StateCodec.member(value)));
-  }
-
-  @Override
-  public void forEachMembership(Consumer<Membership> visitor) {
-    scan(
-        StateCodec.KIND_MEMBERSHIP,
-        (key, value) -> visitor.accept(MembershipRow.membership(key, value)));
-  }
-
-  @Override
-  public void forEachAlarm(Consumer<AlarmRecord> visitor) {
-    scan(StateCodec.KIND_ALARM, (key, value) -> visitor.accept(StateCodec.alarm(key)));
   }
 
   /**
@@ -560,36 +385,6 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   public void close() {
     compactor.close();
     database.close();
-  }
-
-  private void put(byte[] key, byte[] value) {
-    database.batch().put(key, value);
-  }
-
-  private void delete(byte[] key) {
-    database.batch().delete(key);
-  }
-
-  private interface Visitor {
-    void entry(byte[] key, byte[] value);
-  }
-
-  private void scan(byte kind, Visitor visitor) {
-    database.use(
-        "the state is damaged",
-        db -> {
-          try (ReadOptions reads = RocksSettings.scan();
-              RocksIterator iterator = db.newIterator(reads)) {
-            for (iterator.seek(new byte[] {kind}); iterator.isValid(); iterator.next()) {
-              byte[] key = iterator.key();
-              if (key[0] != kind) {
-                break;
-              }
-              visitor.entry(key, iterator.value());
-            }
-            iterator.status();
-          }
-        });
   }
 
   /** Reloads the values cached in memory. */

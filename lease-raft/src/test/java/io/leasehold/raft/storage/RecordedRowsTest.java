@@ -37,17 +37,17 @@ class RecordedRowsTest {
             new Description("web-3", new TreeMap<>(Map.of("host", "w", "service", "ordres"))));
     Holder named = new Holder("ann", User.NO_ID, "", Description.NONE);
     try (RocksStateStore store = RocksStateStore.open(dir.resolve("state"))) {
-      store.putLease(1, 1000, 0, described);
-      store.putLease(2, 1000, 5000, described);
-      store.putLease(3, 1000, 0, named);
-      store.putLease(4, 1000, 0, Holder.UNKNOWN);
-      store.putLease(5, 1000, 0, USER);
+      store.records().putLease(1, 1000, 0, described);
+      store.records().putLease(2, 1000, 5000, described);
+      store.records().putLease(3, 1000, 0, named);
+      store.records().putLease(4, 1000, 0, Holder.UNKNOWN);
+      store.records().putLease(5, 1000, 0, USER);
       store.commit(1, 1);
     }
     TreeMap<Long, Holder> holders = new TreeMap<>();
     List<Long> ends = new ArrayList<>();
     try (RocksStateStore store = RocksStateStore.open(dir.resolve("state"))) {
-      store.forEachLease(
+      store.records().forEachLease(
           (leaseId, ttlMillis, endMillis, holder) -> {
             holders.put(leaseId, holder);
             ends.add(endMillis);
@@ -109,21 +109,21 @@ class RecordedRowsTest {
   void eventsAreReadBackwardsAndDeletedInRanges() {
     try (RocksStateStore store = RocksStateStore.open(dir.resolve("state"))) {
       for (int index = 1; index <= 9; index++) {
-        store.putEvents(index, ByteArray.utf8("event " + index));
+        store.records().putEvents(index, ByteArray.utf8("event " + index));
         store.commit(index, 1);
       }
       assertThat(store.eventsBefore(Long.MAX_VALUE, 1))
           .containsExactly(new StoredEvents(9, ByteArray.utf8("event 9")));
       assertThat(store.eventsBefore(9, 14)).extracting(StoredEvents::index).containsExactly(8L, 7L);
-      store.deleteEvents(1, 6);
+      store.records().deleteEvents(1, 6);
       store.commit(10, 1);
       assertThat(store.eventsBefore(Long.MAX_VALUE, 1000))
           .extracting(StoredEvents::index)
           .containsExactly(9L, 8L, 7L, 6L);
-      store.putEvents(-3, ByteArray.utf8("before a restore"));
+      store.records().putEvents(-3, ByteArray.utf8("before a restore"));
       store.commit(11, 1);
       List<Long> inOrder = new ArrayList<>();
-      store.forEachEvents((index, record) -> inOrder.add(index));
+      store.records().forEachEvents((index, record) -> inOrder.add(index));
       assertThat(inOrder).containsExactly(-3L, 6L, 7L, 8L, 9L);
       assertThat(store.eventsBefore(6, 1000)).extracting(StoredEvents::index).containsExactly(-3L);
     }
@@ -133,18 +133,18 @@ class RecordedRowsTest {
   void eventsAreReadAsTheyWereWrittenLastCommittedOrNot() {
     try (RocksStateStore store = RocksStateStore.open(dir.resolve("state"))) {
       for (int index = 1; index <= 6; index++) {
-        store.putEvents(index, ByteArray.utf8("event " + index));
+        store.records().putEvents(index, ByteArray.utf8("event " + index));
       }
-      assertThat(texts(store.events(2, 4))).containsExactly("event 2", "event 3");
+      assertThat(texts(store.records().events(2, 4))).containsExactly("event 2", "event 3");
       store.commit(6, 1);
-      store.putEvents(7, ByteArray.utf8("event 7"));
-      store.deleteEvents(1, 5);
-      store.putEvents(1, ByteArray.utf8("events 1 to 4"));
-      store.deleteEvents(6, 7);
-      assertThat(texts(store.events(1, 8))).containsExactly("events 1 to 4", "event 5", "event 7");
-      assertThat(texts(store.events(2, 6))).containsExactly("event 5");
+      store.records().putEvents(7, ByteArray.utf8("event 7"));
+      store.records().deleteEvents(1, 5);
+      store.records().putEvents(1, ByteArray.utf8("events 1 to 4"));
+      store.records().deleteEvents(6, 7);
+      assertThat(texts(store.records().events(1, 8))).containsExactly("events 1 to 4", "event 5", "event 7");
+      assertThat(texts(store.records().events(2, 6))).containsExactly("event 5");
       store.commit(7, 1);
-      assertThat(texts(store.events(-9, Long.MAX_VALUE)))
+      assertThat(texts(store.records().events(-9, Long.MAX_VALUE)))
           .containsExactly("events 1 to 4", "event 5", "event 7");
     }
   }

@@ -42,33 +42,33 @@ class RocksStateStoreTest {
     MemberRecord moved = new MemberRecord("n3", "ghi", List.of("http://c:3"), "http://[::1]:4");
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       assertThat(store.appliedIndex()).isZero();
-      assertThat(store.leaseTimeMillis()).isZero();
-      assertThat(store.clusterVersion()).isZero();
-      store.putLease(1, 2_000, 0);
-      store.putLease(-5, 9_000_000_000_000L, 77);
-      store.putLeaseTime(5);
-      store.putLeaseTime(80);
-      store.putClusterVersion(ClusterVersion.NEWEST);
-      store.putLease(Long.MIN_VALUE, 3_000, 1);
-      store.putLease(8, 3_000, 1);
-      store.deleteLease(8);
-      store.putMember(n2);
-      store.putMember(n1);
-      store.putMember(moved);
+      assertThat(store.records().leaseTimeMillis()).isZero();
+      assertThat(store.records().clusterVersion()).isZero();
+      store.records().putLease(1, 2_000, 0);
+      store.records().putLease(-5, 9_000_000_000_000L, 77);
+      store.records().putLeaseTime(5);
+      store.records().putLeaseTime(80);
+      store.records().putClusterVersion(ClusterVersion.NEWEST);
+      store.records().putLease(Long.MIN_VALUE, 3_000, 1);
+      store.records().putLease(8, 3_000, 1);
+      store.records().deleteLease(8);
+      store.records().putMember(n2);
+      store.records().putMember(n1);
+      store.records().putMember(moved);
       store.commit(41, 7);
     }
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       assertThat(store.appliedIndex()).isEqualTo(41);
       assertThat(store.appliedTerm()).isEqualTo(7);
-      assertThat(store.leaseTimeMillis()).isEqualTo(80);
-      assertThat(store.clusterVersion()).isEqualTo(ClusterVersion.NEWEST);
+      assertThat(store.records().leaseTimeMillis()).isEqualTo(80);
+      assertThat(store.records().clusterVersion()).isEqualTo(ClusterVersion.NEWEST);
       assertThat(leases(store))
           .containsOnly(
               Map.entry(1L, List.of(2_000L, 0L)),
               Map.entry(-5L, List.of(9_000_000_000_000L, 77L)),
               Map.entry(Long.MIN_VALUE, List.of(3_000L, 1L)));
       List<MemberRecord> members = new ArrayList<>();
-      store.forEachMember(members::add);
+      store.records().forEachMember(members::add);
       assertThat(members).containsExactly(n2, n1, moved).doesNotContainNull();
     }
   }
@@ -83,18 +83,18 @@ class RocksStateStoreTest {
     }
     MemberRecord gone = new MemberRecord("n1", "abc", List.of());
     try (RocksStateStore store = RocksStateStore.open(dir())) {
-      store.putMember(gone);
-      written.forEach(store::putMembership);
+      store.records().putMember(gone);
+      written.forEach(store.records()::putMembership);
       store.commit(1, 1);
-      store.deleteMember("n1");
+      store.records().deleteMember("n1");
       store.commit(2, 1);
     }
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       List<Membership> read = new ArrayList<>();
-      store.forEachMembership(read::add);
+      store.records().forEachMembership(read::add);
       assertThat(read).containsExactlyInAnyOrderElementsOf(written);
       List<MemberRecord> members = new ArrayList<>();
-      store.forEachMember(members::add);
+      store.records().forEachMember(members::add);
       assertThat(members).isEmpty();
     }
   }
@@ -103,14 +103,14 @@ class RocksStateStoreTest {
   void defragmentingReclaimsTheSpaceOfDeletedData() {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       for (long id = 1; id <= 50_000; id++) {
-        store.putLease(id, 2_000 + id, id);
+        store.records().putLease(id, 2_000 + id, id);
       }
       store.commit(1, 1);
       store.defragment(Long.MAX_VALUE);
       long full = store.metric(EngineMetric.ROCKSDB_SST_BYTES);
       assertThat(full).isPositive();
       for (long id = 2; id <= 50_000; id++) {
-        store.deleteLease(id);
+        store.records().deleteLease(id);
       }
       store.commit(2, 1);
       store.defragment(Long.MAX_VALUE);
@@ -151,7 +151,7 @@ class RocksStateStoreTest {
   @Test
   void defragmentFailsWithoutSpaceForASecondCopy() {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
-      store.putLease(1, 2_000, 0);
+      store.records().putLease(1, 2_000, 0);
       store.commit(1, 1);
       store.defragment(Long.MAX_VALUE);
       long tooFew = store.sizeBytes() / 2;
@@ -165,7 +165,7 @@ class RocksStateStoreTest {
   void closingEndsADefragmentation() throws Exception {
     RocksStateStore store = RocksStateStore.open(dir());
     for (long id = 1; id <= 50_000; id++) {
-      store.putLease(id, 2_000 + id, id);
+      store.records().putLease(id, 2_000 + id, id);
     }
     store.commit(1, 1);
     AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -191,9 +191,9 @@ class RocksStateStoreTest {
   @Test
   void uncommittedWritesAreDiscarded() {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
-      store.putLease(1, 2_000, 0);
+      store.records().putLease(1, 2_000, 0);
       store.commit(1, 1);
-      store.putLease(2, 2_000, 0);
+      store.records().putLease(2, 2_000, 0);
       assertThat(leases(store)).containsOnlyKeys(1L);
     }
     try (RocksStateStore store = RocksStateStore.open(dir())) {
@@ -210,11 +210,11 @@ class RocksStateStoreTest {
       int commits = 250_000;
       for (int i = 1; i <= commits; i++) {
         if (i > 1) {
-          store.deleteLease(10L * (i - 1));
-          store.deleteLease(10L * (i - 1) + 1);
+          store.records().deleteLease(10L * (i - 1));
+          store.records().deleteLease(10L * (i - 1) + 1);
         }
-        store.putLease(10L * i, 2_000, 0);
-        store.putLease(10L * i + 1, 2_000, 0);
+        store.records().putLease(10L * i, 2_000, 0);
+        store.records().putLease(10L * i + 1, 2_000, 0);
         store.commit(i, 1);
       }
       Path crashed = temp.resolve("crashed");
@@ -233,7 +233,7 @@ class RocksStateStoreTest {
       AtomicReference<Throwable> failure = new AtomicReference<>();
       for (int round = 0; round < 5; round++) {
         Path target = temp.resolve("snapshot-" + round);
-        store.putLease(-1 - round, 2_000, 0);
+        store.records().putLease(-1 - round, 2_000, 0);
         commit(store);
         long before = store.appliedIndex();
         Thread taker =
@@ -248,7 +248,7 @@ class RocksStateStoreTest {
         taker.start();
         while (taker.isAlive()) {
           long next = store.appliedIndex() + 1;
-          store.putLease(next, next, 0);
+          store.records().putLease(next, next, 0);
           store.commit(next, 1);
         }
         taker.join();
@@ -269,7 +269,7 @@ class RocksStateStoreTest {
     Path target = Files.createDirectory(temp.resolve("taken"));
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       assertFailsInOneLine(() -> store.checkpoint(target), target);
-      store.putLease(1, 2_000, 0);
+      store.records().putLease(1, 2_000, 0);
       store.commit(1, 1);
     }
   }
@@ -278,23 +278,23 @@ class RocksStateStoreTest {
   void aSnapshotReplacesTheStateAndStaysAsItIs() throws IOException {
     Path snapshot = temp.resolve("snapshot");
     try (RocksStateStore other = RocksStateStore.open(temp.resolve("other"))) {
-      other.putLease(7, 5_000, 6);
+      other.records().putLease(7, 5_000, 6);
       other.commit(100, 9);
       other.checkpoint(snapshot);
     }
     Map<String, byte[]> before = contents(snapshot);
     try (RocksStateStore store = RocksStateStore.open(dir())) {
-      store.putLease(1, 2_000, 0);
+      store.records().putLease(1, 2_000, 0);
       store.commit(3, 2);
-      store.putLease(2, 2_000, 0); // never committed
+      store.records().putLease(2, 2_000, 0); // never committed
       store.replaceWith(snapshot);
       assertThat(store.appliedIndex()).isEqualTo(100);
       assertThat(store.appliedTerm()).isEqualTo(9);
-      store.deleteLease(7);
-      store.putLease(8, 5_000, 0);
+      store.records().deleteLease(7);
+      store.records().putLease(8, 5_000, 0);
       store.commit(101, 9);
       store.replaceWith(snapshot);
-      store.putLease(9, 5_000, 0);
+      store.records().putLease(9, 5_000, 0);
       store.commit(101, 9);
       assertThat(leases(store)).containsOnlyKeys(7L, 9L);
     }
@@ -311,13 +311,13 @@ class RocksStateStoreTest {
   void replaceCallbackSeesTheNewState() {
     Path snapshot = temp.resolve("snapshot");
     try (RocksStateStore other = RocksStateStore.open(temp.resolve("other"))) {
-      other.putClusterVersion(1);
+      other.records().putClusterVersion(1);
       other.commit(100, 9);
       other.checkpoint(snapshot);
     }
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       List<Integer> versions = new ArrayList<>();
-      store.replaceWith(snapshot, () -> versions.add(store.clusterVersion()));
+      store.replaceWith(snapshot, () -> versions.add(store.records().clusterVersion()));
       assertThat(versions).containsExactly(1);
     }
   }
@@ -363,10 +363,10 @@ class RocksStateStoreTest {
     }
     flipByte(anyTable(snapshot), 10);
     try (RocksStateStore store = RocksStateStore.open(dir())) {
-      store.putLease(1, 2_000, 0);
+      store.records().putLease(1, 2_000, 0);
       store.commit(1, 1);
       assertFailsInOneLine(() -> store.replaceWith(snapshot), dir());
-      store.putLease(3, 2_000, 0);
+      store.records().putLease(3, 2_000, 0);
       store.commit(2, 1);
       assertThat(leases(store)).containsOnlyKeys(1L, 3L);
     }
@@ -469,7 +469,7 @@ class RocksStateStoreTest {
   @Test
   void commitFromASecondThreadThrows() throws InterruptedException {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
-      store.putLease(1, 2_000, 0);
+      store.records().putLease(1, 2_000, 0);
       AtomicReference<Throwable> thrown = new AtomicReference<>();
       Thread second =
           new Thread(
@@ -489,12 +489,12 @@ class RocksStateStoreTest {
   @Test
   void afterClosingEverythingIsRefusedAndClosingAgainIsHarmless() {
     RocksStateStore store = RocksStateStore.open(dir());
-    store.putLease(1, 2_000, 0);
+    store.records().putLease(1, 2_000, 0);
     store.close();
     store.close();
 
     assertThat(store.sizeBytes()).isZero();
-    assertFailsInOneLine(() -> store.putLease(1, 2_000, 0), dir());
+    assertFailsInOneLine(() -> store.records().putLease(1, 2_000, 0), dir());
     assertFailsInOneLine(() -> store.commit(1, 1), dir());
     assertFailsInOneLine(() -> leases(store), dir());
     assertFailsInOneLine(() -> store.checkpoint(temp.resolve("late")), dir());
@@ -528,13 +528,13 @@ class RocksStateStoreTest {
 
   private static Map<Long, List<Long>> leases(RocksStateStore store) {
     Map<Long, List<Long>> leases = new HashMap<>();
-    store.forEachLease((id, ttl, end, owner) -> leases.put(id, List.of(ttl, end)));
+    store.records().forEachLease((id, ttl, end, owner) -> leases.put(id, List.of(ttl, end)));
     return leases;
   }
 
   private static void storeWithLease(Path dir, long leaseId) {
     try (RocksStateStore store = RocksStateStore.open(dir)) {
-      store.putLease(leaseId, 2_000, 0);
+      store.records().putLease(leaseId, 2_000, 0);
       store.commit(leaseId, 1);
     }
   }
@@ -542,7 +542,7 @@ class RocksStateStoreTest {
   private static void storeWithLeases(Path dir, int count) {
     try (RocksStateStore store = RocksStateStore.open(dir)) {
       for (int i = 1; i <= count; i++) {
-        store.putLease(i, 2_000, 0);
+        store.records().putLease(i, 2_000, 0);
       }
       store.commit(1, 1);
     }

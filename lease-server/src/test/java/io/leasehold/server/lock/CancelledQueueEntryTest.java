@@ -27,7 +27,7 @@ class CancelledQueueEntryTest {
   private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
 
   private final FakeKeys keys = new FakeKeys();
-  private final LockService locks;
+  private final EtcdLockService locks;
   private final ElectionService elections;
 
   CancelledQueueEntryTest() {
@@ -36,7 +36,7 @@ class CancelledQueueEntryTest {
     ResponseHeaders headers =
         new ResponseHeaders(1, 1, cluster.replica("n1"), cluster.replica("n1"));
     OpenStreams streams = new OpenStreams(1, scheduler);
-    locks = new LockService(caller -> keys, headers, streams);
+    locks = new EtcdLockService(caller -> keys, headers, streams);
     elections = new ElectionService(caller -> keys, headers, streams);
     keys.lease(LEASE);
   }

@@ -59,7 +59,7 @@ public class ApplyBenchmark {
   public void open() throws IOException {
     directory = Files.createTempDirectory("lease-jmh");
     store = RocksStateStore.open(directory.resolve("state"));
-    leading = new LeadingLessor(store, store.keys());
+    leading = new LeadingLessor(store.records(), store.keys());
     List<Command> granted = new ArrayList<>();
     long[] ids = new long[leases];
     for (int i = 0; i < leases; i++) {

@@ -324,7 +324,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
     long index = reader.load().getLastIncludedIndex();
     observableIndex.reaches(index);
     // The new keys must not be readable under the old permissions.
-    if (!snapshots.load(reader, index, () -> auth = store.auth())) {
+    if (!snapshots.load(reader, index, () -> auth = store.records().auth())) {
       return false;
     }
     if (store.appliedIndex() != before) {

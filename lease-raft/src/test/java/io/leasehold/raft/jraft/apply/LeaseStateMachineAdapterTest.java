@@ -56,7 +56,7 @@ class LeaseStateMachineAdapterTest {
   @BeforeEach
   void open() {
     store = RocksStateStore.open(root.resolve("state"));
-    machine = new LeaseStateMachine(store, store.keys(), LessorListener.NONE, keyChanges);
+    machine = new LeaseStateMachine(store.records(), store.keys(), LessorListener.NONE, keyChanges);
     log =
         new LeaseStateMachineAdapter(
             System::nanoTime,
@@ -165,7 +165,7 @@ class LeaseStateMachineAdapterTest {
     storage.setServerAddr(new Endpoint("localhost", 1));
     try (RocksStateStore other = RocksStateStore.open(root.resolve("other"))) {
       LeaseStateMachine source =
-          new LeaseStateMachine(other, other.keys(), LessorListener.NONE, KeyListener.NONE);
+          new LeaseStateMachine(other.records(), other.keys(), LessorListener.NONE, KeyListener.NONE);
       for (int i = 0; i < 5; i++) {
         source.apply(TERM, put(ByteArray.utf8("k"), new byte[1]));
       }

@@ -39,7 +39,7 @@ class SnapshotsTest {
       assertThat(load(target, storage)).isTrue();
       assertThat(target.appliedIndex()).isEqualTo(INDEX);
       List<Long> leases = new ArrayList<>();
-      target.forEachLease((id, ttl, end, owner) -> leases.add(id));
+      target.records().forEachLease((id, ttl, end, owner) -> leases.add(id));
       assertThat(leases).containsExactly(7L);
     }
     assertThat(fatalLines).isEmpty();
@@ -49,11 +49,11 @@ class SnapshotsTest {
   void stateAsNewAsTheSnapshotIsKept() throws IOException {
     LocalSnapshotStorage storage = saved();
     try (RocksStateStore target = RocksStateStore.open(root.resolve("target"))) {
-      target.putLease(8, 60_000, 0);
+      target.records().putLease(8, 60_000, 0);
       target.commit(INDEX, 2);
       assertThat(load(target, storage)).isTrue();
       List<Long> leases = new ArrayList<>();
-      target.forEachLease((id, ttl, end, owner) -> leases.add(id));
+      target.records().forEachLease((id, ttl, end, owner) -> leases.add(id));
       assertThat(leases).containsExactly(8L);
     }
   }
@@ -89,7 +89,7 @@ class SnapshotsTest {
     assertThat(storage.init(null)).isTrue();
     try (RocksStateStore source = RocksStateStore.open(root.resolve("source"))) {
       Snapshots snapshots = new Snapshots(source, Runnable::run, fatalLines::add);
-      source.putLease(7, 60_000, 0);
+      source.records().putLease(7, 60_000, 0);
       source.commit(INDEX, 2);
       Map<String, String> before = tablesOfNext(snapshots, storage);
       assertThat(before).hasSize(1);
@@ -99,7 +99,7 @@ class SnapshotsTest {
       bytes[bytes.length / 2] ^= 1;
       Files.write(table, bytes);
       Files.setLastModifiedTime(table, written); // as if the disk had done it
-      source.putLease(8, 60_000, 0);
+      source.records().putLease(8, 60_000, 0);
       source.commit(INDEX + 1, 2);
       assertThat(tablesOfNext(snapshots, storage)).hasSize(2).containsAllEntriesOf(before);
     }
@@ -112,7 +112,7 @@ class SnapshotsTest {
         new LocalSnapshotStorage(root.resolve("snapshots").toString(), "", new RaftOptions());
     assertThat(storage.init(null)).isTrue();
     try (RocksStateStore source = RocksStateStore.open(root.resolve("source"))) {
-      source.putLease(7, 60_000, 0);
+      source.records().putLease(7, 60_000, 0);
       source.commit(INDEX, 2);
       SnapshotWriter failing =
           new LocalSnapshotWriter(root.resolve("failing").toString(), storage, new RaftOptions()) {
@@ -161,7 +161,7 @@ class SnapshotsTest {
     assertThat(storage.init(null)).isTrue();
     storage.setServerAddr(new Endpoint("localhost", 1));
     try (RocksStateStore source = RocksStateStore.open(root.resolve("source"))) {
-      source.putLease(7, 60_000, 0);
+      source.records().putLease(7, 60_000, 0);
       source.commit(INDEX, 2);
       SnapshotWriter writer = storage.create();
       List<Status> saved = new ArrayList<>();

@@ -69,7 +69,7 @@ class RestoredStateWriterTest {
   private static LeaseStateMachine machine(RocksStateStore store) {
     LeaseStateMachine machine =
         new LeaseStateMachine(
-            store, store.keys(), LessorListener.NONE, KeyListener.NONE, DELETED_ONE_BY_ONE_MAX);
+            store.records(), store.keys(), LessorListener.NONE, KeyListener.NONE, DELETED_ONE_BY_ONE_MAX);
     machine.reload();
     return machine;
   }
@@ -84,7 +84,7 @@ class RestoredStateWriterTest {
 
   private static SortedMap<Long, Long> leases(RocksStateStore store) {
     SortedMap<Long, Long> leases = new TreeMap<>();
-    store.forEachLease((id, ttlMillis, endMillis, owner) -> leases.put(id, ttlMillis));
+    store.records().forEachLease((id, ttlMillis, endMillis, owner) -> leases.put(id, ttlMillis));
     return leases;
   }
 
@@ -146,7 +146,7 @@ class RestoredStateWriterTest {
     }
     commit(restored);
     assertThat(keys(restored)).isEqualTo(free);
-    assertThat(restored.restoration()).isNull();
+    assertThat(restored.records().restoration()).isNull();
   }
 
   @Test
@@ -202,14 +202,14 @@ class RestoredStateWriterTest {
   @Test
   void leasesStayWithTheirOwners() throws IOException {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
-      store.putLease(7, 60_000, 0, 4);
-      store.putLease(8, 60_000, 90_000, 5);
-      store.putLease(9, 60_000, 90_000);
+      store.records().putLease(7, 60_000, 0, 4);
+      store.records().putLease(8, 60_000, 90_000, 5);
+      store.records().putLease(9, 60_000, 90_000);
       commit(store);
       try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);
           RocksStateStore restored = RocksStateStore.open(restored("restored", copy))) {
         List<List<Long>> leases = new ArrayList<>();
-        restored.forEachLease(
+        restored.records().forEachLease(
             (id, ttl, end, holder) -> leases.add(List.of(id, ttl, end, holder.userId())));
         assertThat(leases)
             .containsExactly(
@@ -285,7 +285,7 @@ class RestoredStateWriterTest {
 
   private static List<ClusterEvent> events(RocksStateStore store) {
     List<ClusterEvent> events = new ArrayList<>();
-    store.forEachEvents(
+    store.records().forEachEvents(
         (index, record) -> EventReader.read(index, record, timed -> events.add(timed.event())));
     return events;
   }
@@ -306,7 +306,7 @@ class RestoredStateWriterTest {
         RestoredStateWriter.write(
             dir, temp.resolve("second-snapshot"), copy, new RestoreMarker(Long.MAX_VALUE, 5), 1, 1);
         try (RocksStateStore second = RocksStateStore.open(dir)) {
-          assertThat(second.restoration()).isEqualTo(new RestoreMarker(1_700_000_000_000L, 5));
+          assertThat(second.records().restoration()).isEqualTo(new RestoreMarker(1_700_000_000_000L, 5));
         }
       }
     }

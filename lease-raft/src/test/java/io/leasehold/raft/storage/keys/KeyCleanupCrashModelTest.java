@@ -116,7 +116,7 @@ class KeyCleanupCrashModelTest {
 
     private static LeaseStateMachine machine(RocksStateStore store, int max) {
       LeaseStateMachine machine =
-          new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE, max);
+          new LeaseStateMachine(store.records(), store.keys(), LessorListener.NONE, KeyListener.NONE, max);
       machine.reload();
       return machine;
     }

@@ -93,7 +93,7 @@ class RocksKeyStoreTest {
       store.keys().attach(LEASE, key(2));
       store.keys().compact(2);
       store.keys().putKeysHash(5);
-      store.putLease(LEASE, 2_000, 0);
+      store.records().putLease(LEASE, 2_000, 0);
       assertThat(keys(store.keys().pending(), ALL, 3)).hasSize(2);
       try (KeyReadTransaction reading = store.openKeys()) {
         assertThat(reading.revision()).isEqualTo(2);
@@ -107,7 +107,7 @@ class RocksKeyStoreTest {
       assertThat(store.keys().keysHash()).isZero();
       assertThat(keys(view, ALL, 2)).extracting(VersionedKeyValue::key).containsExactly(key(1));
       assertThat(attached(view, LEASE)).isEmpty();
-      store.forEachLease((id, ttl, end, owner) -> assertThat(id).isZero());
+      store.records().forEachLease((id, ttl, end, owner) -> assertThat(id).isZero());
     }
   }
 
@@ -396,9 +396,9 @@ class RocksKeyStoreTest {
       put(other, 3, key(9));
       other.keys().attach(LEASE, key(9));
       other.keys().putKeysHash(77);
-      other.putAlarm(new AlarmRecord(-5, Alarm.CORRUPT));
-      other.putAlarm(new AlarmRecord(6, Alarm.NO_SPACE));
-      other.deleteAlarm(new AlarmRecord(6, Alarm.NO_SPACE));
+      other.records().putAlarm(new AlarmRecord(-5, Alarm.CORRUPT));
+      other.records().putAlarm(new AlarmRecord(6, Alarm.NO_SPACE));
+      other.records().deleteAlarm(new AlarmRecord(6, Alarm.NO_SPACE));
       other.commit(50, 2);
       other.checkpoint(snapshot);
     }
@@ -416,7 +416,7 @@ class RocksKeyStoreTest {
           .containsExactly(key(8), key(9));
       assertThat(attached(view, LEASE)).containsExactly(key(9));
       List<AlarmRecord> alarms = new ArrayList<>();
-      store.forEachAlarm(alarms::add);
+      store.records().forEachAlarm(alarms::add);
       assertThat(alarms).containsExactly(new AlarmRecord(-5, Alarm.CORRUPT));
       assertEnded(before);
       put(store, 4, key(1));

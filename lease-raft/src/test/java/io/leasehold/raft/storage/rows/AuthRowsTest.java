@@ -50,27 +50,27 @@ final class AuthRowsTest {
             new AuthChange.RemoveLimit(Limit.Kind.USER_LEASES, ByteArray.EMPTY));
     AuthState state = AuthState.INITIAL;
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
-      assertThat(store.auth()).isSameAs(AuthState.INITIAL);
+      assertThat(store.records().auth()).isSameAs(AuthState.INITIAL);
       for (AuthChange change : changes) {
         AuthState next = AuthChangeApplier.apply(state, change).state();
-        store.putAuth(state, next);
+        store.records().putAuth(state, next);
         state = next;
       }
       store.commit(1, 1);
     }
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
-      assertSame(store.auth(), state);
+      assertSame(store.records().auth(), state);
     }
   }
 
   @Test
   void leasesKeepTheirOwners() {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
-      store.putLease(1, 2_000, 0, Long.MAX_VALUE);
-      store.putLease(2, 2_000, 77, 5);
-      store.putLease(3, 2_000, 0, User.NO_ID);
+      store.records().putLease(1, 2_000, 0, Long.MAX_VALUE);
+      store.records().putLease(2, 2_000, 77, 5);
+      store.records().putLease(3, 2_000, 0, User.NO_ID);
       store.commit(1, 1);
-      store.forEachLease(
+      store.records().forEachLease(
           (id, ttl, end, holder) -> {
             assertThat(ttl).isEqualTo(2_000);
             assertThat(end).isEqualTo(id == 2 ? 77 : 0);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Caches one {@link DistributedLock} instance per name for a session, while the lock is held or
  * referenced by a caller. Drops all other instances, however many names there are. Any thread.
  */
-final class LockTable {
+final class SessionLocks {
   private final Session session;
 
   @GuardedBy("this")
@@ -34,7 +34,7 @@ final class LockTable {
     }
   }
 
-  LockTable(Session session) {
+  SessionLocks(Session session) {
     this.session = session;
   }
 

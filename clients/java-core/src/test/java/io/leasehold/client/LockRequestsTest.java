@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the requests that locks send to the lock service, with unknown outcomes and failover. */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
-final class LockServiceTest {
+final class LockRequestsTest {
   private static final Duration TTL = Duration.ofSeconds(60);
   private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -26,7 +26,7 @@ import java.util.function.Function;
  * Serves etcd's Lock service, where the first in a queue holds the lock. A call stays queued as
  * long as its client waits; a client that cancels leaves the queue. Any thread, nothing blocks.
  */
-public final class LockService extends LockGrpc.LockImplBase {
+public final class EtcdLockService extends LockGrpc.LockImplBase {
   /** TTL of the lease granted to a caller that supplies none. It is never renewed, as in etcd. */
   private static final long OWN_LEASE_TTL_SECONDS = 60;
 
@@ -39,7 +39,7 @@ public final class LockService extends LockGrpc.LockImplBase {
   /**
    * @param keysOf gives the key space with a caller's permissions
    */
-  public LockService(
+  public EtcdLockService(
       Function<Caller, KeyAccess> keysOf, ResponseHeaders headers, OpenStreams openCalls) {
     this.keysOf = keysOf;
     this.headers = headers;

@@ -1,0 +1,97 @@
+package io.leasehold.core.state;
+
+import io.leasehold.core.auth.AuthState;
+import io.leasehold.core.command.Alarm;
+import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.command.LeaseIds;
+import io.leasehold.core.command.LoggedCommand;
+import io.leasehold.core.command.Outcome;
+import io.leasehold.core.command.RevokeCause;
+import io.leasehold.core.event.EndCause;
+import io.leasehold.core.event.EntryEvents;
+import io.leasehold.core.event.EventRecorder;
+import io.leasehold.core.key.KeyListener;
+import io.leasehold.core.key.KeyRefusal;
+import io.leasehold.core.key.KeySpace;
+import io.leasehold.core.key.KeyStore;
+import io.leasehold.core.key.PrefixLimits;
+import io.leasehold.core.key.PrefixLimits.PrefixLimit;
+import io.leasehold.core.key.TxnOutcome;
+import io.leasehold.core.lease.Holder;
+import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.core.member.Membership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.LongPredicate;
+/** Keeps the active alarms, and decides which requests they block. Apply thread. */
+final class AlarmTable { private final TreeSet<AlarmRecord> alarms = new TreeSet<>();
+private final StateStore store;
+private long hash;
+
+AlarmTable(StateStore store) {this.store = store;}
+
+void reload() { alarms.clear(); store.forEachAlarm(alarms::add); hash = alarms.stream().mapToLong(RecordHash::of).sum(); }
+
+long hash() { return hash; }
+
+List<AlarmRecord> all() { return List.copyOf(alarms); }
+
+/** Ends the alarms of the members whose IDs match. */
+void endAllOf(LongPredicate members) { for (AlarmRecord alarm : all()) { if (members.test(alarm.memberId())) { boolean unused = end(alarm); } } }
+
+  Outcome set(Command.SetAlarm set) {
+    boolean changed = false;
+    if (set.raised()) {
+      changed = raise(new AlarmRecord(set.memberId(), set.alarm()));
+    } else if (set.memberId() != 0) {
+      changed = end(new AlarmRecord(set.memberId(), set.alarm()));
+    } else {
+      for (AlarmRecord alarm : all()) {
+        changed |= alarm.alarm() == set.alarm() && end(alarm);
+      }
+    }
+    return new Outcome.AlarmSet(changed);
+  }
+
+  /**
+   * Returns the alarm that blocks a client's request, if any.
+   *
+   * @param addsToState whether it may make the state larger
+   */
+  @Nullable KeyRefusal refusal(boolean addsToState) {
+    if (isRaised(Alarm.CORRUPT)) {
+      return KeyRefusal.CORRUPT;
+    }
+    return addsToState && isRaised(Alarm.NO_SPACE) ? KeyRefusal.NO_SPACE : null;
+  }
+
+  boolean isRaised(Alarm alarm) {
+    AlarmRecord first = alarms.ceiling(new AlarmRecord(Long.MIN_VALUE, alarm));
+    return first != null && first.alarm() == alarm;
+  }
+
+  private boolean raise(AlarmRecord alarm) {
+    if (!alarms.add(alarm)) {
+      return false;
+    }
+    hash += RecordHash.of(alarm);
+    store.putAlarm(alarm);
+    return true;
+  }
+
+  private boolean end(AlarmRecord alarm) {
+    if (!alarms.remove(alarm)) {
+      return false;
+    }
+    hash -= RecordHash.of(alarm);
+    store.deleteAlarm(alarm);
+    return true;
+  }
+}
