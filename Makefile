@@ -38,7 +38,7 @@ fmt: ## Format all sources; fixes a failed format check.
 	$(MVN) -q $(ALL) -pl '!libs/bom' spotless:apply
 
 .PHONY: jepsen
-jepsen: jepsen-build ## Renew leases and take locks for two minutes, kill leaders, check the history; SEED=n, ARGS="--faults mixed".
+jepsen: jepsen-build ## Renew leases and take locks for two minutes, kill leaders, check the trace; SEED=n, ARGS="--faults mixed".
 	./jepsen-style-tests/jepsen run --seconds 120 $(if $(SEED),--seed $(SEED)) $(ARGS)
 
 .PHONY: bench

@@ -146,7 +146,7 @@
     <test.native.args/>
     <!-- How many test classes run in parallel, each in its own JVM. Tests spend most of their time waiting. -->
     <test.forks>2</test.forks>
-    <!-- The JDK that scripts use in tests. Each further JDK would train start-up archives of its own. -->
+    <!-- The JDK that scripts use in tests. Each further JDK would train CDS or AOT caches of its own. -->
     <it.jdk>${java.home}</it.jdk>
     <!-- Selects tests by their JUnit tags: tools, long, containers. See docs/internals/testing.md. -->
     <groups>none()</groups>

@@ -7,7 +7,7 @@
 #
 # BUILD_IMAGE    a JDK 17 or newer; Maven is fetched unless it is on PATH
 # RUNTIME_IMAGE  a Java run-time environment of 17 or newer, with bash, and java on PATH. The same feature version and
-#                vendor as the members' JVM, since the start-up archive is made on it
+#                vendor as the members' JVM, since the CDS or AOT cache is made on it
 # MAVEN_ARGS     further arguments for Maven, such as -o or -s FILE
 ARG BUILD_IMAGE=eclipse-temurin:25-jdk
 ARG RUNTIME_IMAGE=eclipse-temurin:25-jre
@@ -72,7 +72,7 @@ USER 65532:65532
 WORKDIR /data
 VOLUME /data
 EXPOSE 2379 2380 2381
-# A leader hands its leadership over first, which takes up to 15 s: stop with a grace period of 20 s or more.
+# A leader transfers its leadership first, which takes up to 15 s: stop with a grace period of 20 s or more.
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=5s --timeout=4s --start-period=60s --retries=3 CMD ["/opt/leasehold/bin/health"]
 ENTRYPOINT ["java", "@/opt/leasehold/jvm.args", "io.leasehold.server.Main"]

@@ -76,7 +76,7 @@ public final class ReleasedData {
       Replica replica = cluster.replica("n1");
       expected.append("state.hash=" + Long.toHexString(replica.state().stateHash()) + "\n");
       expected.append("revision=" + replica.state().revision() + "\n");
-      expected.append("history=" + replica.state().history().id() + "\n");
+      expected.append("history=" + replica.state().incarnation().id() + "\n");
       expected.append("cluster.id=" + cluster.member("n1").clusterId() + "\n");
       expected.append(
           "events="
@@ -96,7 +96,7 @@ public final class ReleasedData {
     System.out.println(expected + archive.toString() + ": " + Files.size(archive) + " bytes");
   }
 
-  /** Leaves two founders, a member that has joined, and the record of one that was removed. */
+  /** Leaves two initial members, a member that has joined, and the record of one that was removed. */
   private static void changeMembers(LocalCluster cluster) {
     cluster.awaitMembershipsOnRecord(cluster.awaitLeader());
     cluster.join("n3", false, null);

@@ -236,7 +236,7 @@
               <linkName>usr/sbin/leasehold-restart</linkName>
               <linkTarget>../lib/leasehold/leasehold-restart</linkTarget>
             </data>
-            <!-- Where leasectl keeps its start-up archive for all users. -->
+            <!-- Where leasectl keeps its CDS or AOT cache for all users. -->
             <data>
               <type>link</type>
               <linkName>usr/lib/leasehold/start</linkName>

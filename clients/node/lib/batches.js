@@ -17,7 +17,7 @@ const REQUESTS_MAX = 128;
 const SINGLE_SECONDS = 60;
 
 /** @param {Target} target */
-const keyOf = ({ member, history }) => `${member.text} ${history}`;
+const keyOf = ({ member, incarnation }) => `${member.text} ${incarnation}`;
 
 class Batches {
   /** Until then, a request without an answer may merely be behind others of this client. */

@@ -1,8 +1,8 @@
-// Sends calls and opens streams, as the client's user and within its history.
+// Sends calls and opens streams, as the client's user and within its incarnation.
 "use strict";
 const { LeaseholdError, Refused, textOf, Unavailable } = require("./errors.js");
 const { Pool } = require("./http.js");
-const { HISTORY, Members } = require("./members.js");
+const { INCARNATION, Members } = require("./members.js");
 const { os } = require("./node.js");
 const { parseEndpoint } = require("./settings.js");
 const { clock, Signal, within } = require("./time.js");
@@ -10,7 +10,7 @@ const { clock, Signal, within } = require("./time.js");
 /**
  * @typedef {import("./http.js").Headers} Headers
  * @typedef {import("./http.js").Message} Message
- * @typedef {{member: import("./http.js").Member, history: string}} Target
+ * @typedef {{member: import("./http.js").Member, incarnation: string}} Target
  */
 
 /** A member that does not answer for this long counts as failed. */
@@ -96,7 +96,7 @@ class Cluster {
 
   /** @returns {Target} */
   get target() {
-    return { member: this.members.current, history: this.members.history };
+    return { member: this.members.current, incarnation: this.members.incarnation };
   }
 
   /** @returns {never} */
@@ -130,8 +130,8 @@ class Cluster {
    * @param {string} path
    * @param {object} body
    */
-  async send(pool, { member, history }, path, body, seconds = SILENCE_SECONDS) {
-    const headers = { ...(await this.#authorized()), [HISTORY]: history };
+  async send(pool, { member, incarnation }, path, body, seconds = SILENCE_SECONDS) {
+    const headers = { ...(await this.#authorized()), [INCARNATION]: incarnation };
     try {
       const [message] = await pool.call(member, path, headers, body, seconds);
       return this.#result(member, headers, message);
@@ -145,8 +145,8 @@ class Cluster {
    * @param {Target} target
    * @param {object[]} requests
    */
-  async sendBatch({ member, history }, requests) {
-    const headers = { ...(await this.#authorized()), [HISTORY]: history };
+  async sendBatch({ member, incarnation }, requests) {
+    const headers = { ...(await this.#authorized()), [INCARNATION]: incarnation };
     try {
       const [message] = await this.calls.call(member, BATCH, headers, { requests }, SILENCE_SECONDS);
       if (message.error === "Not Found") return null;
@@ -167,12 +167,12 @@ class Cluster {
    * @param {object} body
    * @param {number} seconds
    */
-  async *stream({ member, history }, path, body, seconds) {
-    const headers = { ...(await this.#authorized()), [HISTORY]: history };
+  async *stream({ member, incarnation }, path, body, seconds) {
+    const headers = { ...(await this.#authorized()), [INCARNATION]: incarnation };
     const silence = { first: SILENCE_SECONDS, next: seconds };
     try {
       for await (const [message] of this.#streams.post(member, path, headers, body, silence)) {
-        if (history !== this.members.history) throw new Error("belongs to another history");
+        if (incarnation !== this.members.incarnation) throw new Error("belongs to another incarnation");
         yield this.#result(member, headers, message);
       }
     } catch (error) {
@@ -240,8 +240,8 @@ class Cluster {
   async #logIn() {
     const body = { name: this.settings.user, password: this.settings.password };
     for (; !this.members.isClosed; await this.members.pause()) {
-      const [{ member, history }, sent] = [this.target, clock()];
-      const headers = { ...this.#headers, [HISTORY]: history };
+      const [{ member, incarnation }, sent] = [this.target, clock()];
+      const headers = { ...this.#headers, [INCARNATION]: incarnation };
       try {
         if (this.members.spares.includes(member) && !(await this.members.serves(member)))
           throw new Error("it no longer serves this cluster");

@@ -31,8 +31,8 @@ function millis(seconds) {
 class Lease {
   id = randomId();
   isGranted = false;
-  /** If it is set, only renewals in this history count. */
-  history = "";
+  /** If it is set, only renewals in this incarnation count. */
+  incarnation = "";
   loss = "";
   changed = new Signal();
   /** @type {Group | undefined} */
@@ -80,20 +80,20 @@ class Lease {
    * Notes that the lease exists. The cluster may have raised its TTL.
    * @param {number} ttl
    */
-  granted(ttl, history = "") {
-    if (this.#group && (clock() - this.#sent > this.ttl / 3 || (this.history && this.history !== history))) {
+  granted(ttl, incarnation = "") {
+    if (this.#group && (clock() - this.#sent > this.ttl / 3 || (this.incarnation && this.incarnation !== incarnation))) {
       this.#group.due = Math.min(this.#group.due, clock() + 0.1);
       this.#group.changed.notify();
     }
-    [this.isGranted, this.ttl, this.history] = [true, ttl || this.ttl, history];
+    [this.isGranted, this.ttl, this.incarnation] = [true, ttl || this.ttl, incarnation];
   }
 
   /**
    * @param {number} sent
-   * @param {string} history
+   * @param {string} incarnation
    */
-  renewed(sent, history) {
-    if (this.state() === "lost" || (this.history && this.history !== history)) return;
+  renewed(sent, incarnation) {
+    if (this.state() === "lost" || (this.incarnation && this.incarnation !== incarnation)) return;
     this.#sent = sent;
     this.changed.notify();
   }
@@ -195,7 +195,7 @@ class Leases {
     for (const lease of leases) {
       const id = `${lease.id}`;
       if (missing.has(id) && granted.has(lease)) lease.end("its lease has ended");
-      else if (!missing.has(id) && !undecided.has(id)) lease.renewed(sent, target.history);
+      else if (!missing.has(id) && !undecided.has(id)) lease.renewed(sent, target.incarnation);
     }
     return leases.filter((lease) => undecided.has(`${lease.id}`));
   }

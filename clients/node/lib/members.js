@@ -1,4 +1,4 @@
-// Chooses the member that gets the requests, and the history that the client follows.
+// Chooses the member that gets the requests, and the incarnation that the client follows.
 "use strict";
 const { Refused, textOf, warn } = require("./errors.js");
 const { Pool } = require("./http.js");
@@ -8,16 +8,16 @@ const { clock, Signal, sleep, within } = require("./time.js");
 /**
  * @typedef {import("./http.js").Member} Member
  * @typedef {import("./settings.js").Endpoint} Endpoint
- * @typedef {{member: Member, history: string, hasLeader: boolean, predecessors: string[]}} Report
+ * @typedef {{member: Member, incarnation: string, hasLeader: boolean, predecessors: string[]}} Report
  */
 
-const HISTORY = "grpc-metadata-leasehold-history";
+const INCARNATION = "grpc-metadata-leasehold-history";
 
 // Outlasts an election, during which a healthy cluster shows no leader either.
 const LEADERLESS_SECONDS = 2;
 
-/** @type {(report: Report, history: string) => boolean} */
-const succeeds = (report, history) => history.split("-").some((id) => report.predecessors.includes(id));
+/** @type {(report: Report, incarnation: string) => boolean} */
+const succeeds = (report, incarnation) => incarnation.split("-").some((id) => report.predecessors.includes(id));
 
 /** @param {Endpoint} endpoint */
 async function resolve(endpoint) {
@@ -30,14 +30,14 @@ async function resolve(endpoint) {
 }
 
 class Members {
-  history = "";
+  incarnation = "";
   /** @type {Endpoint[]} what the members advertise. From here it may lead nowhere, or to another cluster */
   advertised = [];
   /** @type {Member[]} those of them that are in use, because no configured one works */
   spares = [];
   lostOne = new Signal();
   isClosed = false;
-  /** Runs when the client has chosen a history, or moved to another. */
+  /** Runs when the client has chosen an incarnation, or moved to another. */
   onMove = () => {};
   #settings;
   /** @type {Map<string, Member[]>} */
@@ -51,7 +51,7 @@ class Members {
   #index = 0;
   #failures = 0;
   #isSurveying = false;
-  #candidate = { history: "", since: 0 };
+  #candidate = { incarnation: "", since: 0 };
 
   /** @param {import("./settings.js").Settings} settings */
   constructor(settings) {
@@ -81,7 +81,7 @@ class Members {
   }
 
   /**
-   * Moves on to the next member. After a round of failures, looks for new addresses and another history.
+   * Moves on to the next member. After a round of failures, looks for new addresses and another incarnation.
    * @param {Member} member
    * @param {string} problem
    */
@@ -106,13 +106,13 @@ class Members {
     return sleep(Math.min(0.02 * (1 + this.#failures + refusals), 0.3) * (0.5 + Math.random()));
   }
 
-  /** Waits until the client has chosen its first history. */
+  /** Waits until the client has chosen its first incarnation. */
   async join() {
-    for (await this.#survey(); !this.history && !this.isClosed; await this.#survey()) await sleep(0.1);
+    for (await this.#survey(); !this.incarnation && !this.isClosed; await this.#survey()) await sleep(0.1);
   }
 
   /**
-   * Asks without credentials whether a member has the client's cluster and history, and a leader.
+   * Asks without credentials whether a member has the client's cluster and incarnation, and a leader.
    * @param {Member} member
    */
   async serves(member) {
@@ -120,7 +120,7 @@ class Members {
   }
 
   /** @param {Report} report */
-  #isUsable = (report) => report.hasLeader && report.history === this.history;
+  #isUsable = (report) => report.hasLeader && report.incarnation === this.incarnation;
 
   #seekSpares() {
     for (const endpoint of this.advertised) {
@@ -165,9 +165,9 @@ class Members {
 
   async #survey() {
     const reports = await this.#askConfigured();
-    const led = new Map(reports.filter((report) => report.hasLeader).map((report) => [report.history, report]));
-    const found = reports.map((report) => `${report.member.text} has history ${report.history}`).join("; ");
-    if (led.size > 1 && !this.history) {
+    const led = new Map(reports.filter((report) => report.hasLeader).map((report) => [report.incarnation, report]));
+    const found = reports.map((report) => `${report.member.text} has incarnation ${report.incarnation}`).join("; ");
+    if (led.size > 1 && !this.incarnation) {
       throw new Refused(`the endpoints belong to different clusters: ${found}. Name the members of one cluster only`);
     }
     const chosen = this.#choose(reports, led);
@@ -175,35 +175,35 @@ class Members {
     // The client's own cluster may live on at other addresses.
     await Promise.all(this.#seeking.values());
     if (this.spares.length) return;
-    if (this.history) warn(`the client moves from history ${this.history} to ${chosen.history}, and checks its locks`);
-    [this.history, this.advertised] = [chosen.history, []];
+    if (this.incarnation) warn(`the client moves from incarnation ${this.incarnation} to ${chosen.incarnation}, and checks its locks`);
+    [this.incarnation, this.advertised] = [chosen.incarnation, []];
     this.#index = this.#indexOf(chosen.member);
     this.onMove();
-    if (reports.some(({ history }) => history !== this.history)) {
-      warn(`the client uses history ${this.history}, but ${found}`);
+    if (reports.some(({ incarnation }) => incarnation !== this.incarnation)) {
+      warn(`the client uses incarnation ${this.incarnation}, but ${found}`);
     }
   }
 
   /**
-   * Returns a report of the history to move to, if that is decided.
+   * Returns a report of the incarnation to move to, if that is decided.
    * @param {Report[]} reports
-   * @param {Map<string, Report>} led the histories with a leader
+   * @param {Map<string, Report>} led the incarnations with a leader
    */
   #choose(reports, led) {
-    const histories = [...new Set(reports.map((report) => report.history))];
+    const incarnations = [...new Set(reports.map((report) => report.incarnation))];
     const answered = new Set(reports.map((report) => report.member.endpoint.text));
-    const isUnanimous = histories.length === 1 && this.#settings.endpoints.every(({ text }) => answered.has(text));
-    const choices = [...(led.has(this.history) ? [] : led.values())].filter(
-      (report) => !this.history || isUnanimous || succeeds(report, this.history),
+    const isUnanimous = incarnations.length === 1 && this.#settings.endpoints.every(({ text }) => answered.has(text));
+    const choices = [...(led.has(this.incarnation) ? [] : led.values())].filter(
+      (report) => !this.incarnation || isUnanimous || succeeds(report, this.incarnation),
     );
     const choice = choices.length === 1 ? choices[0] : undefined;
-    if (choice?.history !== this.#candidate.history)
-      this.#candidate = { history: choice?.history ?? "", since: clock() };
+    if (choice?.incarnation !== this.#candidate.incarnation)
+      this.#candidate = { incarnation: choice?.incarnation ?? "", since: clock() };
     if (!choice) return null;
     // A single address may be a load balancer, whose next connection reaches another member.
-    const isCertain = this.history
+    const isCertain = this.incarnation
       ? isUnanimous && reports.length > 1
-      : histories.every((other) => other === choice.history || succeeds(choice, other));
+      : incarnations.every((other) => other === choice.incarnation || succeeds(choice, other));
     return isCertain || clock() - this.#candidate.since >= LEADERLESS_SECONDS ? choice : null;
   }
 
@@ -223,15 +223,15 @@ class Members {
   async #ask(member) {
     const pool = new Pool(this.#settings, 1);
     try {
-      const seconds = this.history || !this.#problems.has(member.text) ? 1 : 3;
-      // A member describes its history when it refuses a request that expects none.
-      const [, headers] = await pool.call(member, "/v3/maintenance/status", { [HISTORY]: "none" }, {}, seconds);
-      const history = String(headers[HISTORY] ?? "-0");
-      if (history.endsWith("-0")) throw new Error("has no leader yet, or not all members run Leasehold 0.3 or newer");
+      const seconds = this.incarnation || !this.#problems.has(member.text) ? 1 : 3;
+      // A member describes its incarnation when it refuses a request that expects none.
+      const [, headers] = await pool.call(member, "/v3/maintenance/status", { [INCARNATION]: "none" }, {}, seconds);
+      const incarnation = String(headers[INCARNATION] ?? "-0");
+      if (incarnation.endsWith("-0")) throw new Error("has no leader yet, or not all members run Leasehold 0.3 or newer");
       const hasLeader = headers["grpc-metadata-leasehold-has-leader"] === "true";
       if (!hasLeader) this.#problems.set(member.text, "has no leader");
       const predecessors = String(headers["grpc-metadata-leasehold-predecessors"] ?? "").split(",");
-      return [{ member, history, hasLeader, predecessors }];
+      return [{ member, incarnation, hasLeader, predecessors }];
     } catch (error) {
       this.#problems.set(member.text, textOf(error));
       return [];
@@ -241,4 +241,4 @@ class Members {
   }
 }
 
-module.exports = { HISTORY, Members };
+module.exports = { INCARNATION, Members };

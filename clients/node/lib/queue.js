@@ -97,7 +97,7 @@ class Stream {
         for (const { status, error } of message.responses ?? []) {
           const entry = attempts.get(Number(status?.attempt));
           if (entry && error) return;
-          entry?.told(status ?? {}, this.target.history);
+          entry?.told(status ?? {}, this.target.incarnation);
         }
       }
       cluster.members.failed(this.target.member, "its stream is silent");
@@ -129,7 +129,7 @@ class Entry {
   #request;
   #attempt = 0;
   #grantedAttempt = 0;
-  #firstHistory = "";
+  #firstIncarnation = "";
 
   /**
    * @param {Queues} queues
@@ -142,7 +142,7 @@ class Entry {
     void this.#follow();
   }
 
-  /** Repeats the acquire for each new stream. That also checks a held lock in another history. */
+  /** Repeats the acquire for each new stream. That also checks a held lock in another incarnation. */
   async #follow() {
     const { members } = this.#queues.cluster;
     try {
@@ -163,9 +163,9 @@ class Entry {
     const queues = this.#queues;
     const stream = await queues.stream();
     if (stream.isEnded || this.lease.loss) return null;
-    this.#firstHistory ||= stream.target.history;
-    if (stream.target.history !== this.#firstHistory && !this.#grantedAttempt) {
-      // The waiter joins again, so that its token exceeds all tokens of the former history.
+    this.#firstIncarnation ||= stream.target.incarnation;
+    if (stream.target.incarnation !== this.#firstIncarnation && !this.#grantedAttempt) {
+      // The waiter joins again, so that its token exceeds all tokens of the former incarnation.
       this.lease.end("the cluster was restored or set up again");
       return null;
     }
@@ -174,7 +174,7 @@ class Entry {
         kind: "acquire",
         body: () => this.#nextAttempt(stream),
       });
-      this.told(status, stream.target.history);
+      this.told(status, stream.target.incarnation);
       return stream;
     } catch (error) {
       expectUnavailable(error);
@@ -203,9 +203,9 @@ class Entry {
   /**
    * Takes an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise.
    * @param {import("./http.js").LockStatus} status
-   * @param {string} history
+   * @param {string} incarnation
    */
-  told({ state = "", token = "0", ttl, hand_over = {}, warning }, history) {
+  told({ state = "", token = "0", ttl, hand_over = {}, warning }, incarnation) {
     if (warning) warn(`a candidate waits, and ${warning}`);
     if (state === "HAND_OVER") {
       this.handOver = hand_over;
@@ -213,11 +213,11 @@ class Entry {
     } else if (state === "HELD" || (state === "QUEUED" && !this.#grantedAttempt)) {
       [this.state, this.token] = [state, BigInt(token)];
       this.#grantedAttempt = state === "HELD" ? this.#attempt : 0;
-      this.lease.granted(Number(ttl ?? 0), history);
+      this.lease.granted(Number(ttl ?? 0), incarnation);
       this.lease.changed.notify();
     } else if (state !== "QUEUED" || this.#grantedAttempt !== this.#attempt) {
       this.state = state;
-      const isRestored = this.lease.history && this.lease.history !== history;
+      const isRestored = this.lease.incarnation && this.lease.incarnation !== incarnation;
       this.lease.end(isRestored ? "the cluster was restored without it" : "its key is gone");
     }
   }
@@ -251,7 +251,7 @@ class Entry {
     this.#queues.attempts.delete(this.#attempt);
     this.lease.end("it was released");
     if (!this.#attempt || this.state === "NOT_ACQUIRED") return;
-    // Without the token, which may be of another history, this also covers an acquire that is on its way.
+    // Without the token, which may be of another incarnation, this also covers an acquire that is on its way.
     const request = { key: this.#key, attempt: this.#attempt };
     const [{ cluster, batches }, { id, ttl }] = [this.#queues, this.lease];
     this.#queues.rememberEnded(id);
@@ -262,7 +262,7 @@ class Entry {
       if (!(answer instanceof Unavailable)) break;
     }
     // A restored key has no attempt, so the release does not match it.
-    if (cluster.members.history !== this.#firstHistory) await this.#queues.revoke([id]);
+    if (cluster.members.incarnation !== this.#firstIncarnation) await this.#queues.revoke([id]);
   }
 }
 

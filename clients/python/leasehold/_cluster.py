@@ -1,4 +1,4 @@
-"""Sends calls and opens streams, as the client's user and within its history."""
+"""Sends calls and opens streams, as the client's user and within its incarnation."""
 
 import asyncio
 import base64
@@ -11,7 +11,7 @@ from urllib.parse import quote
 
 from ._errors import Error, Refused, Unavailable
 from ._http import FAILURES, Connection, Json, Member, Pool
-from ._members import HISTORY, Members
+from ._members import INCARNATION, Members
 from ._settings import Settings, parse_endpoints
 from ._tasks import clock, spawn, within
 
@@ -53,7 +53,7 @@ class Cluster:
         }
 
     async def connect(self) -> None:
-        """Choose a history and log in, once for all callers. After a failure, the next caller tries again."""
+        """Choose an incarnation and log in, once for all callers. After a failure, the next caller tries again."""
         if not self.is_connected:
             if not self._connecting or self._connecting.done():
                 self._connecting = spawn(self._connect())
@@ -82,7 +82,7 @@ class Cluster:
             with suppress(Error, ValueError):
                 async with self.calls.slots:
                     answer = await self.send(
-                        self.calls, members.current, members.history, "/v3/cluster/member/list", {}
+                        self.calls, members.current, members.incarnation, "/v3/cluster/member/list", {}
                     )
                 voters = [member for member in answer.get("members", []) if not member.get("isLearner")]
                 members.advertised, _ = parse_endpoints(
@@ -110,21 +110,21 @@ class Cluster:
         while True:
             with suppress(Unavailable):
                 async with self.calls.slots:
-                    return await self.send(self.calls, self.members.current, self.members.history, path, body)
+                    return await self.send(self.calls, self.members.current, self.members.incarnation, path, body)
             await self.members.pause()
 
     async def send(
-        self, pool: Pool, member: Member, history: str, path: str, body: Json, seconds: float = SILENCE_SECONDS
+        self, pool: Pool, member: Member, incarnation: str, path: str, body: Json, seconds: float = SILENCE_SECONDS
     ) -> Json:
         """Make one attempt. After Unavailable, the outcome is unknown."""
-        headers = {**await self._authorized(), HISTORY: history}
+        headers = {**await self._authorized(), INCARNATION: incarnation}
         with self._using(member):
             _, message = await within(seconds, pool.post(member, path, headers, body))
             return self._result(member, headers, message)
 
-    async def send_batch(self, member: Member, history: str, requests: list[Json]) -> list[Json | Exception] | None:
+    async def send_batch(self, member: Member, incarnation: str, requests: list[Json]) -> list[Json | Exception] | None:
         """Make one attempt, and return the status or error of each request; None if the member takes no batches."""
-        headers = {**await self._authorized(), HISTORY: history}
+        headers = {**await self._authorized(), INCARNATION: incarnation}
         with self._using(member):
             _, message = await within(SILENCE_SECONDS, self.calls.post(member, BATCH, headers, {"requests": requests}))
             if message.get("error") == "Not Found":
@@ -145,16 +145,16 @@ class Cluster:
             return error
 
     async def stream(
-        self, member: Member, history: str, path: str, body: Json, seconds: float
+        self, member: Member, incarnation: str, path: str, body: Json, seconds: float
     ) -> AsyncGenerator[Json, None]:
         """Yield the messages of a stream until it is silent for some seconds, or raise Unavailable."""
-        headers = {**await self._authorized(), HISTORY: history}
+        headers = {**await self._authorized(), INCARNATION: incarnation}
         with self._using(member):
             connection = await within(SILENCE_SECONDS, Connection.open(member, self.settings))
             try:
                 messages = (await within(SILENCE_SECONDS, connection.post(path, headers, body))).messages()
                 message = await within(SILENCE_SECONDS, anext(messages, None))
-                while message is not None and history == self.members.history:
+                while message is not None and incarnation == self.members.incarnation:
                     yield self._result(member, headers, message)
                     try:
                         message = await within(seconds, anext(messages, None))
@@ -209,7 +209,7 @@ class Cluster:
         body = {"name": self.settings.user, "password": self.settings.password}
         while True:
             member, sent = self.members.current, clock()
-            headers = {**self._headers, HISTORY: self.members.history}
+            headers = {**self._headers, INCARNATION: self.members.incarnation}
             try:
                 with suppress(Unavailable), self._using(member):
                     if member in self.members.spares and not await self.members.serves(member):

@@ -23,8 +23,8 @@ class Lease:
         self._leases = leases
         self.ttl = ttl
         self.is_granted = False
-        # If it is set, only renewals in this history count.
-        self.history = ""
+        # If it is set, only renewals in this incarnation count.
+        self.incarnation = ""
         self.loss = ""
         self.changed = Signal()
         self._group: _Group | None = None
@@ -59,15 +59,15 @@ class Lease:
         age_at_change = self.ttl * 2 / 3 if self.state == "alive" else self._lifetime
         await self.changed.wait(min(seconds, self._sent + age_at_change - clock()))
 
-    def granted(self, ttl: int, history: str = "") -> None:
+    def granted(self, ttl: int, incarnation: str = "") -> None:
         """Note that the lease exists. The cluster may have raised its TTL."""
-        is_urgent = clock() - self._sent > self.ttl / 3 or self.history not in ("", history)
-        self.is_granted, self.ttl, self.history = True, ttl or self.ttl, history
+        is_urgent = clock() - self._sent > self.ttl / 3 or self.incarnation not in ("", incarnation)
+        self.is_granted, self.ttl, self.incarnation = True, ttl or self.ttl, incarnation
         if is_urgent and self._group:
             self._group.renew_soon()
 
-    def renewed(self, sent: float, history: str) -> None:
-        if self.state != "lost" and self.history in ("", history):
+    def renewed(self, sent: float, incarnation: str) -> None:
+        if self.state != "lost" and self.incarnation in ("", incarnation):
             self._sent = sent
             self.changed.notify()
 
@@ -147,12 +147,12 @@ class Leases:
                     lease.changed.notify()
             was_granted = {lease: lease.is_granted for lease in leases if not lease.loss}
             request = {"lease_ids": [str(lease.id) for lease in was_granted]}
-            member, history, sent = cluster.members.current, cluster.members.history, clock()
-            answer = await cluster.send(cluster.renewals, member, history, "/leasehold/v1/renewals", request, seconds)
+            member, incarnation, sent = cluster.members.current, cluster.members.incarnation, clock()
+            answer = await cluster.send(cluster.renewals, member, incarnation, "/leasehold/v1/renewals", request, seconds)
         missing, undecided = (set(map(int, answer.get(name, []))) for name in ("not_found", "undecided"))
         for lease in was_granted:
             if lease.id in missing and was_granted[lease]:
                 lease.end("its lease has ended")
             elif lease.id not in missing and lease.id not in undecided:
-                lease.renewed(sent, history)
+                lease.renewed(sent, incarnation)
         return [lease for lease in was_granted if lease.id in undecided]

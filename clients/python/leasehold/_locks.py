@@ -42,7 +42,7 @@ class _Stream:
     def __init__(self, locks: "Locks") -> None:
         self.id = str(locks.leases.new_id())
         self.member = locks.cluster.members.current
-        self.history = locks.cluster.members.history
+        self.incarnation = locks.cluster.members.incarnation
         self.refusal: Refused | None = None
         # Both are set if it never opens.
         self.opened = Latch()
@@ -53,8 +53,8 @@ class _Stream:
         cluster, request = locks.cluster, {"stream": self.id, "heartbeats": True}
         if cluster.members.is_failing:
             await cluster.members.pause()
-            self.member, self.history = cluster.members.current, cluster.members.history
-        messages = cluster.stream(self.member, self.history, "/leasehold/v1/locks/follow", request, SILENCE_SECONDS)
+            self.member, self.incarnation = cluster.members.current, cluster.members.incarnation
+        messages = cluster.stream(self.member, self.incarnation, "/leasehold/v1/locks/follow", request, SILENCE_SECONDS)
         try:
             async with aclosing(messages):
                 async for message in messages:
@@ -64,7 +64,7 @@ class _Stream:
                         if entry and "error" in response:
                             self.close()
                         elif entry:
-                            entry.told(response["status"], self.history)
+                            entry.told(response["status"], self.incarnation)
                     if "responses" not in message and (not locks.claims or self.member not in cluster.members.all):
                         return
             cluster.members.failed(self.member, "its stream is silent")
@@ -96,11 +96,11 @@ class _Entry:
         self.key = encode(name + _KEYS.get(request["mode"], "/{:x}").format(self.lease.id).encode())
         self._attempt = 0
         self._granted_attempt = 0
-        self._first_history = ""
+        self._first_incarnation = ""
         self._task = spawn(self._follow())
 
     async def _follow(self) -> None:
-        """Repeat the acquire for each new stream. That also checks a held lock in another history."""
+        """Repeat the acquire for each new stream. That also checks a held lock in another incarnation."""
         cluster = self._locks.cluster
         try:
             while self.lease.state != "lost":
@@ -115,20 +115,20 @@ class _Entry:
             self.lease.end(str(refusal))
 
     async def _acquire(self, stream: _Stream) -> bool:
-        self._first_history = self._first_history or stream.history
-        if stream.history != self._first_history and not self._granted_attempt:
-            # The waiter joins again, so that its token exceeds all tokens of the former history.
+        self._first_incarnation = self._first_incarnation or stream.incarnation
+        if stream.incarnation != self._first_incarnation and not self._granted_attempt:
+            # The waiter joins again, so that its token exceeds all tokens of the former incarnation.
             self.lease.end("the cluster was restored or set up again")
             return False
         try:
             status = await self._locks.batches.send(
-                stream.member, stream.history, "acquire", lambda: self._next_attempt(stream)
+                stream.member, stream.incarnation, "acquire", lambda: self._next_attempt(stream)
             )
         except Unavailable as e:
             if e.__cause__:
                 stream.close()
             return False
-        self.told(status, stream.history)
+        self.told(status, stream.incarnation)
         return True
 
     def _next_attempt(self, stream: _Stream) -> Json:
@@ -139,7 +139,7 @@ class _Entry:
         self.lease.start()
         return {**self._request, "attempt": self._attempt, "token": str(self.token), "stream": stream.id}
 
-    def told(self, status: Json, history: str) -> None:
+    def told(self, status: Json, incarnation: str) -> None:
         """Take an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise."""
         state = status.get("state", "")
         if status.get("warning"):
@@ -152,11 +152,11 @@ class _Entry:
         elif state == "HELD" or (state == "QUEUED" and not self._granted_attempt):
             self.state, self.token = state, int(status["token"])
             self._granted_attempt = self._attempt if state == "HELD" else 0
-            self.lease.granted(int(status.get("ttl", 0)), history)
+            self.lease.granted(int(status.get("ttl", 0)), incarnation)
             self.lease.changed.notify()
         elif state != "QUEUED" or self._granted_attempt != self._attempt:
             self.state = state
-            is_restored = self.lease.history not in ("", history)
+            is_restored = self.lease.incarnation not in ("", incarnation)
             self.lease.end("the cluster was restored without it" if is_restored else "its key is gone")
 
     async def leave(self) -> None:
@@ -171,16 +171,16 @@ class _Entry:
 
     async def _release(self) -> None:
         members, deadline = self._locks.cluster.members, clock() + self.lease.ttl
-        # Without the token, which may be of another history, this also covers an acquire that is on its way.
+        # Without the token, which may be of another incarnation, this also covers an acquire that is on its way.
         request = {"key": self.key, "attempt": self._attempt}
         for failures in itertools.count():
             with suppress(Unavailable):
-                await self._locks.batches.send(members.current, members.history, "release", lambda: request)
+                await self._locks.batches.send(members.current, members.incarnation, "release", lambda: request)
                 break
             if clock() >= deadline:
                 return
             await members.pause(failures)
-        if members.history != self._first_history:
+        if members.incarnation != self._first_incarnation:
             # A restored key has no attempt, so the release does not match it.
             await self._locks.revoke([self.lease.id])
 

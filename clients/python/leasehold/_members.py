@@ -1,4 +1,4 @@
-"""Chooses the member that gets the requests, and the history that the client follows."""
+"""Chooses the member that gets the requests, and the incarnation that the client follows."""
 
 import asyncio
 import logging
@@ -12,7 +12,7 @@ from ._http import FAILURES, Member, Pool, resolve
 from ._settings import Endpoint, Settings
 from ._tasks import Signal, clock, spawn, within
 
-HISTORY = "grpc-metadata-leasehold-history"
+INCARNATION = "grpc-metadata-leasehold-history"
 
 # Outlasts an election, during which a healthy cluster shows no leader either.
 _LEADERLESS_SECONDS = 2
@@ -21,24 +21,24 @@ log = logging.getLogger("leasehold")
 
 
 class _Report(NamedTuple):
-    history: str
+    incarnation: str
     has_leader: bool
     predecessors: list[str]
 
-    def succeeds(self, history: str) -> bool:
-        return not set(self.predecessors).isdisjoint(history.split("-"))
+    def succeeds(self, incarnation: str) -> bool:
+        return not set(self.predecessors).isdisjoint(incarnation.split("-"))
 
 
 class Members:
     def __init__(self, settings: Settings) -> None:
-        self.history = ""
+        self.incarnation = ""
         # The addresses that the members advertise. From here they may lead nowhere, or to another cluster.
         self.advertised: list[Endpoint] = []
         # Those of them that are in use, because no configured one works.
         self.spares: list[Member] = []
         self.lost_one = Signal()
         self._configured: list[Member] = []
-        # Runs when the client has chosen a history, or moved to another.
+        # Runs when the client has chosen an incarnation, or moved to another.
         self.on_move: Callable[[], object] = lambda: None
         self._settings = settings
         self._addresses: dict[Endpoint, list[Member]] = {}
@@ -71,7 +71,7 @@ class Members:
         self._problems.pop(str(member), None)
 
     def failed(self, member: Member, problem: str) -> None:
-        """Move on to the next member. After a round of failures, look for new addresses and another history."""
+        """Move on to the next member. After a round of failures, look for new addresses and another incarnation."""
         self._problems[str(member)] = problem
         if member != self.current:
             return
@@ -95,16 +95,16 @@ class Members:
         await asyncio.sleep(min(0.02 * (1 + self._failures + refusals), 0.3) * random.uniform(0.5, 1.5))
 
     async def join(self) -> None:
-        """Wait until the client has chosen its first history."""
+        """Wait until the client has chosen its first incarnation."""
         await self._survey()
-        while not self.history:
+        while not self.incarnation:
             await asyncio.sleep(0.1)
             await self._survey()
 
     async def serves(self, member: Member) -> bool:
-        """Ask without credentials whether a member has the client's cluster and history, and a leader."""
+        """Ask without credentials whether a member has the client's cluster and incarnation, and a leader."""
         report = await self._ask(member)
-        return bool(report and report.has_leader and report.history == self.history)
+        return bool(report and report.has_leader and report.incarnation == self.incarnation)
 
     def _seek_spares(self) -> None:
         for endpoint in {*self.advertised} - {*self._settings.endpoints, *self._seeking}:
@@ -121,7 +121,7 @@ class Members:
     async def leave_spares(self) -> None:
         """Return to the configured members if one of them works again."""
         for member, report in (await self._ask_configured()).items():
-            if self.spares and report.has_leader and report.history == self.history and member in self._configured:
+            if self.spares and report.has_leader and report.incarnation == self.incarnation and member in self._configured:
                 self.spares, self._index = [], self._configured.index(member)
 
     async def _ask_configured(self) -> dict[Member, _Report]:
@@ -134,39 +134,39 @@ class Members:
 
     async def _survey(self) -> None:
         reports = await self._ask_configured()
-        led = {report.history: report for report in reports.values() if report.has_leader}
-        found = "; ".join(f"{member} has history {report.history}" for member, report in reports.items())
-        if len(led) > 1 and not self.history:
+        led = {report.incarnation: report for report in reports.values() if report.has_leader}
+        found = "; ".join(f"{member} has incarnation {report.incarnation}" for member, report in reports.items())
+        if len(led) > 1 and not self.incarnation:
             raise Refused(f"the endpoints belong to different clusters: {found}. Name the members of one cluster only")
         chosen = self._choose(reports, led)
         if chosen and self._seeking:
             # The client's own cluster may live on at other addresses.
             await asyncio.wait(list(self._seeking.values()))
-        if chosen and chosen != self.history and not self.spares:
-            if self.history:
-                log.warning("the client moves from history %s to %s, and checks its locks", self.history, chosen)
-            if any(report.history != chosen for report in reports.values()):
-                log.warning("the client uses history %s, but %s", chosen, found)
-            self.history, self.advertised = chosen, []
+        if chosen and chosen != self.incarnation and not self.spares:
+            if self.incarnation:
+                log.warning("the client moves from incarnation %s to %s, and checks its locks", self.incarnation, chosen)
+            if any(report.incarnation != chosen for report in reports.values()):
+                log.warning("the client uses incarnation %s, but %s", chosen, found)
+            self.incarnation, self.advertised = chosen, []
             self._index = list(map(reports.get, self.all)).index(led[chosen])
             self.on_move()
 
     def _choose(self, reports: dict[Member, _Report], led: dict[str, _Report]) -> str:
-        """Return the history to use from now on; empty for no decision."""
-        histories = {report.history for report in reports.values()}
+        """Return the incarnation to use from now on; empty for no decision."""
+        incarnations = {report.incarnation for report in reports.values()}
         endpoints = {member.endpoint for member in reports}
-        is_unanimous = len(histories) == 1 and endpoints == set(self._settings.endpoints)
-        choices = [] if self.history in led else list(led)
-        if self.history and not is_unanimous:
-            choices = [history for history in choices if led[history].succeeds(self.history)]
+        is_unanimous = len(incarnations) == 1 and endpoints == set(self._settings.endpoints)
+        choices = [] if self.incarnation in led else list(led)
+        if self.incarnation and not is_unanimous:
+            choices = [incarnation for incarnation in choices if led[incarnation].succeeds(self.incarnation)]
         choice = choices[0] if len(choices) == 1 else ""
         if choice != self._candidate[0]:
             self._candidate = (choice, clock())
-        if self.history:
+        if self.incarnation:
             # A single address may be a load balancer, whose next connection reaches another member.
             is_certain = is_unanimous and len(reports) > 1
         else:
-            is_certain = all(other == choice or (choice in led and led[choice].succeeds(other)) for other in histories)
+            is_certain = all(other == choice or (choice in led and led[choice].succeeds(other)) for other in incarnations)
         return choice if is_certain or clock() - self._candidate[1] >= _LEADERLESS_SECONDS else ""
 
     async def _resolve(self, endpoint: Endpoint) -> None:
@@ -178,20 +178,20 @@ class Members:
     async def _ask(self, member: Member) -> _Report | None:
         pool = Pool(self._settings, 1)
         try:
-            # A member describes its history when it refuses a request that expects none.
+            # A member describes its incarnation when it refuses a request that expects none.
             headers, _ = await within(
-                1 if self.history or str(member) not in self._problems else 3,
-                pool.post(member, "/v3/maintenance/status", {HISTORY: "none"}, {}),
+                1 if self.incarnation or str(member) not in self._problems else 3,
+                pool.post(member, "/v3/maintenance/status", {INCARNATION: "none"}, {}),
             )
         except FAILURES as e:
             self._problems[str(member)] = str(e) or type(e).__name__
             return None
         finally:
             pool.close()
-        if headers.get(HISTORY, "-0").endswith("-0"):
+        if headers.get(INCARNATION, "-0").endswith("-0"):
             self._problems[str(member)] = "has no leader yet, or not all members run Leasehold 0.3 or newer"
             return None
         has_leader = headers.get("grpc-metadata-leasehold-has-leader") == "true"
         if not has_leader:
             self._problems[str(member)] = "has no leader"
-        return _Report(headers[HISTORY], has_leader, headers.get("grpc-metadata-leasehold-predecessors", "").split(","))
+        return _Report(headers[INCARNATION], has_leader, headers.get("grpc-metadata-leasehold-predecessors", "").split(","))

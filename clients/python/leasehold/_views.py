@@ -141,7 +141,7 @@ class Observer(Generic[T]):
     async def _watch(self, revision: int) -> None:
         members, request = self._cluster.members, {**under(self._prefix), "start_revision": str(revision + 1)}
         messages = self._cluster.stream(
-            members.current, members.history, "/v3/watch", {"create_request": request}, _QUIET_SECONDS
+            members.current, members.incarnation, "/v3/watch", {"create_request": request}, _QUIET_SECONDS
         )
         async with aclosing(messages):
             async for message in messages:

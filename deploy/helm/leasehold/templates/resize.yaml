@@ -13,7 +13,7 @@
 {{- $added := untilStep $installed $wanted 1 }}
 {{- $removed := untilStep $wanted $installed 1 }}
 {{- if and $added (not (include "leasehold.replacesMembers" .)) (ne (dig "initial-cluster-state" "" .Values.settings) "existing") }}
-{{- fail "without auto-replace-member, new members would found a cluster of their own: add --set settings.initial-cluster-state=existing" }}
+{{- fail "without auto-replace-member, new members would bootstrap a cluster of their own: add --set settings.initial-cluster-state=existing" }}
 {{- end }}
 {{- $leftOver := list }}
 {{- range $i := $added }}

@@ -37,14 +37,14 @@ final class JepsenLayersTest {
   }
 
   @Test
-  void checkersDependOnlyOnHistories() {
+  void checkersDependOnlyOnTraces() {
     classes()
         .that()
         .resideInAPackage("..jepsen.check..")
         .should()
         .onlyDependOnClassesThat()
-        .resideInAnyPackage("..jepsen.check..", "..jepsen.history..", "java..", "org.jspecify..")
-        .because("a stored history is judged again without a cluster")
+        .resideInAnyPackage("..jepsen.check..", "..jepsen.trace..", "java..", "org.jspecify..")
+        .because("a stored trace is judged again without a cluster")
         .check(HARNESS);
   }
 
@@ -53,7 +53,7 @@ final class JepsenLayersTest {
     LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
     for (String name :
         List.of(
-            "history",
+            "trace",
             "check",
             "cluster",
             "client",

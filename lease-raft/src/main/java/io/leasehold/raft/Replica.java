@@ -14,10 +14,10 @@ public interface Replica extends AutoCloseable {
   ReplicaMaintenance maintenance();
 
   /**
-   * Transfers leadership if held, waits at most {@code handOver} for a new leader, and stops. If
+   * Transfers leadership if held, waits at most {@code transferMax} for a new leader, and stops. If
    * that is zero, stops at once without a transfer. The state stays on disk. Blocks.
    */
-  void close(Duration handOver);
+  void close(Duration transferMax);
 
   @Override
   void close();

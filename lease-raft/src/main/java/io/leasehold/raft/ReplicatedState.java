@@ -8,7 +8,7 @@ import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.History;
+import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LockTable;
 import io.leasehold.core.state.MemberRecord;
 import java.util.List;
@@ -97,9 +97,9 @@ public interface ReplicatedState {
    */
   int clusterVersion();
 
-  /** Returns the history that this member belongs to. Once it is bound, it never changes. */
-  default History history() {
-    return History.NONE;
+  /** Returns the incarnation that this member belongs to. Once it is bound, it never changes. */
+  default Incarnation incarnation() {
+    return Incarnation.NONE;
   }
 
   /** Returns the hash of the state as applied here, without waiting. */

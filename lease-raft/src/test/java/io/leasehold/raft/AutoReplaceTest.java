@@ -41,7 +41,7 @@ class AutoReplaceTest {
   }
 
   @Test
-  void twoEmptyMembersFoundNothingUntilTheThirdIsEmptyToo() {
+  void twoEmptyMembersBootstrapNothingUntilTheThirdIsEmptyToo() {
     found();
     cluster.stopAll();
     cluster.wipe("n1");

@@ -44,7 +44,7 @@ class ClusterJoinTest {
   }
 
   @Test
-  void aLateMemberOfANewClusterJoinsOnceTheOthersHaveFoundedIt() {
+  void aLateMemberOfANewClusterJoinsOnceTheOthersHaveBootstrappedIt() {
     try (LocalCluster cluster = new LocalCluster(root, 3, 100_000)) {
       CompletableFuture<Void> first = cluster.startInBackground("n1", ClusterState.NEW, false);
       CompletableFuture<Void> second = cluster.startInBackground("n2", ClusterState.NEW, false);
@@ -71,7 +71,7 @@ class ClusterJoinTest {
                   "n3", new PeerAddress("127.0.0.1", cluster.link("n3").port())));
       Path directory = cluster.dataDirectory("n1");
       try (DataDirectory opened = DataDirectory.open(directory, "n1", wrong.id(), () -> 7)) {
-        ClusterFile.write(directory, MemberIdentity.ofFounder(wrong, "n1"));
+        ClusterFile.write(directory, MemberIdentity.ofInitialMember(wrong, "n1"));
         opened.establish();
       }
       cluster.startAll();

@@ -66,7 +66,7 @@ class ReleasedDataTest {
   /** Made by {@code tools/released-data}: has users, events, an added and a removed member. */
   private static final String RELEASE_0_2 = "0.2.0";
 
-  /** Also has a history ID, and a lock with a release, a priority and a hand-over. */
+  /** Also has an incarnation ID, and a lock with a release, a priority and a hand-over. */
   private static final String RELEASE_0_3 = "0.3.0";
 
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
@@ -137,14 +137,14 @@ class ReleasedDataTest {
       for (String name : NAMES) {
         await("the newest cluster version at " + name)
             .until(() -> cluster.replica(name).state().clusterVersion() == ClusterVersion.NEWEST);
-        await("a history ID at " + name)
-            .until(() -> cluster.replica(name).state().history().isBound());
+        await("an incarnation ID at " + name)
+            .until(() -> cluster.replica(name).state().incarnation().isBound());
       }
       cluster.awaitSameState();
       boolean hasLocks = release.equals(RELEASE_0_3);
       NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name), hasLocks ? 5 : 4));
       if (hasLocks) {
-        NAMES.forEach(name -> assertKeepsHistoryAndLocks(cluster.replica(name).state()));
+        NAMES.forEach(name -> assertKeepsIncarnationAndLocks(cluster.replica(name).state()));
       }
       if (!release.equals(UNVERSIONED)) {
         NAMES.forEach(name -> assertKeepsUsersMembersAndEvents(cluster.member(name)));
@@ -207,7 +207,7 @@ class ReleasedDataTest {
     ClusterIdentity formed = ClusterIdentity.ofNew("test", first);
     for (String name : NAMES) {
       Path directory = root.resolve(name);
-      MemberIdentity member = MemberIdentity.ofFounder(formed, name);
+      MemberIdentity member = MemberIdentity.ofInitialMember(formed, name);
       assertThat(ClusterFile.read(directory, formed, name)).isEqualTo(member);
       try (DataDirectory opened = DataDirectory.open(directory, name, formed.id(), () -> 7)) {
         assertThat(opened.isFresh()).isFalse();
@@ -216,8 +216,8 @@ class ReleasedDataTest {
     }
   }
 
-  private void assertKeepsHistoryAndLocks(ReplicatedState state) {
-    assertThat(Long.toString(state.history().id())).isEqualTo(expected.getProperty("history"));
+  private void assertKeepsIncarnationAndLocks(ReplicatedState state) {
+    assertThat(Long.toString(state.incarnation().id())).isEqualTo(expected.getProperty("history"));
     assertThat(state.locks().wasReleased(ByteArray.utf8("job/2"), revision() - 3)).isTrue();
     assertThat(state.locks().notes().of(3, ByteArray.utf8("job/3")).priority()).isEqualTo(7);
     assertThat(state.locks().notes().of(8, ByteArray.utf8("job/8")).request().reason())

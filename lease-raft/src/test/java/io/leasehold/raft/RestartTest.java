@@ -30,7 +30,7 @@ class RestartTest {
   @TempDir Path root;
 
   @Test
-  void aClosingLeaderHandsOverFirst() {
+  void aClosingLeaderTransfersLeadershipFirst() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String former = cluster.awaitLeader();
       long begun = System.nanoTime();

@@ -73,7 +73,7 @@ class RestoredClusterTest {
       cluster.grant(LEASE);
       long token = put(cluster, LOCK, LEASE);
       long clusterId = cluster.member("n1").clusterId();
-      long history = cluster.replica(cluster.awaitLeader()).state().history().id();
+      long incarnation = cluster.replica(cluster.awaitLeader()).state().incarnation().id();
       cluster.awaitSameState();
       try (StateCopy copy = cluster.replica("n2").maintenance().copyState()) {
         long lost = put(cluster, ByteArray.utf8("after the backup"), 0);
@@ -98,8 +98,8 @@ class RestoredClusterTest {
       cluster.awaitSameState();
       for (String name : cluster.names()) {
         assertThat(cluster.member(name).clusterId()).isNotEqualTo(clusterId);
-        assertThat(cluster.replica(name).state().history().id()).isNotIn(0L, history);
-        assertThat(cluster.replica(name).state().history().predecessors()).containsExactly(history);
+        assertThat(cluster.replica(name).state().incarnation().id()).isNotIn(0L, incarnation);
+        assertThat(cluster.replica(name).state().incarnation().predecessors()).containsExactly(incarnation);
         try (StateCopy again = cluster.replica(name).maintenance().copyState()) {
           assertThat(again.summary().servedClusterId()).isEqualTo(cluster.member(name).clusterId());
         }
@@ -250,7 +250,7 @@ class RestoredClusterTest {
   }
 
   @Test
-  void twoFoundersThatStartEmptyStopAndTheRestoredOneRunsOn() throws RaftStartException {
+  void twoInitialMembersThatStartEmptyStopAndTheRestoredOneRunsOn() throws RaftStartException {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       restoreAll(cluster, name -> "5f0c");
       cluster.names().forEach(cluster::awaitMembersOnRecord);
@@ -266,7 +266,7 @@ class RestoredClusterTest {
 
       cluster.start("n3");
 
-      emptied.forEach(name -> cluster.awaitFatalLine(name, "founded by mistake"));
+      emptied.forEach(name -> cluster.awaitFatalLine(name, "bootstrapped by mistake"));
       await("n3 runs on")
           .during(Duration.ofSeconds(1))
           .until(() -> cluster.fatalLines().size() == 2);

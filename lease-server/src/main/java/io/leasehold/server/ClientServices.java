@@ -13,7 +13,7 @@ import io.leasehold.server.admin.MemberGauges;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.backup.BackupSender;
 import io.leasehold.server.call.EtcdError;
-import io.leasehold.server.call.HistoryInterceptor;
+import io.leasehold.server.call.IncarnationInterceptor;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ProgressGuard;
 import io.leasehold.server.call.RequireLeader;
@@ -170,7 +170,7 @@ final class ClientServices implements ClientPort.Services {
         new BypassedInterceptors(
             auth.callers(),
             new RequireLeader(replica.log(), routing.openStreams),
-            new HistoryInterceptor(engine.clusterId(), replica.log(), replica.state()),
+            new IncarnationInterceptor(engine.clusterId(), replica.log(), replica.state()),
             routing.progress,
             new CallMetrics(registry, environment.clock()));
     this.insight = new InsightParts(member, routing, keyReads, auth.access(), lastRenewals, peerInsight); this.gauges = new MemberGauges(registry, replica, routing.router, routing.openStreams, keys.watchHub, keys.lockClaims);
@@ -237,7 +237,7 @@ final class ClientServices implements ClientPort.Services {
         // These two refuse at once, so they run before a call can wait for its authentication.
         routing.progress,
         bypassed.requireLeader(),
-        bypassed.history(),
+        bypassed.incarnation(),
         bypassed.calls());
   }
 

@@ -281,13 +281,13 @@ public final class LeaseholdServer implements AutoCloseable {
     stop(Duration.ZERO, 0);
   }
 
-  private void stop(Duration handOver, long callsGraceMillis) {
+  private void stop(Duration transferMax, long callsGraceMillis) {
     if (!isStopping.compareAndSet(false, true)) {
       return;
     }
     log.info("stopping");
     clientPort.stopServing();
-    handOver(handOver);
+    resign(transferMax);
     clientPort.stopAccepting();
     services.endStreams();
     // Fail requests that still wait for the engine while their connections are open.
@@ -298,7 +298,7 @@ public final class LeaseholdServer implements AutoCloseable {
           services.router().close();
         });
     services.releaseEngine();
-    engine.close(handOver);
+    engine.close(transferMax);
     adminPort.close();
     tls.close();
     services.close();
@@ -307,25 +307,25 @@ public final class LeaseholdServer implements AutoCloseable {
   }
 
   /** Transfers leadership before disconnecting clients, so that they find a leader elsewhere. */
-  private void handOver(Duration timeout) {
+  private void resign(Duration timeout) {
     Replica replica = engine.replica();
     if (timeout.isZero()
         || !replica.log().leadership().isLeader()
         || replica.log().voters().size() < 2) {
       return;
     }
-    CountDownLatch isHandedOver = new CountDownLatch(1);
+    CountDownLatch isTransferred = new CountDownLatch(1);
     replica
         .log()
         .onLeadershipChange(
             leadership -> {
               if (!leadership.isLeader() && leadership.leader() != null) {
-                isHandedOver.countDown();
+                isTransferred.countDown();
               }
             });
     replica.log().transferLeadership();
     try {
-      if (!isHandedOver.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!isTransferred.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         log.warn("no other member took over within {} s", timeout.toSeconds());
       }
     } catch (InterruptedException e) {

@@ -37,7 +37,7 @@ public interface MemberEngine {
   }
 
   /** Transfers leadership, if held, within the timeout, then stops. Blocks. */
-  void close(Duration handOver);
+  void close(Duration transferMax);
 
   interface Starter {
     /**

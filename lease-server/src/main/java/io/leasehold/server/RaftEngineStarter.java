@@ -159,8 +159,8 @@ final class RaftEngineStarter implements MemberEngine.Starter {
     }
 
     @Override
-    public void close(Duration handOver) {
-      member.close(handOver);
+    public void close(Duration transferMax) {
+      member.close(transferMax);
       tls.close();
     }
   }

@@ -13,7 +13,7 @@ import io.leasehold.server.admin.MemberGauges;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.backup.BackupSender;
 import io.leasehold.server.call.EtcdError;
-import io.leasehold.server.call.HistoryInterceptor;
+import io.leasehold.server.call.IncarnationInterceptor;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ProgressGuard;
 import io.leasehold.server.call.RequireLeader;

@@ -96,7 +96,7 @@ class LaggingMemberTest {
 
   @Test
   void servesEachCallOfLocksOnceItHasAppliedTheNewVersion() {
-    cluster.replicas().version(ClusterVersion.HISTORIES);
+    cluster.replicas().version(ClusterVersion.INCARNATIONS);
     cluster.elect("n1");
     catchUpBehind(0);
     cluster.put("n2", "caught", "up");
@@ -134,7 +134,7 @@ class LaggingMemberTest {
 
   @Test
   void refusesLocksOnlyAfterTheLeaderHasConfirmedAnEarlierVersion() {
-    cluster.replicas().version(ClusterVersion.HISTORIES);
+    cluster.replicas().version(ClusterVersion.INCARNATIONS);
     cluster.elect("n1");
     Answers<LockStatus> acquired = new Answers<>();
     locks.acquire(acquire("a"), acquired);

@@ -197,7 +197,7 @@ public final class LeaderElection implements AutoCloseable {
   private void depose(HeldKey key, String reason, CompletableFuture<Void> listening) {
     String loss =
         key.reason() == LossReason.HISTORY_CHANGED
-            ? "the leadership is not held in the cluster's new history"
+            ? "the leadership is not held in the cluster's new incarnation"
             : "the lease was lost: " + key.lease().explain(key.reason());
     Deposed deposed = new Deposed(key.isLost() ? loss : reason);
     leading = null;

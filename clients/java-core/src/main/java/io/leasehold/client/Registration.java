@@ -39,9 +39,9 @@ public final class Registration implements AutoCloseable {
   @GuardedBy("this")
   private long knownRevision;
 
-  /** The history of {@link #knownRevision}. */
+  /** The incarnation of {@link #knownRevision}. */
   @GuardedBy("this")
-  private long knownHistory;
+  private long knownIncarnation;
 
   /** Whether a write is in flight; the next one waits for it. */
   @GuardedBy("this")
@@ -59,7 +59,7 @@ public final class Registration implements AutoCloseable {
       Bytes value,
       Session session,
       long leaseId,
-      long history,
+      long incarnation,
       long revision) {
     this.core = core;
     this.key = key;
@@ -68,10 +68,10 @@ public final class Registration implements AutoCloseable {
     this.observed = new ObservedRange(core, KeyRange.of(key), new KeyListener(), Runnable::run);
     this.retry = new Retry(core, "to write " + key);
     this.registeredLease = leaseId;
-    this.knownHistory = history;
+    this.knownIncarnation = incarnation;
     this.knownRevision = revision;
     if (revision != 0) {
-      follow(history, revision);
+      follow(incarnation, revision);
     }
     session.addDirect(this::heard);
     if (session.leaseId() != leaseId) {
@@ -80,10 +80,10 @@ public final class Registration implements AutoCloseable {
     }
   }
 
-  private synchronized void follow(long history, long revision) {
+  private synchronized void follow(long incarnation, long revision) {
     if (!isWatched) {
       isWatched = true;
-      observed.watchAfter(history, revision);
+      observed.watchAfter(incarnation, revision);
     }
   }
 
@@ -96,9 +96,9 @@ public final class Registration implements AutoCloseable {
     Session session = Session.open(core, ttl, OnLoss.GRANT_ANEW);
     long leaseId = session.leaseId();
     try {
-      long history = core.histories().moves();
+      long incarnation = core.incarnations().moves();
       long revision = core.keys().commit(write(key, value, leaseId)).revision();
-      return new Registration(core, key, value, session, leaseId, history, revision);
+      return new Registration(core, key, value, session, leaseId, incarnation, revision);
     } catch (LeaseholdException e) {
       session.close();
       throw e;
@@ -119,35 +119,35 @@ public final class Registration implements AutoCloseable {
   /** Reacts to what other clients, or a restore, do to the key. */
   private final class KeyListener implements ObservedRange.Listener {
     @Override
-    public void reloaded(long history, Found all) {
-      if (all.entries().isEmpty() || isNewHistory(history)) {
+    public void reloaded(long incarnation, Found all) {
+      if (all.entries().isEmpty() || isNewIncarnation(incarnation)) {
         gone();
       } else {
-        written(history, all.entries().get(0));
+        written(incarnation, all.entries().get(0));
       }
     }
 
     @Override
-    public void changed(long history, List<KeyChange> changes) {
+    public void changed(long incarnation, List<KeyChange> changes) {
       KeyChange last = changes.get(changes.size() - 1);
       if (last.isDeletion()) {
         gone();
       } else {
-        written(history, last.entry());
+        written(incarnation, last.entry());
       }
     }
 
-    private void written(long history, KeyEntry entry) {
+    private void written(long incarnation, KeyEntry entry) {
       if (entry.leaseId() != session.leaseId()) {
         // Writes under this session's older leases precede the known revision; another client's
         // follow it.
-        known(0, history, entry.modRevision());
+        known(0, incarnation, entry.modRevision());
       }
     }
   }
 
-  private synchronized boolean isNewHistory(long history) {
-    return history != knownHistory;
+  private synchronized boolean isNewIncarnation(long incarnation) {
+    return incarnation != knownIncarnation;
   }
 
   private void gone() {
@@ -157,9 +157,9 @@ public final class Registration implements AutoCloseable {
     }
   }
 
-  private synchronized void known(long leaseId, long history, long revision) {
-    if (history > knownHistory || (history == knownHistory && revision > knownRevision)) {
-      knownHistory = history;
+  private synchronized void known(long leaseId, long incarnation, long revision) {
+    if (incarnation > knownIncarnation || (incarnation == knownIncarnation && revision > knownRevision)) {
+      knownIncarnation = incarnation;
       knownRevision = revision;
       registeredLease = leaseId;
     }
@@ -180,7 +180,7 @@ public final class Registration implements AutoCloseable {
       now = value;
     }
     long leaseId = session.leaseId();
-    long history = core.histories().moves();
+    long incarnation = core.incarnations().moves();
     var unused =
         core.keys()
             .committed(write(key, now, leaseId))
@@ -189,8 +189,8 @@ public final class Registration implements AutoCloseable {
                   boolean isStale = isStaleAfterWrite();
                   if (failure == null) {
                     retry.succeeded();
-                    known(leaseId, history, result.revision());
-                    follow(history, result.revision());
+                    known(leaseId, incarnation, result.revision());
+                    follow(incarnation, result.revision());
                   }
                   if (isStale) {
                     write();

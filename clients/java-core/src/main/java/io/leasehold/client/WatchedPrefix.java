@@ -26,11 +26,11 @@ final class WatchedPrefix implements ObservedRange.Listener, AutoCloseable {
   WatchedPrefix(ClientContext core, Bytes prefix, Runnable onChange, Executor executor) {
     this.onChange = onChange;
     KeyRange range = KeyRange.prefix(prefix);
-    long history = core.histories().moves();
+    long incarnation = core.incarnations().moves();
     Found found = core.keys().read(Read.of(range));
     replace(found);
     observed = new ObservedRange(core, range, this, executor);
-    observed.watchAfter(history, found.revision());
+    observed.watchAfter(incarnation, found.revision());
   }
 
   private synchronized void replace(Found all) {
@@ -39,13 +39,13 @@ final class WatchedPrefix implements ObservedRange.Listener, AutoCloseable {
   }
 
   @Override
-  public void reloaded(long history, Found all) {
+  public void reloaded(long incarnation, Found all) {
     replace(all);
     onChange.run();
   }
 
   @Override
-  public void changed(long history, List<KeyChange> changes) {
+  public void changed(long incarnation, List<KeyChange> changes) {
     synchronized (this) {
       for (KeyChange change : changes) {
         if (change.isDeletion()) {

@@ -43,8 +43,8 @@ final class ClientSimulationTest {
 
   private MemoryStore backup = member.backup();
 
-  /** The first revision of the current history. */
-  private long historyBegin;
+  /** The first revision of the current incarnation. */
+  private long incarnationBegin;
 
   static LongStream seeds() {
     long first = Long.getLong("sim.seed", 1);
@@ -111,9 +111,9 @@ final class ClientSimulationTest {
     } else if (lot < 500) {
       backup = member.backup();
     } else if (lot == 500) {
-      historyBegin += 1_000_000;
-      member.restore(backup, historyBegin);
-      users.forEach(each -> each.core.histories().revisionFell(0, 0));
+      incarnationBegin += 1_000_000;
+      member.restore(backup, incarnationBegin);
+      users.forEach(each -> each.core.incarnations().revisionFell(0, 0));
     }
   }
 
@@ -158,7 +158,7 @@ final class ClientSimulationTest {
       use.seenNanos = time.nanoTime();
       return;
     }
-    assertThat(!use.hold.isHeld() || broken.contains(token) || token < historyBegin)
+    assertThat(!use.hold.isHeld() || broken.contains(token) || token < incarnationBegin)
         .as("one holder: %s", use.hold.key())
         .isTrue();
     long sinceNanos = Math.max(use.seenNanos, user.faults.disturbedUntilNanos());

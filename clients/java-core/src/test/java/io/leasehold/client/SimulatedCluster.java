@@ -276,12 +276,12 @@ final class SimulatedCluster implements AutoCloseable {
     return member.count(SimulatedMember.Subscription::isWatch);
   }
 
-  /** Starts a new history from a backup, at a revision, and moves the client to it. */
+  /** Starts a new incarnation from a backup, at a revision, and moves the client to it. */
   void restore(MemoryStore backup, long revision) {
     CompletableFuture.runAsync(
             () -> {
               member.restore(backup, revision);
-              core.histories().revisionFell(0, 0);
+              core.incarnations().revisionFell(0, 0);
             },
             core.owner())
         .join();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
 
-/** Tests a user's watch whose stream breaks, where no history has an ID. */
+/** Tests a user's watch whose stream breaks, where no incarnation has an ID. */
 @Timeout(60)
 final class WatchTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
@@ -35,14 +35,14 @@ final class WatchTest {
   }
 
   @Test
-  void aClusterWithALowerRevisionIsANewHistory() {
+  void aClusterWithALowerRevisionIsANewIncarnation() {
     cluster.member.restore(new MemoryStore(), 3);
     reconnect();
     assertThat(events).containsExactly(new WatchEvent.Compacted(51, 4));
   }
 
   @Test
-  void aLaggingMemberIsNotANewHistory() {
+  void aLaggingMemberIsNotANewIncarnation() {
     var lagging = WatchResponse.newBuilder().setCreated(true).build();
     cluster
         .script(Kind.WATCH)

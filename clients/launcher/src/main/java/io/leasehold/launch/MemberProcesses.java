@@ -108,7 +108,7 @@ final class MemberProcesses {
     cluster.write("n" + number + ".pid", "" + process.pid());
   }
 
-  /** Makes a missing start-up archive in the background, for as long as a member runs. */
+  /** Makes a missing CDS or AOT cache in the background, for as long as a member runs. */
   void prepareLaterStarts() throws IOException {
     if (started.values().stream().anyMatch(Process::isAlive)) {
       String pids = running().stream().map(number -> "" + pid(number)).collect(joining(" "));

@@ -1,10 +1,10 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Event;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +41,7 @@ final class AtomicEnds implements Checker {
 
   private static KeyModel replay(Evidence evidence, Map<Long, Long> deaths, Findings findings) {
     Map<Long, List<Op>> revokes = new HashMap<>();
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       if (op.answer() instanceof Answer.Revoked && op.revision() > 0) {
         revokes.computeIfAbsent(op.revision(), revision -> new ArrayList<>()).add(op);
       }
@@ -86,7 +86,7 @@ final class AtomicEnds implements Checker {
   }
 
   private static void judgeReads(Evidence evidence, Map<Long, Long> deaths, Findings findings) {
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       Writes.forEachDone(
           op,
           (request, answer) -> {
@@ -128,7 +128,7 @@ final class AtomicEnds implements Checker {
    */
   private static void judgeRemains(Evidence evidence, KeyModel model, Findings findings) {
     Op latest = null;
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       boolean inLog = Writes.changedSomething(op) && op.revision() <= evidence.log().last();
       if (inLog && (latest == null || op.invokedNanos() > latest.invokedNanos())) {
         latest = op;

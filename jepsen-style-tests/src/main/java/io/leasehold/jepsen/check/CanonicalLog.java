@@ -1,12 +1,12 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.WatchAnswer;
-import io.leasehold.jepsen.history.Entry.WatchOpened;
-import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.WatchAnswer;
+import io.leasehold.jepsen.trace.Entry.WatchOpened;
+import io.leasehold.jepsen.trace.Event;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,34 +42,34 @@ public final class CanonicalLog {
    */
   record Change(long revision, List<Event> events, WatchAnswer told) {}
 
-  static CanonicalLog of(History history) {
+  static CanonicalLog of(Trace trace) {
     Map<Long, WatchOpened> streams = new HashMap<>();
-    for (WatchOpened opened : history.all(WatchOpened.class)) {
+    for (WatchOpened opened : trace.all(WatchOpened.class)) {
       if (opened.canonical()) {
         streams.put(opened.stream(), opened);
       }
     }
-    Op start = start(history);
+    Op start = start(trace);
     CanonicalLog log =
         new CanonicalLog(!streams.isEmpty(), start == null ? FIRST_REVISION : start.revision() + 1);
     if (start != null && start.answer() instanceof Answer.Ranged ranged) {
       ranged.found().forEach(key -> log.inherited.add(Event.put(key)));
     }
     Map<Long, Long> reached = new HashMap<>();
-    for (WatchAnswer answer : history.all(WatchAnswer.class)) {
+    for (WatchAnswer answer : trace.all(WatchAnswer.class)) {
       WatchOpened opened = streams.get(answer.stream());
       if (opened != null) {
         log.add(opened, answer, reached);
       }
     }
-    log.noteWhenSeen(history);
+    log.noteWhenSeen(trace);
     return log;
   }
 
-  /** Returns the read of all keys with which the history of a running cluster begins, if any. */
-  private static @Nullable Op start(History history) {
-    long beginNanos = history.begin(Entry.Phase.INHERITED).orElse(-1);
-    return history.ops().stream()
+  /** Returns the read of all keys with which the trace of a running cluster begins, if any. */
+  private static @Nullable Op start(Trace trace) {
+    long beginNanos = trace.begin(Entry.Phase.INHERITED).orElse(-1);
+    return trace.ops().stream()
         .filter(op -> op.isOk() && op.returnedNanos() <= beginNanos)
         .findFirst()
         .orElse(null);
@@ -106,14 +106,14 @@ public final class CanonicalLog {
     conflicts.add(new Violation(message, List.of(proof)));
   }
 
-  private void noteWhenSeen(History history) {
+  private void noteWhenSeen(Trace trace) {
     NavigableMap<Long, Long> first = new TreeMap<>();
-    for (Op op : history.ops()) {
+    for (Op op : trace.ops()) {
       if (op.revision() > 0) {
         first.merge(op.revision(), op.returnedNanos(), Math::min);
       }
     }
-    for (WatchAnswer answer : history.all(WatchAnswer.class)) {
+    for (WatchAnswer answer : trace.all(WatchAnswer.class)) {
       for (Event event : answer.events()) {
         first.merge(event.revision(), answer.atNanos(), Math::min);
       }

@@ -1,13 +1,13 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Op.Result;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Event;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Op.Result;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -49,9 +49,9 @@ final class Causes {
    */
   record Unexplained(String why, Set<Long> leaseIds, List<Entry> proof) implements Cause {}
 
-  static Causes of(History history, CanonicalLog log) {
+  static Causes of(Trace trace, CanonicalLog log) {
     Causes causes = new Causes();
-    Candidates candidates = new Candidates(history);
+    Candidates candidates = new Candidates(trace);
     KeyModel model = log.startingKeys();
     for (CanonicalLog.Change change : log.changes()) {
       Cause cause = candidates.explain(change, model);
@@ -84,18 +84,18 @@ final class Causes {
     private final IdentityHashMap<Op, Long> floors = new IdentityHashMap<>();
     private final Set<Op> used = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    Candidates(History history) {
-      history.ops().forEach(this::add);
-      noteFloors(history);
+    Candidates(Trace trace) {
+      trace.ops().forEach(this::add);
+      noteFloors(trace);
     }
 
     /** A request cannot have created a revision that was observed before it was sent. */
-    private void noteFloors(History history) {
+    private void noteFloors(Trace trace) {
       List<Op> seen =
-          history.ops().stream().sorted(Comparator.comparingLong(Op::returnedNanos)).toList();
+          trace.ops().stream().sorted(Comparator.comparingLong(Op::returnedNanos)).toList();
       int next = 0;
       long highest = 0;
-      for (Op op : history.ops()) {
+      for (Op op : trace.ops()) {
         while (next < seen.size() && seen.get(next).returnedNanos() < op.invokedNanos()) {
           highest = Math.max(highest, seen.get(next).revision());
           next++;

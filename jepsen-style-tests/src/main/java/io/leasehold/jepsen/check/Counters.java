@@ -1,12 +1,12 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry.Counter;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.WatchAnswer;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry.Counter;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.WatchAnswer;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,11 +26,11 @@ public final class Counters {
   private Counters() {}
 
   public static Map<String, Double> of(Evidence evidence) {
-    History history = evidence.history();
+    Trace trace = evidence.trace();
     Map<String, Double> counters = new TreeMap<>();
     long lastFaultNanos =
-        history.faults().stream().mapToLong(FaultWindow::fromNanos).max().orElse(0);
-    for (Op op : history.ops()) {
+        trace.faults().stream().mapToLong(FaultWindow::fromNanos).max().orElse(0);
+    for (Op op : trace.ops()) {
       add(counters, "ops", 1);
       add(counters, "ops " + op.result().name().toLowerCase(Locale.ROOT), 1);
       if (op.answer() instanceof Answer.Granted) {
@@ -47,24 +47,24 @@ public final class Counters {
     for (LeaseLife life : evidence.leases().all()) {
       add(counters, "leases ended", life.grant() != null && life.dead() != null ? 1 : 0);
     }
-    for (FaultWindow fault : history.faults()) {
+    for (FaultWindow fault : trace.faults()) {
       add(counters, "faults", 1);
       add(counters, "fault " + fault.kind(), 1);
     }
-    for (WatchAnswer answer : history.all(WatchAnswer.class)) {
+    for (WatchAnswer answer : trace.all(WatchAnswer.class)) {
       add(counters, "watch events", answer.events().size());
     }
-    for (Counter counter : history.all(Counter.class)) {
+    for (Counter counter : trace.all(Counter.class)) {
       add(counters, "counter " + counter.name(), (double) counter.value());
     }
     add(counters, "leader changes", LeaderChangeLateness.leaderChanges(evidence).size());
-    double seconds = history.endNanos() / 1e9;
+    double seconds = trace.endNanos() / 1e9;
     if (seconds > 0) {
       add(counters, "ops ok per second", counters.getOrDefault("ops ok", 0.0) / seconds);
       add(
           counters,
           "stalled share",
-          (double) history.stalledNanos(0, history.endNanos()) / history.endNanos());
+          (double) trace.stalledNanos(0, trace.endNanos()) / trace.endNanos());
     }
     return counters;
   }

@@ -1,14 +1,14 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.Entry.Phase;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Op.Result;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.Phase;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Op.Result;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,16 +27,16 @@ final class Durability implements Checker {
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
-    History history = evidence.history();
-    OptionalLong begin = history.begin(Phase.FINAL);
+    Trace trace = evidence.trace();
+    OptionalLong begin = trace.begin(Phase.FINAL);
     if (begin.isEmpty()) {
       return Verdict.notApplicable(Property.DURABLE, "nothing was read in the end");
     }
     Findings findings = new Findings(Property.DURABLE);
-    Keys keys = new Keys(history, begin.getAsLong(), parameters, findings);
+    Keys keys = new Keys(trace, begin.getAsLong(), parameters, findings);
     long keyReads = 0;
     long leaseReads = 0;
-    for (Op op : history.ops()) {
+    for (Op op : trace.ops()) {
       if (op.invokedNanos() < begin.getAsLong() || !op.isOk()) {
         continue;
       }
@@ -53,7 +53,7 @@ final class Durability implements Checker {
         judgeLease(op, evidence.leases().get(asked.leaseId()), left, parameters, findings);
       }
     }
-    long states = judgeStates(history, begin.getAsLong(), findings);
+    long states = judgeStates(trace, begin.getAsLong(), findings);
     if (keyReads + leaseReads + states == 0) {
       return findings.notApplicableUnlessViolated("nothing was read in the final phase");
     }
@@ -103,10 +103,10 @@ final class Durability implements Checker {
    * Checks each member's last state: states at the same index must be equal, and so must the final
    * ones.
    */
-  private static long judgeStates(History history, long beginNanos, Findings findings) {
+  private static long judgeStates(Trace trace, long beginNanos, Findings findings) {
     Map<String, MemberState> last = new HashMap<>();
     Map<String, MemberState> counted = new HashMap<>();
-    for (MemberState state : history.memberStates()) {
+    for (MemberState state : trace.memberStates()) {
       if (state.atNanos() >= beginNanos && !state.digest().isEmpty()) {
         last.put(state.node(), state);
         // Most polls do not request the lease count.
@@ -147,10 +147,10 @@ final class Durability implements Checker {
     private final RunParameters parameters;
     private final Findings findings;
 
-    Keys(History history, long beginNanos, RunParameters parameters, Findings findings) {
+    Keys(Trace trace, long beginNanos, RunParameters parameters, Findings findings) {
       this.parameters = parameters;
       this.findings = findings;
-      for (Op op : history.ops()) {
+      for (Op op : trace.ops()) {
         if (op.invokedNanos() >= beginNanos) {
           continue;
         }

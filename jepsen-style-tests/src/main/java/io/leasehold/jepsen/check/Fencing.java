@@ -1,10 +1,10 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry.FencedWrite;
-import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry.FencedWrite;
+import io.leasehold.jepsen.trace.Event;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,16 +34,16 @@ final class Fencing implements Checker {
   public Verdict check(Evidence evidence, RunParameters parameters) {
     Findings findings = new Findings(Property.FENCING);
     List<Op> acquired =
-        evidence.history().ops().stream()
+        evidence.trace().ops().stream()
             .filter(op -> op.answer() instanceof Answer.Acquired)
             .toList();
-    List<FencedWrite> offered = evidence.history().all(FencedWrite.class);
+    List<FencedWrite> offered = evidence.trace().all(FencedWrite.class);
     if (acquired.isEmpty() && offered.isEmpty()) {
       return Verdict.notApplicable(Property.FENCING, "no client acquired a lock");
     }
     findings.figure("locks taken", acquired.size());
     judgeUniqueness(acquired, findings);
-    judgeRepeats(evidence.history().ops(), findings);
+    judgeRepeats(evidence.trace().ops(), findings);
     judgeStore(offered, findings);
     String incompleteness = evidence.log().incompleteness();
     if (!incompleteness.isEmpty()) {
@@ -234,7 +234,7 @@ final class Fencing implements Checker {
   private static void judgeGuards(
       Evidence evidence, Map<String, LockQueue> queues, Set<String> locks, Findings findings) {
     long guarded = 0;
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       boolean written =
           op.answer() instanceof Answer.Decided decided
               && decided.succeeded()

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the violations and figures that one checker finds in the history of a fault run.
+ * Collects the violations and figures that one checker finds in the trace of a fault run.
  * Confined to one call of it.
  */
 final class Findings {
@@ -43,7 +43,7 @@ final class Findings {
 
   /** When all had been recorded that proves it. */
   private static long provenNanos(Violation violation) {
-    return violation.proof().stream().mapToLong(History::lastNanos).max().orElse(Long.MAX_VALUE);
+    return violation.proof().stream().mapToLong(Trace::lastNanos).max().orElse(Long.MAX_VALUE);
   }
 
   /** The property holds as far as it could be checked. */

@@ -1,18 +1,18 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry.Held;
+import io.leasehold.jepsen.trace.Entry.Held;
 import java.util.Comparator;
 import java.util.List;
 
 /**
- * Checks what the Java client told its users over all histories of a run: a lock has one holder at
+ * Checks what the Java client told its users over all traces of a run: a lock has one holder at
  * a time, and each holder has a larger token than all before it.
  */
 public final class Holds {
   private Holds() {}
 
   /**
-   * The start of a history.
+   * The start of a trace.
    *
    * @param trustedUntilNanos until then a holder from before may trust its lease
    * @param hasPredecessor false for a cluster that began empty, whose tokens begin again

@@ -1,13 +1,13 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry.Held;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry.Held;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs all property checkers on a history. */
+/** Runs all property checkers on a trace. */
 public final class Judge {
   private static final List<Checker> CHECKERS =
       List.of(
@@ -31,13 +31,13 @@ public final class Judge {
 
   private Judge() {}
 
-  public static Verdicts judge(History history, RunParameters parameters) {
-    Evidence evidence = Evidence.of(history);
+  public static Verdicts judge(Trace trace, RunParameters parameters) {
+    Evidence evidence = Evidence.of(trace);
     List<Verdict> verdicts = new ArrayList<>();
     for (Checker checker : CHECKERS) {
       verdicts.add(checker.check(evidence, parameters));
     }
-    List<Held> holds = history.all(Held.class);
+    List<Held> holds = trace.all(Held.class);
     if (!holds.isEmpty()) {
       verdicts.addAll(Holds.judge(holds, List.of()));
     }

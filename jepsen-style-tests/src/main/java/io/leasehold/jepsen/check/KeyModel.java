@@ -1,10 +1,10 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Event;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

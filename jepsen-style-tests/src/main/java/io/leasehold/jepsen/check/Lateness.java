@@ -2,10 +2,10 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.check.LeaseLife.Promise;
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.WatchAnswer;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.WatchAnswer;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -61,7 +61,7 @@ final class Lateness implements Checker {
       if (life.mayHaveBeenRevokedBy(dead == null ? Long.MAX_VALUE : dead.toNanos())) {
         continue;
       }
-      if (mayStillBeRenewed(evidence.history(), life, last)) {
+      if (mayStillBeRenewed(evidence.trace(), life, last)) {
         findings.count("left out: a renewal may have been under way");
         continue;
       }
@@ -75,10 +75,10 @@ final class Lateness implements Checker {
         continue;
       }
       double late =
-          lateNanos(evidence.history(), parameters, last.op().returnedNanos(), dueNanos, endNanos)
+          lateNanos(evidence.trace(), parameters, last.op().returnedNanos(), dueNanos, endNanos)
               / 1e6;
       double allowed =
-          allowedNanos(evidence.history(), leaderChanges, parameters, last, endNanos) / 1e6;
+          allowedNanos(evidence.trace(), leaderChanges, parameters, last, endNanos) / 1e6;
       ends.add(new LeaseEnd(life.leaseId(), last.op(), dueNanos, endNanos, late, allowed));
       if (late > allowed) {
         findings.violated(
@@ -118,18 +118,18 @@ final class Lateness implements Checker {
    * before the last acknowledged one was sent could arrive later. Clients prevent that by closing
    * its stream, unless a member had forwarded it over a link that delayed it.
    */
-  static boolean mayStillBeRenewed(History history, LeaseLife life, Promise last) {
+  static boolean mayStillBeRenewed(Trace trace, LeaseLife life, Promise last) {
     for (Op op : life.unknownRenewals()) {
-      if (underWayUntilNanos(history, op) > last.op().invokedNanos()) {
+      if (underWayUntilNanos(trace, op) > last.op().invokedNanos()) {
         return true;
       }
     }
     return false;
   }
 
-  private static long underWayUntilNanos(History history, Op op) {
+  private static long underWayUntilNanos(Trace trace, Op op) {
     long until = op.returnedNanos();
-    for (FaultWindow fault : history.faults()) {
+    for (FaultWindow fault : trace.faults()) {
       if (HOLDING.stream().anyMatch(fault.kind()::contains)
           && fault.overlaps(op.invokedNanos() - holdsOnNanos(fault), op.returnedNanos())) {
         until = Math.max(until, Math.max(op.returnedNanos(), fault.toNanos()) + RETRY_NANOS_MAX);
@@ -144,10 +144,10 @@ final class Lateness implements Checker {
   }
 
   private static long lateNanos(
-      History history, RunParameters parameters, long promisedNanos, long dueNanos, long endNanos) {
+      Trace trace, RunParameters parameters, long promisedNanos, long dueNanos, long endNanos) {
     long from = dueNanos;
     long graceNanos = 0;
-    for (FaultWindow fault : history.faults()) {
+    for (FaultWindow fault : trace.faults()) {
       // TTLs do not run without a quorum: each lease keeps its remaining time.
       if (parameters.quorumLossFaults().contains(fault.kind())
           && fault.overlaps(promisedNanos, Math.min(from + graceNanos, endNanos))) {
@@ -158,11 +158,11 @@ final class Lateness implements Checker {
     }
     return endNanos <= from
         ? endNanos - from
-        : endNanos - from - history.stalledNanos(from, endNanos);
+        : endNanos - from - trace.stalledNanos(from, endNanos);
   }
 
   private static long allowedNanos(
-      History history,
+      Trace trace,
       List<Long> leaderChanges,
       RunParameters parameters,
       Promise last,
@@ -186,7 +186,7 @@ final class Lateness implements Checker {
     }
     long byFault = 0;
     int further = -1;
-    for (FaultWindow fault : history.faults()) {
+    for (FaultWindow fault : trace.faults()) {
       // Each fault since the last renewal may have postponed the deadline further.
       long most = parameters.latenessNanosMaxByFault().getOrDefault(fault.kind(), 0L);
       if (most > 0 && fault.overlaps(last.op().invokedNanos(), endNanos)) {

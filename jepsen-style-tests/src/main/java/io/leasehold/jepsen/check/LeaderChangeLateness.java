@@ -2,9 +2,9 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.check.LeaseLife.Promise;
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Op;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -39,7 +39,7 @@ final class LeaderChangeLateness implements Checker {
       if (last == null
           || seen == null
           || life.mayHaveBeenRevokedBy(seen.fromNanos())
-          || Lateness.mayStillBeRenewed(evidence.history(), life, last)) {
+          || Lateness.mayStillBeRenewed(evidence.trace(), life, last)) {
         continue;
       }
       long startNanos = last.op().returnedNanos();
@@ -56,7 +56,7 @@ final class LeaderChangeLateness implements Checker {
           endNanos
               - Lateness.dueNanos(last, parameters)
               - outages.nanosBetween(startNanos, endNanos)
-              - evidence.history().stalledNanos(startNanos, endNanos);
+              - evidence.trace().stalledNanos(startNanos, endNanos);
       steepestNanos = Math.max(steepestNanos, lateNanos / survived);
       long allowedNanos =
           parameters.latenessNanosMax() + survived * parameters.leaderChangeNanosMax();
@@ -87,7 +87,7 @@ final class LeaderChangeLateness implements Checker {
   static List<Long> leaderChanges(Evidence evidence) {
     List<Long> changes = new ArrayList<>();
     Set<Long> terms = new HashSet<>();
-    for (MemberState state : evidence.history().memberStates()) {
+    for (MemberState state : evidence.trace().memberStates()) {
       if (state.leader() && terms.add(state.term())) {
         changes.add(state.atNanos());
       }
@@ -110,7 +110,7 @@ final class LeaderChangeLateness implements Checker {
 
     Outages(Evidence evidence, RunParameters parameters) {
       long[] answered =
-          evidence.history().ops().stream()
+          evidence.trace().ops().stream()
               .filter(Op::isOk)
               .mapToLong(Op::returnedNanos)
               .sorted()

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.trace.Op;
 import java.util.List;
 
 /**

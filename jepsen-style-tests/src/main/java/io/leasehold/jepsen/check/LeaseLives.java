@@ -1,12 +1,12 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.WatchAnswer;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.WatchAnswer;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,7 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects from the history of a fault run the evidence that each lease was alive or gone. Only
+ * Collects from the trace of a fault run the evidence that each lease was alive or gone. Only
  * requests sent after the grant was acknowledged can prove it gone: earlier, it may not exist yet.
  */
 final class LeaseLives {
@@ -31,20 +31,20 @@ final class LeaseLives {
 
   private LeaseLives() {}
 
-  static LeaseLives of(History history, CanonicalLog log, Causes causes) {
+  static LeaseLives of(Trace trace, CanonicalLog log, Causes causes) {
     LeaseLives collected = new LeaseLives();
-    for (Op op : history.ops()) {
+    for (Op op : trace.ops()) {
       Answer.Granted granted = op.answered(Answer.Granted.class);
       if (granted != null) {
         collected.life(granted.leaseId()).granted(op, granted.ttlSeconds());
       }
     }
-    collected.readGrantsWithLocks(history);
-    for (Op op : history.ops()) {
+    collected.readGrantsWithLocks(trace);
+    for (Op op : trace.ops()) {
       collected.read(op);
     }
-    collected.readLists(history);
-    collected.readDeaths(history, log, causes);
+    collected.readLists(trace);
+    collected.readDeaths(trace, log, causes);
     return collected;
   }
 
@@ -61,9 +61,9 @@ final class LeaseLives {
   }
 
   /** The TTL of a lease that came with a lock counts from the first attempt. */
-  private void readGrantsWithLocks(History history) {
+  private void readGrantsWithLocks(Trace trace) {
     Map<Long, Op> firstAttempts = new HashMap<>();
-    for (Op op : history.ops()) {
+    for (Op op : trace.ops()) {
       Request.Attempt attempt =
           op.request() instanceof Request.Acquire acquire ? acquire.attempt() : null;
       if (attempt == null || attempt.ownLeaseId() == 0) {
@@ -150,9 +150,9 @@ final class LeaseLives {
   /**
    * Lease lists prove both presence and absence. A lease is tracked until a list first omits it.
    */
-  private void readLists(History history) {
+  private void readLists(Trace trace) {
     List<Op> lists = new ArrayList<>();
-    for (Op op : history.ops()) {
+    for (Op op : trace.ops()) {
       if (op.isOk() && op.request() instanceof Request.ListLeases list && list.linearizable()) {
         lists.add(op);
       }
@@ -183,12 +183,12 @@ final class LeaseLives {
   /**
    * Observing the revision that deleted a lease's keys, or a later one, proves that it had ended.
    */
-  private void readDeaths(History history, CanonicalLog log, Causes causes) {
+  private void readDeaths(Trace trace, CanonicalLog log, Causes causes) {
     Map<Long, Entry> witnesses = new HashMap<>();
-    for (WatchAnswer answer : history.all(WatchAnswer.class)) {
+    for (WatchAnswer answer : trace.all(WatchAnswer.class)) {
       witnesses.putIfAbsent(answer.atNanos(), answer);
     }
-    for (Op op : history.ops()) {
+    for (Op op : trace.ops()) {
       witnesses.putIfAbsent(op.returnedNanos(), op);
     }
     causes

@@ -1,9 +1,9 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,14 +27,14 @@ final class LockBelief implements Checker {
   public Verdict check(Evidence evidence, RunParameters parameters) {
     Map<Long, List<Op>> releases = new HashMap<>();
     Map<Long, Long> lastOfProcess = new HashMap<>();
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       lastOfProcess.merge(op.process(), op.returnedNanos(), Math::max);
       if (op.request() instanceof Request.Release release) {
         releases.computeIfAbsent(release.token(), token -> new ArrayList<>()).add(op);
       }
     }
     List<Held> all = new ArrayList<>();
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       if (op.answer() instanceof Answer.Acquired acquired
           && !((Request.Acquire) op.request()).mode().isShared()) {
         // The first release that belongs to this lock's token ends the belief, regardless of its

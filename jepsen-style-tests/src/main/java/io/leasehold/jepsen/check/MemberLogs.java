@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Trace;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -54,17 +54,17 @@ public final class MemberLogs {
     }
   }
 
-  private final History history;
+  private final Trace trace;
   private final Findings findings = new Findings(Property.CLEAN_LOGS);
   private long lines;
 
-  public MemberLogs(History history) {
-    this.history = history;
+  public MemberLogs(Trace trace) {
+    this.trace = trace;
   }
 
   /** Checks the files of a directory whose names end in {@code .log}. */
-  public static Verdict judge(Path directory, History history) throws IOException {
-    MemberLogs logs = new MemberLogs(history);
+  public static Verdict judge(Path directory, Trace trace) throws IOException {
+    MemberLogs logs = new MemberLogs(trace);
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".log")).sorted().toList()) {
         // Tolerate invalid text: a killed member may have written any bytes.
@@ -101,7 +101,7 @@ public final class MemberLogs {
   }
 
   private void found(String member, Sign sign, String line) {
-    if (history.faults().stream().anyMatch(sign::isExcused)) {
+    if (trace.faults().stream().anyMatch(sign::isExcused)) {
       findings.count("lines that a fault explains");
     } else {
       findings.violated(

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
-import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.trace.Op;
 
 /**
  * Checks rule S3: a lease is never seen alive before its grant or after it was seen gone. Its

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.MemberState;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -17,7 +17,7 @@ final class RaftConsistency implements Checker {
     Map<String, MemberState> latest = new HashMap<>();
     Map<Long, MemberState> digests = new HashMap<>();
     long compared = 0;
-    for (MemberState state : evidence.history().memberStates()) {
+    for (MemberState state : evidence.trace().memberStates()) {
       MemberState leader = state.leader() ? leaders.putIfAbsent(state.term(), state) : null;
       if (leader != null && !leader.node().equals(state.node())) {
         findings.violated("term " + state.term() + " has two leaders", leader, state);

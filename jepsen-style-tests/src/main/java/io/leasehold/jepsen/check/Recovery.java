@@ -1,9 +1,9 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,8 +23,8 @@ final class Recovery implements Checker {
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
-    History history = evidence.history();
-    long healedNanos = history.faults().stream().mapToLong(FaultWindow::toNanos).max().orElse(-1);
+    Trace trace = evidence.trace();
+    long healedNanos = trace.faults().stream().mapToLong(FaultWindow::toNanos).max().orElse(-1);
     if (healedNanos < 0) {
       return Verdict.notApplicable(Property.RECOVERY, "nothing was broken");
     }
@@ -32,7 +32,7 @@ final class Recovery implements Checker {
     Map<String, Op> written = new TreeMap<>();
     Map<String, Op> tried = new TreeMap<>();
     Map<String, Long> askedSince = new TreeMap<>();
-    for (Op op : history.ops()) {
+    for (Op op : trace.ops()) {
       boolean asked = isWrite(op.request()) && !op.isLeaseNotFound();
       if (!asked || op.node().isEmpty() || op.invokedNanos() < healedNanos) {
         continue;
@@ -63,11 +63,11 @@ final class Recovery implements Checker {
       long tookNanos =
           first.returnedNanos()
               - healedNanos
-              - history.stalledNanos(healedNanos, first.returnedNanos());
+              - trace.stalledNanos(healedNanos, first.returnedNanos());
       slowestNanos = Math.max(slowestNanos, tookNanos);
       long waitedNanos =
           first.returnedNanos() - askedSince.getOrDefault(node.getKey(), first.invokedNanos());
-      if (tookNanos > allowedNanos(node.getKey(), history, parameters)
+      if (tookNanos > allowedNanos(node.getKey(), trace, parameters)
           && waitedNanos > AT_ONCE_NANOS_MAX) {
         findings.violated(
             "%s served a write only %.1f s after the last fault was healed"
@@ -84,9 +84,9 @@ final class Recovery implements Checker {
     return findings.verdict();
   }
 
-  private static long allowedNanos(String member, History history, RunParameters parameters) {
+  private static long allowedNanos(String member, Trace trace, RunParameters parameters) {
     boolean wasHit =
-        history.faults().stream()
+        trace.faults().stream()
             .anyMatch(
                 fault ->
                     parameters.quorumLossFaults().contains(fault.kind())

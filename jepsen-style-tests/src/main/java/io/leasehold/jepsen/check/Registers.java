@@ -3,11 +3,11 @@ package io.leasehold.jepsen.check;
 import io.leasehold.jepsen.check.Linearizability.Call;
 import io.leasehold.jepsen.check.Linearizability.Kind;
 import io.leasehold.jepsen.check.Linearizability.Search;
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -83,7 +83,7 @@ final class Registers implements Checker {
     Map<String, List<Call>> registers = new TreeMap<>();
     Set<String> other = new HashSet<>();
     Set<RecordedKeyRange> otherRanges = new HashSet<>();
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       if (op.request() instanceof Request.Acquire acquire) {
         otherRanges.add(RecordedKeyRange.one(acquire.lock()));
         otherRanges.add(RecordedKeyRange.prefix(acquire.lock() + "/"));

@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -30,12 +30,12 @@ final class RenewalAvailability implements Checker {
           || life.renewalAttempts().isEmpty()) {
         continue;
       }
-      boolean steady = isSteady(life, evidence.history());
+      boolean steady = isSteady(life, evidence.trace());
       if (!steady) {
         findings.count("left out: not renewed in time");
       } else if (dead == null || endedUnrenewed(life, dead)) {
         kept++;
-      } else if (isExcused(life, dead, evidence.history(), parameters)) {
+      } else if (isExcused(life, dead, evidence.trace(), parameters)) {
         findings.count("left out: lost in an outage");
       } else {
         lost++;
@@ -60,10 +60,10 @@ final class RenewalAvailability implements Checker {
    * Whether the last renewals fell into a fault that promises none, or into the recovery from it.
    */
   private static boolean isExcused(
-      LeaseLife life, Sighting dead, History history, RunParameters parameters) {
+      LeaseLife life, Sighting dead, Trace trace, RunParameters parameters) {
     long sinceNanos =
         dead.toNanos() - parameters.longestNanos(life.ttlSeconds()) - parameters.recoveryNanosMax();
-    return history.faults().stream()
+    return trace.faults().stream()
         .anyMatch(
             fault ->
                 !parameters.reachOf(fault).keepsLeases()
@@ -71,7 +71,7 @@ final class RenewalAvailability implements Checker {
   }
 
   /** Whether attempts followed each other closely for as long as the lease was seen. */
-  private static boolean isSteady(LeaseLife life, History history) {
+  private static boolean isSteady(LeaseLife life, Trace trace) {
     long gapMax = gapMaxNanos(life);
     Op grant = life.grant();
     long last = grant == null ? 0 : grant.invokedNanos();
@@ -82,7 +82,7 @@ final class RenewalAvailability implements Checker {
         break;
       }
       if (attempt.invokedNanos() - last > gapMax
-          || history.stalledNanos(last, attempt.invokedNanos()) > gapMax / 2) {
+          || trace.stalledNanos(last, attempt.invokedNanos()) > gapMax / 2) {
         return false;
       }
       last = attempt.invokedNanos();

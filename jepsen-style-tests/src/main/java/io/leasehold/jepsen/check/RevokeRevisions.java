@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 
 /**
  * Checks that a revoke answers with the revision that deletes its keys, so that a watch from there
@@ -16,7 +16,7 @@ final class RevokeRevisions implements Checker {
     }
     Findings findings = new Findings(Property.REVOKE_REVISIONS);
     long compared = 0;
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       if (op.request() instanceof Request.Revoke revoke && op.answer() instanceof Answer.Revoked) {
         Long deleted = evidence.causes().deathRevisions().get(revoke.leaseId());
         if (deleted == null) {

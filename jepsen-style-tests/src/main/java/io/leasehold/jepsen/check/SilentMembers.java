@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,10 +22,10 @@ public final class SilentMembers {
   private SilentMembers() {}
 
   public static Verdict judge(
-      List<UnexpectedExit> ends, History history, RunParameters parameters) {
+      List<UnexpectedExit> ends, Trace trace, RunParameters parameters) {
     Findings findings = new Findings(Property.NO_HANGS);
     long stopped = 0;
-    for (FaultWindow fault : history.faults()) {
+    for (FaultWindow fault : trace.faults()) {
       if (fault.kind().startsWith(FATAL)) {
         for (String member : fault.target().split(",", -1)) {
           if (ends.stream().anyMatch(end -> isDuring(fault, member, end))) {
@@ -36,7 +36,7 @@ public final class SilentMembers {
         }
       }
     }
-    long states = judgeStates(history, parameters, findings);
+    long states = judgeStates(trace, parameters, findings);
     if (states == 0 && stopped == 0 && findings.isClean()) {
       return Verdict.notApplicable(
           Property.NO_HANGS, "no member was looked at long enough after a fault");
@@ -53,16 +53,16 @@ public final class SilentMembers {
   }
 
   /** Returns how many states were read late enough after the last fault to be conclusive. */
-  private static long judgeStates(History history, RunParameters parameters, Findings findings) {
+  private static long judgeStates(Trace trace, RunParameters parameters, Findings findings) {
     List<MemberState> progress = new ArrayList<>();
     Set<String> found = new HashSet<>();
     long judged = 0;
-    for (MemberState state : history.memberStates()) {
+    for (MemberState state : trace.memberStates()) {
       // While the harness was stalled, the member may have been too.
       long enoughNanos = state.atNanos() - parameters.recoveryNanosMax();
-      long sinceNanos = enoughNanos - history.stalledNanos(enoughNanos, state.atNanos());
+      long sinceNanos = enoughNanos - trace.stalledNanos(enoughNanos, state.atNanos());
       boolean wasQuiet =
-          history.faults().stream().noneMatch(each -> each.overlaps(sinceNanos, state.atNanos()));
+          trace.faults().stream().noneMatch(each -> each.overlaps(sinceNanos, state.atNanos()));
       MemberState then = lastUntil(progress, sinceNanos);
       if (wasQuiet && then != null) {
         judged++;

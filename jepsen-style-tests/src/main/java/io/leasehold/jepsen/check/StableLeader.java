@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.List;
 
 /**
@@ -14,9 +14,9 @@ final class StableLeader implements Checker {
     Findings findings = new Findings(Property.STABLE_LEADER);
     MemberState led = null;
     long judgedNanos = 0;
-    for (MemberState state : evidence.history().memberStates()) {
+    for (MemberState state : evidence.trace().memberStates()) {
       if (state.leader() && (led == null || state.term() >= led.term())) {
-        if (led != null && !hasReason(led, state, evidence.history(), parameters)) {
+        if (led != null && !hasReason(led, state, evidence.trace(), parameters)) {
           judgedNanos += state.atNanos() - led.atNanos();
           if (state.term() > led.term()) {
             findings.violated(
@@ -33,13 +33,13 @@ final class StableLeader implements Checker {
   }
 
   private static boolean hasReason(
-      MemberState led, MemberState next, History history, RunParameters parameters) {
+      MemberState led, MemberState next, Trace trace, RunParameters parameters) {
     long sinceNanos = led.atNanos() - parameters.recoveryNanosMax();
     // The start of the cluster counts as a recovery.
     return sinceNanos < 0
-        || history.stalledNanos(led.atNanos() - parameters.observationNanosMax(), next.atNanos())
+        || trace.stalledNanos(led.atNanos() - parameters.observationNanosMax(), next.atNanos())
             > 0
-        || history.faults().stream()
+        || trace.faults().stream()
             .filter(fault -> fault.overlaps(sinceNanos, next.atNanos()))
             .anyMatch(
                 fault ->

@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,7 +22,7 @@ final class StrictSerializability implements Checker {
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
     List<Op> answered = new ArrayList<>();
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       if (op.isOk() && op.revision() > 0 && op.request() instanceof Request.OnKeys) {
         answered.add(op);
       }
@@ -50,7 +50,7 @@ final class StrictSerializability implements Checker {
   private static void judgeRealTime(Evidence evidence, Findings findings) {
     List<Placed> placed = new ArrayList<>();
     List<Op> seen = new ArrayList<>();
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       if (op.isOk() && op.revision() > 0) {
         seen.add(op);
         if (Writes.isLinearizable(op)) {

@@ -2,9 +2,9 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.check.LeaseLife.Promise;
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -27,7 +27,7 @@ final class TtlReports implements Checker {
     Findings findings = new Findings(Property.REPORTED_TTLS);
     Map<Long, Promises> byLease = new HashMap<>();
     long reports = 0;
-    for (Op op : evidence.history().ops()) {
+    for (Op op : evidence.trace().ops()) {
       Answer.TimeLeft left = op.answered(Answer.TimeLeft.class);
       if (left == null || left.isGone()) {
         continue;

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Checks that a member exits on its own if and only if its disk or data was damaged.
  *
- * <p>Exits are not part of the history, which holds what clients and the nemesis observed.
+ * <p>Exits are not part of the trace, which holds what clients and the nemesis observed.
  */
 public final class UnexpectedEnds {
 
@@ -22,11 +22,11 @@ public final class UnexpectedEnds {
 
   private UnexpectedEnds() {}
 
-  public static Verdict judge(List<UnexpectedExit> ends, History history) {
+  public static Verdict judge(List<UnexpectedExit> ends, Trace trace) {
     Findings findings = new Findings(Property.NO_CRASHES);
     long excused = 0;
     for (UnexpectedExit end : ends) {
-      if (history.faults().stream().anyMatch(fault -> excuses(fault, end))) {
+      if (trace.faults().stream().anyMatch(fault -> excuses(fault, end))) {
         excused++;
       } else {
         findings.violated(

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds the result of checking one property on the history of a fault run.
+ * Holds the result of checking one property on the trace of a fault run.
  *
  * @param reason why, in a sentence; empty if it is OK
  * @param violations the first of them; figure {@code violations} counts all

@@ -38,7 +38,7 @@ public record Verdicts(List<Verdict> each, Map<String, Double> counters, List<St
     return any(Ruling.OK) ? Ruling.OK : Ruling.NOT_APPLICABLE;
   }
 
-  /** Returns a copy with additional verdicts on data outside the history. */
+  /** Returns a copy with additional verdicts on data outside the trace. */
   public Verdicts with(Verdict... others) {
     return new Verdicts(
         Stream.concat(each.stream(), Stream.of(others)).toList(), counters, missing);

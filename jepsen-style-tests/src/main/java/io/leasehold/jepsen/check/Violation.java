@@ -1,10 +1,10 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry;
+import io.leasehold.jepsen.trace.Entry;
 import java.util.List;
 
 /**
- * Holds one proof, from the history of a fault run, that a property does not hold.
+ * Holds one proof, from the trace of a fault run, that a property does not hold.
  *
  * @param proof the recorded lines that cannot all be true of a correct cluster
  */

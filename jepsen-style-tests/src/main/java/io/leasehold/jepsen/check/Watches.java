@@ -1,15 +1,15 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.Phase;
-import io.leasehold.jepsen.history.Entry.WatchAnswer;
-import io.leasehold.jepsen.history.Entry.WatchClosed;
-import io.leasehold.jepsen.history.Entry.WatchOpened;
-import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.Phase;
+import io.leasehold.jepsen.trace.Entry.WatchAnswer;
+import io.leasehold.jepsen.trace.Entry.WatchClosed;
+import io.leasehold.jepsen.trace.Entry.WatchOpened;
+import io.leasehold.jepsen.trace.Event;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,8 +26,8 @@ final class Watches implements Checker {
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
-    History history = evidence.history();
-    List<WatchOpened> streams = history.all(WatchOpened.class);
+    Trace trace = evidence.trace();
+    List<WatchOpened> streams = trace.all(WatchOpened.class);
     if (streams.isEmpty()) {
       return Verdict.notApplicable(Property.COMPLETE_WATCHES, "no client opened a watch");
     }
@@ -38,11 +38,11 @@ final class Watches implements Checker {
       return findings.verdict();
     }
     Map<Long, List<WatchAnswer>> answers = new HashMap<>();
-    for (WatchAnswer answer : history.all(WatchAnswer.class)) {
+    for (WatchAnswer answer : trace.all(WatchAnswer.class)) {
       answers.computeIfAbsent(answer.stream(), stream -> new ArrayList<>()).add(answer);
     }
     Map<Long, WatchClosed> closed = new HashMap<>();
-    history.all(WatchClosed.class).forEach(each -> closed.put(each.stream(), each));
+    trace.all(WatchClosed.class).forEach(each -> closed.put(each.stream(), each));
     Truth truth = new Truth(evidence, parameters);
     long events = 0;
     for (WatchOpened opened : streams) {
@@ -61,19 +61,19 @@ final class Watches implements Checker {
     private final List<Event> events = new ArrayList<>();
     private final Map<Long, Integer> firstOfRevision = new HashMap<>();
     private final CanonicalLog log;
-    private final History history;
+    private final Trace trace;
     private final RunParameters parameters;
     private final long lastFaultNanos;
     private final long compacted;
 
     Truth(Evidence evidence, RunParameters parameters) {
       this.log = evidence.log();
-      this.history = evidence.history();
+      this.trace = evidence.trace();
       this.parameters = parameters;
       this.lastFaultNanos =
-          history.faults().stream().mapToLong(FaultWindow::toNanos).max().orElse(0);
+          trace.faults().stream().mapToLong(FaultWindow::toNanos).max().orElse(0);
       long highest = 0;
-      for (Op op : history.ops()) {
+      for (Op op : trace.ops()) {
         if (op.mayHaveHappened() && op.request() instanceof Request.Compact compact) {
           highest = Math.max(highest, compact.revision());
         }
@@ -107,7 +107,7 @@ final class Watches implements Checker {
       return hasRecovered
           && lastFaultNanos <= until
           && opened.atNanos() <= until
-          && history.begin(Phase.without(opened.node())).isEmpty()
+          && trace.begin(Phase.without(opened.node())).isEmpty()
           && log.firstSeenNanos(revision) <= until;
     }
   }
@@ -136,7 +136,7 @@ final class Watches implements Checker {
         }
       }
       Event missing = nextWanted();
-      long closedNanos = closed == null ? truth.history.endNanos() : closed.atNanos();
+      long closedNanos = closed == null ? truth.trace.endNanos() : closed.atNanos();
       if (closed != null && closed.compactRevision() > 0) {
         judgeCompaction(closed);
       } else if (missing != null && truth.wasDue(missing.revision(), opened, closedNanos)) {

@@ -4,15 +4,15 @@ import io.grpc.CallOptions;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.jepsen.client.Exchange.Answered;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Op.Result;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Op.Result;
+import io.leasehold.jepsen.trace.Request;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Sends the requests of one Jepsen client process, one at a time and without retries, and returns
- * each outcome for the history. After an unknown outcome it continues under a new process number,
+ * each outcome for the trace. After an unknown outcome it continues under a new process number,
  * as if it had crashed. Not thread-safe.
  */
 public final class Client {

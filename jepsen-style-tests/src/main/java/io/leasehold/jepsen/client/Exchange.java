@@ -26,9 +26,9 @@ import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.UnlockRequest;
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.client;
 
-import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

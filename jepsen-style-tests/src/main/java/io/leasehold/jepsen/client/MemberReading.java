@@ -7,7 +7,7 @@ import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.harness.Cluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MetricsPage;
-import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.MemberState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a member's status, state digest and lease count.
  *
  * @param isLeasehold other servers compute digests differently, so theirs are omitted
- * @param label names a member in the history
+ * @param label names a member in the trace
  */
 public record MemberReading(
     RunClock clock, boolean isLeasehold, Function<MemberProcess, String> label) {

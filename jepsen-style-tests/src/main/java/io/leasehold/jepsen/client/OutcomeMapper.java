@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.client;
 
 import io.grpc.Status;
-import io.leasehold.jepsen.history.Op.Result;
+import io.leasehold.jepsen.trace.Op.Result;
 
 /**
  * Classifies a failed call as definitely rejected or of unknown outcome. A rejection counts only if

@@ -12,14 +12,14 @@ import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.ResponseOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Event;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.List;
 
-/** Converts key requests and responses between history records and etcd messages. */
+/** Converts key requests and responses between trace records and etcd messages. */
 final class RequestMessages {
   private RequestMessages() {}
 

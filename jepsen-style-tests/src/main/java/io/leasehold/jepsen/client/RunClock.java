@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.client;
 
 /**
- * Provides the one clock by which a fault run timestamps its history, in nanoseconds since its
+ * Provides the one clock by which a fault run timestamps its trace, in nanoseconds since its
  * creation. Thread-safe.
  */
 public final class RunClock {

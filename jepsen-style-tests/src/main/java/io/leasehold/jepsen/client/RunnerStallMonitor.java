@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.client;
 
-import io.leasehold.jepsen.history.Entry.Stall;
+import io.leasehold.jepsen.trace.Entry.Stall;
 import java.util.function.Consumer;
 
 /** Detects stalls of the harness by sleeping briefly and recording when it oversleeps. */
@@ -12,7 +12,7 @@ public final class RunnerStallMonitor {
 
   private RunnerStallMonitor() {}
 
-  public static RepeatingTask start(RunClock clock, Consumer<? super Stall> history) {
+  public static RepeatingTask start(RunClock clock, Consumer<? super Stall> trace) {
     return new RepeatingTask(
         "stall-detector",
         round -> {
@@ -20,7 +20,7 @@ public final class RunnerStallMonitor {
           Thread.sleep(SLEEP_MILLIS);
           long toNanos = clock.nowNanos();
           if (toNanos - fromNanos >= STALL_NANOS_MIN) {
-            history.accept(new Stall(fromNanos, toNanos));
+            trace.accept(new Stall(fromNanos, toNanos));
           }
         });
   }

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.client;
 
-import io.leasehold.jepsen.history.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
 
 /**
  * Specifies a watch that a fault run's client opens.

@@ -71,7 +71,7 @@ public final class FaultCluster extends Testbed<MemberProcess> {
       include(new MemberProcess(backend, machine, plan.home()), root, flags);
     }
     // Another cluster that once had these addresses must not be mistaken for this one.
-    nameFounders(RunTag.current() + "-" + plan.home());
+    nameInitialMembers(RunTag.current() + "-" + plan.home());
     for (MemberProcess member : members()) {
       member.set(
           "--initial-cluster",
@@ -126,7 +126,7 @@ public final class FaultCluster extends Testbed<MemberProcess> {
   }
 
   @Override
-  public Map<String, Machine> founders() {
+  public Map<String, Machine> initialMembers() {
     return regulars().stream()
         .collect(Collectors.toMap(MemberProcess::name, MemberProcess::machine));
   }

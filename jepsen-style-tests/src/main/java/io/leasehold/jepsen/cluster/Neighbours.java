@@ -28,11 +28,11 @@ public final class Neighbours extends Cluster<MemberProcess> {
                 "1",
                 "JEPSEN_SIMULATE",
                 "1"));
-    ours.founders()
+    ours.initialMembers()
         .forEach(
             (name, machine) ->
                 include(new MemberProcess(nextDoor, beside(name, machine), home), null, List.of()));
-    nameFounders(model.setting("--initial-cluster-token"));
+    nameInitialMembers(model.setting("--initial-cluster-token"));
     startAndAwait(members());
     Machine further = Machine.onFreePorts(model.machine().peer().host(), 1).get(0);
     MemberProcess added = new MemberProcess(nextDoor, beside("added", further), home);

@@ -20,8 +20,8 @@ public abstract class Testbed<M extends MemberProcess> extends Cluster<M> {
 
   public abstract Disk disk(MemberProcess member);
 
-  /** Returns the names and machines with which the cluster was founded. */
-  public abstract Map<String, Machine> founders();
+  /** Returns the names and machines with which the cluster was bootstrapped. */
+  public abstract Map<String, Machine> initialMembers();
 
   /** Returns the members that belong to the cluster only while a fault has added them. */
   public List<MemberProcess> spares() {

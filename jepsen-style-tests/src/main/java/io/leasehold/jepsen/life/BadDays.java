@@ -4,7 +4,7 @@ import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunClock;
-import io.leasehold.jepsen.history.Reach;
+import io.leasehold.jepsen.trace.Reach;
 import io.leasehold.jepsen.nemesis.Effect;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import java.time.Duration;

@@ -50,7 +50,7 @@ final class Fleet extends Testbed<Member> {
   private final Launcher launcher;
   private final Journal journal;
   private final Path directory;
-  private final Map<String, Machine> founders = new TreeMap<>();
+  private final Map<String, Machine> initialMembers = new TreeMap<>();
   private int paths;
   private @Nullable Member lastStarted;
   private volatile @Nullable String crash;
@@ -193,8 +193,8 @@ final class Fleet extends Testbed<Member> {
 
   /** The map can be changed. */
   @Override
-  public Map<String, Machine> founders() {
-    return founders;
+  public Map<String, Machine> initialMembers() {
+    return initialMembers;
   }
 
   @Override

@@ -5,9 +5,9 @@ import io.leasehold.jepsen.check.MemberLogs;
 import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Reach;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Reach;
 import io.leasehold.jepsen.nemesis.Effect;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class LifeCycleRun {
   private final Mistakes mistakes;
   private final BadDays badDays;
   private final SessionClients sessions;
-  private final Foundings foundings;
+  private final Bootstraps bootstraps;
   private final int size;
 
   /** Each step as often as it is likely in this run. */
@@ -46,10 +46,10 @@ final class LifeCycleRun {
 
   private final List<Verdict> verdicts = new ArrayList<>();
   private final List<String> taken = new ArrayList<>();
-  private int histories;
+  private int incarnations;
 
-  /** Begins the next history, once the current one is checked. */
-  private @Nullable Runnable nextHistory;
+  /** Begins the next incarnation, once the current one is checked. */
+  private @Nullable Runnable nextIncarnation;
 
   LifeCycleRun(LifeCyclePlan plan, long seed, Path directory, Launcher launcher)
       throws IOException {
@@ -58,7 +58,7 @@ final class LifeCycleRun {
     this.directory = Files.createDirectories(directory);
 
     journal = new Journal(seed, directory.resolve("steps.txt"));
-    size = journal.any(Foundings.SIZES);
+    size = journal.any(Bootstraps.SIZES);
     Settings settings = Settings.draw(journal);
     journal.note("seed %d: %d members, %s".formatted(seed, size, settings));
     fleet = new Fleet(launcher, journal, directory, settings);
@@ -68,7 +68,7 @@ final class LifeCycleRun {
     mistakes = new Mistakes(fleet, journal, expect, faults, changes);
     badDays = new BadDays(fleet, journal, expect, faults);
     sessions = new SessionClients(fleet, expect, journal.clock());
-    foundings = new Foundings(fleet, journal, expect, changes, sessions);
+    bootstraps = new Bootstraps(fleet, journal, expect, changes, sessions);
     Set<String> unknown = new TreeSet<>(plan.only());
     for (Step step : steps()) {
       // A run that favours a few kinds of steps combines them more often than an even mix does.
@@ -137,10 +137,10 @@ final class LifeCycleRun {
             () -> changes.replaceInPlace(fleet.member(0))),
         new Step("move", 4, always, changes::move),
         new Step("upgrade", 15, () -> !fleet.isUpgraded(), changes::upgrade),
-        new Step("backup", 5, always, foundings::backUp),
-        new Step("restore", 20, foundings::hasBackup, this::restore),
-        new Step("recover", 4, voters(2), () -> nextHistory = foundings::recover),
-        new Step("wipe", 1, always, () -> nextHistory = () -> foundings.wipe(size)),
+        new Step("backup", 5, always, bootstraps::backUp),
+        new Step("restore", 20, bootstraps::hasBackup, this::restore),
+        new Step("recover", 4, voters(2), () -> nextIncarnation = bootstraps::recover),
+        new Step("wipe", 1, always, () -> nextIncarnation = () -> bootstraps.wipe(size)),
         mistake("empty-disk", 6, voters(2), Mistakes::emptyDisk),
         mistake("copied-directory", 4, voters(2), Mistakes::copiedDirectory),
         mistake("old-directory", 6, voters(3), Mistakes::oldDirectory),
@@ -190,12 +190,12 @@ final class LifeCycleRun {
 
   private void restore() {
     if (journal.chance(0.8)) {
-      foundings.backUp();
+      bootstraps.backUp();
     }
-    nextHistory = foundings::restore;
+    nextIncarnation = bootstraps::restore;
   }
 
-  /** Runs the sequence, and returns all verdicts. It ends at the first history with a violation. */
+  /** Runs the sequence, and returns all verdicts. It ends at the first incarnation with a violation. */
   List<Verdict> execute() throws IOException {
     try (fleet;
         sessions) {
@@ -204,14 +204,14 @@ final class LifeCycleRun {
       fleet.autoReplaces = seed % 2 == 0;
       journal.note("auto-replace-member: " + fleet.autoReplaces);
 
-      foundings.found(size, isFormerRelease);
+      bootstraps.bootstrap(size, isFormerRelease);
       if (journal.chance(0.2) || size == 1) {
-        foundings.fillLog();
+        bootstraps.fillLog();
       }
       sessions.start(journal);
-      for (record(); nextHistory != null && isClean(); record()) {
-        nextHistory.run();
-        nextHistory = null;
+      for (record(); nextIncarnation != null && isClean(); record()) {
+        nextIncarnation.run();
+        nextIncarnation = null;
       }
     } catch (BrokenPromise e) {
       verdicts.add(e.verdict());
@@ -220,17 +220,17 @@ final class LifeCycleRun {
           new Verdict(Property.RUN_COMPLETES, Ruling.UNKNOWN, e.toString(), List.of(), Map.of()));
     }
     verdicts.addAll(sessions.judge());
-    History excuses =
+    Trace excuses =
         faults.hasFailedSyncs
-            ? History.of(new FaultWindow("FAILING_DISK", "", 0, 0))
-            : History.of();
+            ? Trace.of(new FaultWindow("FAILING_DISK", "", 0, 0))
+            : Trace.of();
     verdicts.add(MemberLogs.judge(directory, excuses));
     return verdicts;
   }
 
-  /** Takes steps until the run or its current history ends, and checks that history. */
+  /** Takes steps until the run or its current incarnation ends, and checks that incarnation. */
   private void record() throws IOException {
-    String name = "history-" + ++histories;
+    String name = "history-" + ++incarnations;
     Recording recording = new Recording(fleet, expect, directory.resolve(name + ".jsonl"), seed);
     boolean isFinished = false;
     Set<Property> excused = fleet.isUpgraded() ? Set.of() : Set.of(Property.REVOKE_REVISIONS);
@@ -238,7 +238,7 @@ final class LifeCycleRun {
       recording.begin(name);
       sessions.rest(false);
       while (taken.size() < plan.steps()
-          && nextHistory == null
+          && nextIncarnation == null
           && lots.stream().anyMatch(step -> step.isPossible().getAsBoolean())) {
         take(draw(), recording);
       }
@@ -246,8 +246,8 @@ final class LifeCycleRun {
       recording.duringOutage(expect::wholeCluster);
       expect.isIdle = false;
       sessions.requireProgress();
-      // Locks stay held into the next history.
-      if (nextHistory == null) {
+      // Locks stay held into the next incarnation.
+      if (nextIncarnation == null) {
         sessions.rest(true);
         sessions.requireLocksFree();
       }

@@ -3,7 +3,7 @@ package io.leasehold.jepsen.life;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.check.Verdicts;
-import io.leasehold.jepsen.history.Json;
+import io.leasehold.jepsen.trace.Json;
 import io.leasehold.jepsen.series.Trial;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -53,7 +53,7 @@ final class Mistakes {
       faults.begin(Effect.CUT_OFF, List.of(member));
     }
     empty.start();
-    // If it founds the cluster again, its log gets entries of its own.
+    // If it bootstraps the cluster again, its log gets entries of its own.
     Conditions.until(
         Duration.ofMillis(1000 + journal.below(1500)),
         () -> {

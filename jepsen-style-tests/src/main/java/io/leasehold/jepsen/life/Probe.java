@@ -19,7 +19,7 @@ import io.leasehold.api.v1.TransferLeadershipRequest;
 import io.leasehold.api.v1.VersionRequest;
 import io.leasehold.api.v1.VersionResponse;
 import io.leasehold.harness.Conditions;
-import io.leasehold.jepsen.history.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

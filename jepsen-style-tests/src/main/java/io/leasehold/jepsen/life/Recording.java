@@ -11,13 +11,13 @@ import io.leasehold.jepsen.client.MemberReading;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.client.WatchPlan;
 import io.leasehold.jepsen.cluster.RelayNetwork;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.Entry.Phase;
-import io.leasehold.jepsen.history.HistoryReader;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.Phase;
+import io.leasehold.jepsen.trace.TraceReader;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.Request;
 import io.leasehold.jepsen.workload.CanonicalWatches;
 import io.leasehold.jepsen.workload.LifeCycleLoad;
 import io.leasehold.jepsen.workload.Observation;
@@ -35,7 +35,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Records one history of a run with the clients of the fault runs, and applies their checkers. */
+/** Records one incarnation of a run with the clients of the fault runs, and applies their checkers. */
 final class Recording implements AutoCloseable {
   /** The one kind of fault window. It delays messages, and may leave no majority. */
   private static final String OUTAGE = "PARTITION_OR_OUTAGE";
@@ -68,7 +68,7 @@ final class Recording implements AutoCloseable {
     context = seen.context;
   }
 
-  /** Reads the keys that the history has inherited, and starts the clients. */
+  /** Reads the keys that the incarnation has inherited, and starts the clients. */
   void begin(String name) {
     Op inherited = readAll(fleet.members().get(0));
     context.record(new Phase(Phase.INHERITED, clock.nowNanos()));
@@ -138,7 +138,7 @@ final class Recording implements AutoCloseable {
   }
 
   /**
-   * Checks the history, once this is closed.
+   * Checks the trace, once this is closed.
    *
    * @param lateness how late a lease may end
    * @param excused what the members' release is known to violate
@@ -152,7 +152,7 @@ final class Recording implements AutoCloseable {
             .withQuorumLossFaults(Set.of(OUTAGE));
     // Availability is checked instead of recovery, which expects a member at every address.
     // The leader's term is checked by the bad days, which know when the members' JVM stood still.
-    return Judge.judge(HistoryReader.read(file), parameters).each().stream()
+    return Judge.judge(TraceReader.read(file), parameters).each().stream()
         .filter(verdict -> verdict.property() != Property.RECOVERY)
         .filter(verdict -> verdict.property() != Property.STABLE_LEADER)
         .filter(verdict -> !excused.contains(verdict.property()))

@@ -11,8 +11,8 @@ import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunClock;
-import io.leasehold.jepsen.history.Entry.Held;
-import io.leasehold.jepsen.history.RecordedKeyRange;
+import io.leasehold.jepsen.trace.Entry.Held;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Runs Java clients that live through all histories of a run. Each has a session that takes locks
+ * Runs Java clients that live through all incarnations of a run. Each has a session that takes locks
  * on a thread of its own, and a cache of the key that the operator writes.
  */
 final class SessionClients implements AutoCloseable {
@@ -121,8 +121,8 @@ final class SessionClients implements AutoCloseable {
     }
   }
 
-  /** Notes that the members of another history are about to start. */
-  void historyBegins(boolean hasPredecessor) {
+  /** Notes that the members of another incarnation are about to start. */
+  void incarnationBegins(boolean hasPredecessor) {
     long now = clock.nowNanos();
     beginnings.add(new Holds.Beginning(now, now + TTL.toNanos(), hasPredecessor));
   }

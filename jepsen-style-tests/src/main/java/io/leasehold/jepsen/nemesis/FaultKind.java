@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.nemesis;
 
-import io.leasehold.jepsen.history.Reach;
+import io.leasehold.jepsen.trace.Reach;
 
 /** Lists the faults of all kinds of runs, by the names that plans and reports use. */
 public enum FaultKind {

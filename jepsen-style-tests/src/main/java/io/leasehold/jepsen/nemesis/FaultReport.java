@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.nemesis;
 
-import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,7 +29,7 @@ public record FaultReport(
     members = Set.copyOf(members);
   }
 
-  /** Returns the history entry, if the fault took effect. */
+  /** Returns the trace entry, if the fault took effect. */
   public Optional<FaultWindow> window() {
     return hasHappened
         ? Optional.of(

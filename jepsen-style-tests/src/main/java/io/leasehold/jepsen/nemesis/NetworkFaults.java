@@ -105,7 +105,7 @@ final class NetworkFaults {
     Conditions.letPass(fault.length);
   }
 
-  /** Lets the name of a member lead to the added member of a second cluster, then to a founder. */
+  /** Lets the name of a member lead to the added member of a second cluster, then to an initial member. */
   static void meetNeighbours(Fault fault) {
     Neighbours neighbours = new Neighbours();
     fault.onHeal(neighbours::close);

@@ -14,7 +14,7 @@ public enum FaultFamily {
   HINDERED("LINKS", "what members send gets lost, or comes slowly or late"),
   FROZEN("PAUSE|SUSPEND|CPU", "a member is paused, suspended or throttled"),
   CUT("PARTITION|CUT_OFF|NAME|NEIGHBOUR", "members cannot reach each other"),
-  HANDED_OVER("TRANSFER", "leadership is handed over"),
+  TRANSFERRED("TRANSFER", "leadership is transferred"),
   DAMAGED("DISK|POWER|FLIP|WIPE", "a disk fails or is slow, or what was stored is damaged or lost"),
   OTHER("", "another fault");
 

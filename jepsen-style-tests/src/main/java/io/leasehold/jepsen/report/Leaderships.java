@@ -4,8 +4,8 @@ import static io.leasehold.jepsen.report.Picture.seconds;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.report.Picture.Bar;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,11 +22,11 @@ final class Leaderships {
   private Leaderships() {}
 
   /** Returns a bar for each time in which a member reported the same role and term. */
-  static List<Bar> ofEachMember(History history) {
+  static List<Bar> ofEachMember(Trace trace) {
     List<Bar> bars = new ArrayList<>();
     int members = 0;
     for (List<MemberState> states :
-        history.memberStates().stream()
+        trace.memberStates().stream()
             .collect(groupingBy(MemberState::node, TreeMap::new, toList()))
             .values()) {
       String colour = "member-" + members++ % 5;
@@ -50,8 +50,8 @@ final class Leaderships {
   }
 
   /** Returns the leaders' bars alone, all in one lane. */
-  static List<Bar> ofLeaders(History history) {
-    return ofEachMember(history).stream()
+  static List<Bar> ofLeaders(Trace trace) {
+    return ofEachMember(trace).stream()
         .filter(bar -> !bar.kind().equals(FOLLOWER))
         .map(bar -> bar("leader", bar.from(), bar.to(), bar.kind(), bar.words()))
         .sorted(Comparator.comparingDouble(Bar::from))

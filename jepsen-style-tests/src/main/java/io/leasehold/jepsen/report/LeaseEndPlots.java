@@ -5,8 +5,8 @@ import static io.leasehold.jepsen.report.Picture.seconds;
 import io.leasehold.jepsen.check.Evidence;
 import io.leasehold.jepsen.check.LeaseEnd;
 import io.leasehold.jepsen.check.RunParameters;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.report.Picture.Dot;
 import io.leasehold.jepsen.report.Picture.Plot;
 import java.util.ArrayList;
@@ -28,10 +28,10 @@ public final class LeaseEndPlots {
 
   private final List<Late> all;
 
-  LeaseEndPlots(History history, RunParameters parameters) {
+  LeaseEndPlots(Trace trace, RunParameters parameters) {
     all =
-        LeaseEnd.observed(Evidence.of(history), parameters).stream()
-            .map(end -> Late.of(end, history.faults()))
+        LeaseEnd.observed(Evidence.of(trace), parameters).stream()
+            .map(end -> Late.of(end, trace.faults()))
             .sorted(Comparator.comparingDouble(Late::millis))
             .toList();
   }

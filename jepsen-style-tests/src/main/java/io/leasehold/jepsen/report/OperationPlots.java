@@ -5,10 +5,10 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
 
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Op.Result;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Op.Result;
 import io.leasehold.jepsen.report.Picture.Dot;
 import io.leasehold.jepsen.report.Picture.Line;
 import io.leasehold.jepsen.report.Picture.Plot;
@@ -31,9 +31,9 @@ final class OperationPlots {
   private final int pieces;
   private final double pieceSeconds;
 
-  OperationPlots(History history) {
-    ops = history.ops();
-    double end = seconds(Math.max(1, history.endNanos()));
+  OperationPlots(Trace trace) {
+    ops = trace.ops();
+    double end = seconds(Math.max(1, trace.endNanos()));
     pieces = (int) Math.max(1, Math.min(PIECES_MAX, end / PIECE_SECONDS_MIN));
     pieceSeconds = end / pieces;
   }

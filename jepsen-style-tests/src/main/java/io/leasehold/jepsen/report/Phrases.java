@@ -1,11 +1,11 @@
 package io.leasehold.jepsen.report;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.Request;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Formats history entries as text for the report of a fault run. Public for the templates. */
+/** Formats trace entries as text for the report of a fault run. Public for the templates. */
 public final class Phrases {
-  /** Long responses are truncated; the history has them in full. */
+  /** Long responses are truncated; the trace has them in full. */
   private static final int LENGTH_MAX = 360;
 
   private static final int LISTED_MAX = 6;

@@ -2,12 +2,12 @@ package io.leasehold.jepsen.report;
 
 import static io.leasehold.jepsen.report.Picture.seconds;
 
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.Phase;
-import io.leasehold.jepsen.history.Entry.Stall;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Json;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.Phase;
+import io.leasehold.jepsen.trace.Entry.Stall;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Json;
 import io.leasehold.jepsen.report.Picture.Plot;
 import io.leasehold.jepsen.report.Proofs.Numbered;
 import java.util.ArrayList;
@@ -19,18 +19,18 @@ import java.util.TreeSet;
 
 /** Writes the data of a report's figures as JSON, for uPlot to draw. Public for the templates. */
 public final class Plots {
-  private final History history;
+  private final Trace trace;
   private final double end;
   private final Proofs proofs;
   private final OperationPlots operations;
   private final LeaseEndPlots leaseEnds;
 
   Plots(StoredRun run) {
-    history = run.history();
-    end = seconds(Math.max(1, history.endNanos()));
+    trace = run.trace();
+    end = seconds(Math.max(1, trace.endNanos()));
     proofs = Proofs.of(run.verdicts());
-    operations = new OperationPlots(history);
-    leaseEnds = new LeaseEndPlots(history, run.parameters());
+    operations = new OperationPlots(trace);
+    leaseEnds = new LeaseEndPlots(trace, run.parameters());
   }
 
   /** What is shown behind every plot, such as a fault. */
@@ -38,16 +38,16 @@ public final class Plots {
 
   public String background() {
     List<Band> bands = new ArrayList<>();
-    for (FaultWindow fault : history.faults()) {
+    for (FaultWindow fault : trace.faults()) {
       String colour = FaultFamily.of(fault.kind()).name();
       String name = Phrases.fault(fault);
       bands.add(new Band(seconds(fault.fromNanos()), seconds(fault.toNanos()), colour, name, name));
     }
-    for (Phase phase : history.all(Phase.class)) {
+    for (Phase phase : trace.all(Phase.class)) {
       double at = seconds(phase.atNanos());
       bands.add(new Band(at, at, "phase", phase.name() + " part", ""));
     }
-    for (Stall stall : history.stalls()) {
+    for (Stall stall : trace.stalls()) {
       String words = "the harness itself did not run";
       bands.add(new Band(seconds(stall.fromNanos()), seconds(stall.toNanos()), "stall", "", words));
     }
@@ -56,7 +56,7 @@ public final class Plots {
 
   public Set<FaultFamily> faultFamilies() {
     Set<FaultFamily> families = new TreeSet<>();
-    history.faults().forEach(fault -> families.add(FaultFamily.of(fault.kind())));
+    trace.faults().forEach(fault -> families.add(FaultFamily.of(fault.kind())));
     return families;
   }
 
@@ -85,11 +85,11 @@ public final class Plots {
   }
 
   public String leaders() {
-    return wholeRun(List.of(Plot.bars("", 22, Leaderships.ofEachMember(history))));
+    return wholeRun(List.of(Plot.bars("", 22, Leaderships.ofEachMember(trace))));
   }
 
   public String timeline() {
-    return json(new Timeline(history, proofs).whole());
+    return json(new Timeline(trace, proofs).whole());
   }
 
   /** Names the leases, keys and locks that a violation is about; none if it is about members. */
@@ -99,13 +99,13 @@ public final class Plots {
 
   /** Draws all operations on a violation's subjects. The violation must have subjects. */
   public String related(Numbered violation) {
-    return json(new Timeline(history, new Proofs(List.of(violation))).related());
+    return json(new Timeline(trace, new Proofs(List.of(violation))).related());
   }
 
   /** Returns the time range around some entries, in the timeline's URL format. */
   public String around(List<Entry> lines) {
     long from = lines.stream().mapToLong(Timeline::beginNanos).min().orElse(0);
-    long to = lines.stream().mapToLong(History::lastNanos).max().orElse(0);
+    long to = lines.stream().mapToLong(Trace::lastNanos).max().orElse(0);
     double margin = 0.25;
     return String.format(
         Locale.ROOT, "%.3f-%.3f", Math.max(0, seconds(from) - margin), seconds(to) + margin);

@@ -30,7 +30,7 @@ public final class Report {
   /**
    * Writes both pages into the run's directory, overwriting existing ones.
    *
-   * @throws IOException if the history is missing, a file is damaged, or a page cannot be written
+   * @throws IOException if the trace is missing, a file is damaged, or a page cannot be written
    */
   public static void write(Path runDirectory) throws IOException {
     StoredRun run = StoredRun.read(runDirectory);

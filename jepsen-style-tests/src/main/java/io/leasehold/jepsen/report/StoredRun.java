@@ -3,9 +3,9 @@ package io.leasehold.jepsen.report;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.check.Verdicts;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.HistoryReader;
-import io.leasehold.jepsen.history.Json;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.TraceReader;
+import io.leasehold.jepsen.trace.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the plan, history and verdict that a finished fault run left in its directory. Public for
+ * Holds the plan, trace and verdict that a finished fault run left in its directory. Public for
  * the templates.
  *
  * @param name of the directory
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record StoredRun(
     String name,
     Map<?, ?> plan,
-    History history,
+    Trace trace,
     @Nullable Verdicts verdicts,
     RunParameters parameters,
     List<NodeLog> logs,
@@ -39,7 +39,7 @@ public record StoredRun(
   private static final int LOGS_MAX = 64;
 
   /**
-   * Reads a run; only its history must be there.
+   * Reads a run; only its trace must be there.
    *
    * @throws IOException if a file is damaged or cannot be read
    */
@@ -50,7 +50,7 @@ public record StoredRun(
     return new StoredRun(
         String.valueOf(directory.toRealPath().getFileName()),
         plan == null ? Map.of() : plan,
-        HistoryReader.read(directory.resolve("history.jsonl")),
+        TraceReader.read(directory.resolve("history.jsonl")),
         json(directory.resolve("verdict.json"), Verdicts.class),
         parameters == null
             ? RunParameters.defaults()

@@ -2,12 +2,12 @@ package io.leasehold.jepsen.report;
 
 import static io.leasehold.jepsen.report.Picture.seconds;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Op.Result;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Op.Result;
 import io.leasehold.jepsen.report.Picture.Bar;
 import io.leasehold.jepsen.report.Picture.Plot;
 import java.util.ArrayList;
@@ -25,11 +25,11 @@ public final class Timeline {
 
   private static final int RELATED_MAX = 500;
 
-  private final History history;
+  private final Trace trace;
   private final Proofs proofs;
 
-  Timeline(History history, Proofs proofs) {
-    this.history = history;
+  Timeline(Trace trace, Proofs proofs) {
+    this.trace = trace;
     this.proofs = proofs;
   }
 
@@ -38,11 +38,11 @@ public final class Timeline {
     if (entry instanceof Op op) {
       return op.invokedNanos();
     }
-    return entry instanceof FaultWindow fault ? fault.fromNanos() : History.lastNanos(entry);
+    return entry instanceof FaultWindow fault ? fault.fromNanos() : Trace.lastNanos(entry);
   }
 
   Picture whole() {
-    return picture(0, Math.max(1, history.endNanos()), telling(history.ops(), OPS_MAX));
+    return picture(0, Math.max(1, trace.endNanos()), telling(trace.ops(), OPS_MAX));
   }
 
   /** Shows all operations on the leases, keys and locks that the proofs are about. */
@@ -56,7 +56,7 @@ public final class Timeline {
     long begin = Math.max(0, from - length / 3);
     long end = to + length / 20;
     List<Op> related =
-        history.ops().stream()
+        trace.ops().stream()
             .filter(op -> op.invokedNanos() <= end && op.returnedNanos() >= begin)
             .filter(proofs::isRelated)
             .toList();
@@ -64,7 +64,7 @@ public final class Timeline {
   }
 
   private Picture picture(long fromNanos, long toNanos, List<Op> ops) {
-    List<Bar> bars = new ArrayList<>(Leaderships.ofLeaders(history));
+    List<Bar> bars = new ArrayList<>(Leaderships.ofLeaders(trace));
     ops.forEach(op -> bars.add(bar(op)));
     proofs.lines().stream().filter(line -> !(line instanceof Op)).map(this::bar).forEach(bars::add);
     return new Picture(seconds(fromNanos), seconds(toNanos), List.of(Plot.bars("", 14, bars)));

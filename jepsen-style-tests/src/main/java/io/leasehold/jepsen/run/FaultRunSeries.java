@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.run;
 
-import io.leasehold.jepsen.history.Json;
+import io.leasehold.jepsen.trace.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -18,11 +18,11 @@ import io.leasehold.jepsen.client.WatchPlan;
 import io.leasehold.jepsen.cluster.ClusterPlan;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.ServerProgram;
-import io.leasehold.jepsen.history.Entry.Counter;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.HistoryReader;
-import io.leasehold.jepsen.history.Json;
-import io.leasehold.jepsen.history.Recorder;
+import io.leasehold.jepsen.trace.Entry.Counter;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.TraceReader;
+import io.leasehold.jepsen.trace.Json;
+import io.leasehold.jepsen.trace.Recorder;
 import io.leasehold.jepsen.nemesis.FaultReport;
 import io.leasehold.jepsen.nemesis.Nemesis;
 import io.leasehold.jepsen.workload.CanonicalWatches;
@@ -40,10 +40,10 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** Executes a run plan in its own directory and checks the recorded history. */
+/** Executes a run plan in its own directory and checks the recorded trace. */
 final class Run {
   static final String PLAN = "plan.json";
-  static final String HISTORY = "history.jsonl";
+  static final String TRACE = "history.jsonl";
   static final String VERDICT = "verdict.json";
   private static final String ASIDE = "aside.json";
   private static final String REPRODUCTION = "repro.sh";
@@ -96,7 +96,7 @@ final class Run {
   }
 
   /**
-   * Data outside the history, stored for checking the run again.
+   * Data outside the trace, stored for checking the run again.
    *
    * @param complaints fault injection errors
    * @param ends unexpected member exits
@@ -142,17 +142,17 @@ final class Run {
   private static RunResult judge(RunPlan plan, Path directory, RunReport report)
       throws IOException {
     RunNotes aside = Json.read(Files.readString(directory.resolve(ASIDE)), RunNotes.class);
-    History history = HistoryReader.read(directory.resolve(HISTORY));
+    Trace trace = TraceReader.read(directory.resolve(TRACE));
     RunParameters parameters =
         plan.startsMembers()
-            ? plan.parameters().withStartsLongerBy(slowness(history))
+            ? plan.parameters().withStartsLongerBy(slowness(trace))
             : plan.parameters();
     Verdicts found =
-        Judge.judge(history, parameters)
+        Judge.judge(trace, parameters)
             .with(
-                MemberLogs.judge(directory.resolve(CLUSTER), history),
-                UnexpectedEnds.judge(aside.ends(), history),
-                SilentMembers.judge(aside.ends(), history, parameters));
+                MemberLogs.judge(directory.resolve(CLUSTER), trace),
+                UnexpectedEnds.judge(aside.ends(), trace),
+                SilentMembers.judge(aside.ends(), trace, parameters));
     Verdicts verdicts =
         RunResult.expecting(
             RunResult.withoutTimingIfStalled(
@@ -166,8 +166,8 @@ final class Run {
   }
 
   /** The factor by which members started more slowly than the bounds assume; at least 1. */
-  private static double slowness(History history) {
-    return Math.max(1, (double) history.startNanos() / USUAL_START.toNanos());
+  private static double slowness(Trace trace) {
+    return Math.max(1, (double) trace.startNanos() / USUAL_START.toNanos());
   }
 
   private RunNotes record(FaultCluster cluster, Duration start) throws IOException {
@@ -183,7 +183,7 @@ final class Run {
         (name, round) -> reading.of(cluster.member(name), round % POLLS_PER_LEASE_COUNT == 0);
     try (Observation seen =
             new Observation(
-                directory.resolve(HISTORY),
+                directory.resolve(TRACE),
                 new Connections(cluster),
                 plan.spec().seed(),
                 reading,
@@ -240,7 +240,7 @@ final class Run {
             fault.isEmpty() ? "" : "; " + fault);
   }
 
-  /** Deletes what members had on disk; logs, history and verdict stay. */
+  /** Deletes what members had on disk; logs, trace and verdict stay. */
   static void deleteMembersData(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory.resolve(CLUSTER))) {
       files.filter(file -> !file.toString().endsWith(LOG)).forEach(Directories::delete);

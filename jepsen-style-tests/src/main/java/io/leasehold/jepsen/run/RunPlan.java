@@ -7,7 +7,7 @@ import io.leasehold.jepsen.cluster.ClusterPlan;
 import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.FaultHooks;
 import io.leasehold.jepsen.cluster.ServerProgram;
-import io.leasehold.jepsen.history.Reach;
+import io.leasehold.jepsen.trace.Reach;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.nemesis.Schedule;
 import io.leasehold.jepsen.workload.Workload;

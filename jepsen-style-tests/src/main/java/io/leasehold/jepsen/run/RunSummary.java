@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Summarizes a fault run in a few figures, which are kept when its history is deleted.
+ * Summarizes a fault run in a few figures, which are kept when its trace is deleted.
  *
  * @param verdict the ruling, or {@code unfinished}
  * @param violated titles of properties, in the order in which they are judged

@@ -1,6 +1,6 @@
 /**
  * Plans and executes runs: starts a cluster, runs clients and faults concurrently, and checks the
- * history. Entry class: {@link io.leasehold.jepsen.run.JepsenCommands}.
+ * trace. Entry class: {@link io.leasehold.jepsen.run.JepsenCommands}.
  */
 @NullMarked
 package io.leasehold.jepsen.run;

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.workload;
 
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

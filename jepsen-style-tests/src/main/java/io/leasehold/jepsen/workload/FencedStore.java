@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.workload;
 
-import io.leasehold.jepsen.history.Entry.FencedWrite;
+import io.leasehold.jepsen.trace.Entry.FencedWrite;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.client.LeaseKeeper;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

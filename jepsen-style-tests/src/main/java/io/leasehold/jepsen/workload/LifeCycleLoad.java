@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.client.LeaseKeeper;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,18 +24,18 @@ public final class LifeCycleLoad {
 
   private static final long REST_MILLIS = 250;
 
-  private final String history;
+  private final String incarnation;
   private final BooleanSupplier isIdle;
   private final AtomicInteger writingTurns;
   private final AtomicLong registerWrites = new AtomicLong();
 
   /**
-   * @param history separates the keys from those that a restored cluster has inherited
+   * @param incarnation separates the keys from those that a restored cluster has inherited
    * @param isIdle whether clients only read and renew, so that the log stands still
    * @param writingTurns counts the turns under way, which may write although the load is idle
    */
-  public LifeCycleLoad(String history, BooleanSupplier isIdle, AtomicInteger writingTurns) {
-    this.history = history;
+  public LifeCycleLoad(String incarnation, BooleanSupplier isIdle, AtomicInteger writingTurns) {
+    this.incarnation = incarnation;
     this.isIdle = isIdle;
     this.writingTurns = writingTurns;
   }
@@ -48,7 +48,7 @@ public final class LifeCycleLoad {
         0,
         writing(
             client -> {
-              client.put(KEPT + history + "/" + context.next(), 0);
+              client.put(KEPT + incarnation + "/" + context.next(), 0);
               client.sleepAbout(REST_MILLIS / 2);
             }));
     FencedStore store = new FencedStore(context.clock()::nowNanos);
@@ -59,7 +59,7 @@ public final class LifeCycleLoad {
           i,
           writing(
               client -> {
-                LockFenced.turn(client, keeper, store, "lock/" + history, Request.Mode.EXCLUSIVE);
+                LockFenced.turn(client, keeper, store, "lock/" + incarnation, Request.Mode.EXCLUSIVE);
                 client.sleepAbout(6 * REST_MILLIS);
               }));
       context.startClient("tenant-" + i, i, writing(client -> useLease(client, keeper)));
@@ -83,7 +83,7 @@ public final class LifeCycleLoad {
 
   private void useRegister(WorkloadClient client) throws InterruptedException {
     boolean writes = client.chance(0.12) && !isIdle.getAsBoolean();
-    String key = "register/" + history + "/" + registerWrites.get() / WRITES_OF_A_REGISTER;
+    String key = "register/" + incarnation + "/" + registerWrites.get() / WRITES_OF_A_REGISTER;
     Op op = writes ? client.put(key, 0) : client.call(Request.Range.of(key));
     if (writes && op.mayHaveHappened()) {
       // A write of unknown outcome overlaps all that follows on its key.

@@ -2,8 +2,8 @@ package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.check.Belief;
 import io.leasehold.jepsen.check.Property;
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Request;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.client.LeaseKeeper;
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.Request;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +91,7 @@ final class LockTurn {
   /** Short deadlines make waiters repeat their request also in a run without faults. */
   private Op acquireRepeatedly(boolean hasOwnLease) throws InterruptedException {
     if (hasOwnLease) {
-      // The name differs between the histories of a life-cycle run, whose leases may be restored.
+      // The name differs between the traces of a life-cycle run, whose leases may be restored.
       leaseId = (client.random().nextLong() + lock.hashCode()) >>> 1;
     }
     long waitMillis = WAITS.get(client.random().nextInt(WAITS.size()));

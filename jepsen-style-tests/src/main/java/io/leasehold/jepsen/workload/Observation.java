@@ -5,13 +5,13 @@ import io.leasehold.jepsen.client.MemberPoll;
 import io.leasehold.jepsen.client.MemberReading;
 import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunnerStallMonitor;
-import io.leasehold.jepsen.history.Recorder;
+import io.leasehold.jepsen.trace.Recorder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Records one history of any kind of run: the clients' calls, the members' states, and the stalls
+ * Records one trace of any kind of run: the clients' calls, the members' states, and the stalls
  * of this program.
  */
 public final class Observation implements AutoCloseable {

@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.client.LeaseKeeper;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.Request;
 import java.time.Duration;
 import java.util.Map;
 

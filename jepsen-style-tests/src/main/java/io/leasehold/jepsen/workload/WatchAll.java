@@ -2,9 +2,9 @@ package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.client.RecordedWatch;
 import io.leasehold.jepsen.client.WatchPlan;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.Request;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,9 +1,9 @@
 package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.client.Client;
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import java.time.Duration;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;

@@ -11,9 +11,9 @@ import io.leasehold.jepsen.client.ProcessNumbers;
 import io.leasehold.jepsen.client.RecordedWatch;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.client.WatchPlan;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Starts and stops a workload's clients, and records their operations in the history. Also runs
+ * Starts and stops a workload's clients, and records their operations in the trace. Also runs
  * lease keepers, and tracks the leases that must outlive the run. Thread-safe, except that a single
  * thread starts and closes it.
  */
@@ -44,7 +44,7 @@ public final class WorkloadContext implements AutoCloseable {
   private final ProcessNumbers processes = new ProcessNumbers();
   private final long seed;
   private final boolean listsAreLinearizable;
-  private final Consumer<? super Entry> history;
+  private final Consumer<? super Entry> trace;
   private final AtomicLong values = new AtomicLong();
   private final AtomicLong streams = new AtomicLong();
   private final Set<Long> lasting = ConcurrentHashMap.newKeySet();
@@ -57,19 +57,19 @@ public final class WorkloadContext implements AutoCloseable {
    *
    * @param seed for all random choices
    * @param listsAreLinearizable whether these members list leases linearizably
-   * @param history receives every entry, on any thread
+   * @param trace receives every entry, on any thread
    */
   public WorkloadContext(
       Connections connections,
       RunClock clock,
       long seed,
       boolean listsAreLinearizable,
-      Consumer<? super Entry> history) {
+      Consumer<? super Entry> trace) {
     this.connections = connections;
     this.clock = clock;
     this.seed = seed;
     this.listsAreLinearizable = listsAreLinearizable;
-    this.history = history;
+    this.trace = trace;
   }
 
   /** What a client does once, and then again. */
@@ -95,12 +95,12 @@ public final class WorkloadContext implements AutoCloseable {
   }
 
   public Op record(Op op) {
-    history.accept(op);
+    trace.accept(op);
     return op;
   }
 
   public void record(Entry entry) {
-    history.accept(entry);
+    trace.accept(entry);
   }
 
   /** Returns a value that no other request of the run writes. */
@@ -224,7 +224,7 @@ public final class WorkloadContext implements AutoCloseable {
 
   RecordedWatch watch(String member, WatchPlan plan, RecordedWatch.Reading reading) {
     return new RecordedWatch(
-        streams.incrementAndGet(), connections, member, plan, reading, clock, history);
+        streams.incrementAndGet(), connections, member, plan, reading, clock, trace);
   }
 
   Random random(String purpose) {

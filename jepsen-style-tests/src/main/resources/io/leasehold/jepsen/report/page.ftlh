@@ -44,7 +44,7 @@
 
 <#macro background>
 <p class="legend"><#list plots.faultFamilies() as family><span><i class="band" style="background: var(--${family})"></i>${family.words()}</span></#list>
-<#if run.history.stalls()?has_content><span><i style="background: var(--stall)"></i>the harness itself did not run</span></#if></p>
+<#if run.trace.stalls()?has_content><span><i style="background: var(--stall)"></i>the harness itself did not run</span></#if></p>
 </#macro>
 
 <#-- One violation in words, with the recorded lines that prove it. -->

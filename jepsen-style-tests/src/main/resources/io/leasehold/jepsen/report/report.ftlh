@@ -24,7 +24,7 @@
 </#if>
 
 <ul class="facts">
-<li><b>${q.length(run.history.endNanos())}</b>length</li>
+<li><b>${q.length(run.trace.endNanos())}</b>length</li>
 <#list ["ops ok", "leases", "renewals acknowledged", "leader changes", "faults", "ops ok per second"] as name>
 <#if counters[name]??><li><b>${q.number(counters[name]?round)}</b>${words(name)}</li></#if>
 </#list>
@@ -69,14 +69,14 @@ A line below a bar is the TTL that was promised, from when it was asked for.</p>
 </#if>
 
 <h2 id="plots">Plots</h2>
-<#if run.history.faults()?has_content>
+<#if run.trace.faults()?has_content>
 <p class="quiet">Behind each plot lies what was broken at that time: the colour says how, the name above it what was done
 to whom. Drag across a plot to enlarge a part of the run in all of them; double-click to see the whole run again.</p>
 </#if>
 <@page.background/>
 
 <h3>Latency</h3>
-<#if run.history.ops()?has_content>
+<#if run.trace.ops()?has_content>
 <p class="quiet">Lines count operations that were answered with ok, by when they were sent. An orange dot is the longest
 time for which a client waited and then did not know.</p>
 <@page.legend {"p50": "half are faster (p50)", "p99": "99 of 100 are faster (p99)", "slowest": "the slowest",
@@ -121,7 +121,7 @@ class="broken" style="width: ${(80 * bin.broken / most)?c}%"></i> ${q.number(bin
 </#if>
 
 <h3>Leader and term</h3>
-<#if run.history.memberStates()?has_content>
+<#if run.trace.memberStates()?has_content>
 <p class="quiet">One row for each member, and a bar for each term that it was in: coloured if it took itself for the
 leader, grey if it followed. There is none while it did not answer. A new term is an election.</p>
 <@page.figure data=plots.leaders() label="leader and term of each member over time"/>
@@ -130,10 +130,10 @@ leader, grey if it followed. There is none while it did not answer. A new term i
 </#if>
 
 <h2 id="faults">Faults</h2>
-<#if run.history.faults()?has_content>
+<#if run.trace.faults()?has_content>
 <div class="scroll"><table>
 <tr><th></th><th>fault</th><th>members</th><#list ["from", "to", "length"] as head><th class="number">${head}</th></#list></tr>
-<#list run.history.faults() as fault>
+<#list run.trace.faults() as fault>
 <tr><td class="number">${fault?counter}</td>
 <td class="name"><i class="swatch" style="background: var(--${page.families.of(fault.kind)})"></i>${phrases.kindOfFault(fault.kind)}</td>
 <td>${fault.target}</td><td class="number">${q.time(fault.fromNanos)}</td><td class="number">${q.time(fault.toNanos)}</td>

@@ -1,7 +1,7 @@
 <#import "page.ftlh" as page>
-<#assign q = page.q ops = run.history.ops()?size>
+<#assign q = page.q ops = run.trace.ops()?size>
 <#-- Of many operations first those are shown that matter. -->
-<#assign moments = plots.violations()?map(each -> each.violation.proof) + run.history.faults()?map(each -> [each])
+<#assign moments = plots.violations()?map(each -> each.violation.proof) + run.trace.faults()?map(each -> [each])
   start = (ops gt 2000 && moments?has_content)?then("#" + plots.around(moments[0]), "")>
 <@page.frame "Timeline of " + run.name start>
 <nav><a href="report.html">Report</a> <a href="#overview">Overview</a> <a href="#operations">Operations</a>
@@ -18,7 +18,7 @@ outcome goes on under a new number.</p>
 <h2 id="operations">Operations</h2>
 <p class="moves"><button data-move="-0.5 -0.5">← earlier</button> <button data-move="0.5 0.5">later →</button>
 <button data-move="0.25 -0.25">closer</button> <button data-move="-0.5 0.5">wider</button>
-<#list run.history.faults() as fault><a href="#${plots.around([fault])}">${page.phrases.entry(fault)}</a>
+<#list run.trace.faults() as fault><a href="#${plots.around([fault])}">${page.phrases.entry(fault)}</a>
 </#list></p>
 <@page.legend {"ok": "ok: executed and answered", "fail": "fail: certainly not executed", "info": "info: nobody knows",
   "proof": "outlined: proves a violation, numbered"}/>

@@ -1,14 +1,14 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
-import static io.leasehold.jepsen.check.HistoryBuilder.puts;
+import static io.leasehold.jepsen.check.TraceBuilder.deletes;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -111,9 +111,9 @@ class AtomicEndsTest {
 
   @Test
   void readingAKeyAfterItsLeaseEndedIsAViolation() {
-    HistoryBuilder history =
+    TraceBuilder trace =
         ended().read("a", 3, 3990, 4000, new RecordedKeyValue("a", "va", 2, 2, 1, 1));
-    history.isFine(checker);
+    trace.isFine(checker);
     ended()
         .read("a", 4, 3990, 4000, new RecordedKeyValue("a", "va", 2, 2, 1, 1))
         .isRefused(checker, "a is read at revision 4, after its lease 1 ended at 4");
@@ -137,7 +137,7 @@ class AtomicEndsTest {
     revokeAnswering(5).isRefused(new RevokeRevisions(), "revision 5, but deletes its keys at 4");
   }
 
-  private static HistoryBuilder revokeAnswering(long revision) {
+  private static TraceBuilder revokeAnswering(long revision) {
     return twoKeysOfOne()
         .ok(new Request.Revoke(1), new Answer.Revoked(), revision, 60, 70)
         .put("c", "vc", 0, 5, 60, 70)
@@ -201,11 +201,11 @@ class AtomicEndsTest {
     leaseOf(4).doesNotApply(checker);
   }
 
-  private static HistoryBuilder ended() {
+  private static TraceBuilder ended() {
     return twoKeysOfOne().watched(1, 4000, deletes("a", 4), deletes("b", 4));
   }
 
-  private static HistoryBuilder twoKeysOfOne() {
+  private static TraceBuilder twoKeysOfOne() {
     return leaseOf(4)
         .granted(2, 4, 0, 10)
         .put("a", "va", 1, 2, 20, 30)

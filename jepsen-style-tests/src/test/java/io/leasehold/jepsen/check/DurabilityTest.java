@@ -1,14 +1,14 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
-import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.nanos;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.Entry.Phase;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.Phase;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -65,7 +65,7 @@ class DurabilityTest {
     deleting(new Request.Delete(RecordedKeyRange.prefix("k"), false)).isFine(checker);
     deleting(new Request.Put("k", "w", 9, false)).isFine(checker);
     deleting(Request.Delete.of("other")).isRefused(checker, "k is lost");
-    new HistoryBuilder()
+    new TraceBuilder()
         .put("k", "v", 0, 2, 20, 30)
         .deleted("k", 3, 40, 50)
         .with(new Phase(Phase.FINAL, nanos(1000)))
@@ -75,7 +75,7 @@ class DurabilityTest {
 
   @Test
   void writeAfterADeleteMustSurvive() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .deleted("k", 3, 10, 15)
         .put("k", "v", 0, 4, 20, 30)
         .with(new Phase(Phase.FINAL, nanos(1000)))
@@ -105,7 +105,7 @@ class DurabilityTest {
 
   @Test
   void aLeaseThatWasRevokedIsGoneOnEveryMember() {
-    HistoryBuilder revoked =
+    TraceBuilder revoked =
         leaseOf(60).revoked(1, 20, 30).with(new Phase(Phase.FINAL, nanos(1000))).on("n2");
     revoked.gone(1, 1010, 1020).isFine(checker);
     revoked.left(1, 50, 60, 1030, 1040).isRefused(checker, "lease 1 was gone, and is there");
@@ -150,7 +150,7 @@ class DurabilityTest {
 
   @Test
   void notApplicableWithoutFinalReads() {
-    new HistoryBuilder().put("k", "v", 0, 2, 20, 30).read("k", 2, 40, 50).doesNotApply(checker);
+    new TraceBuilder().put("k", "v", 0, 2, 20, 30).read("k", 2, 40, 50).doesNotApply(checker);
     written().doesNotApply(checker);
   }
 
@@ -159,21 +159,21 @@ class DurabilityTest {
     return new MemberState(node, nanos(1100), 1, false, applied, revision, leases, digest);
   }
 
-  private static HistoryBuilder written() {
-    return new HistoryBuilder()
+  private static TraceBuilder written() {
+    return new TraceBuilder()
         .put("k", "v", 0, 2, 20, 30)
         .with(new Phase(Phase.FINAL, nanos(1000)));
   }
 
-  private static HistoryBuilder deleting(Request unknown) {
-    return new HistoryBuilder()
+  private static TraceBuilder deleting(Request unknown) {
+    return new TraceBuilder()
         .put("k", "v", 0, 2, 20, 30)
         .unknown(unknown, 40, 50)
         .with(new Phase(Phase.FINAL, nanos(1000)))
         .read("k", 3, 1010, 1020);
   }
 
-  private static HistoryBuilder attached(long ttl) {
+  private static TraceBuilder attached(long ttl) {
     return leaseOf(ttl).put("k", "v", 1, 2, 20, 30).with(new Phase(Phase.FINAL, nanos(1000)));
   }
 }

@@ -1,14 +1,14 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
-import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
-import static io.leasehold.jepsen.check.HistoryBuilder.puts;
+import static io.leasehold.jepsen.check.TraceBuilder.deletes;
+import static io.leasehold.jepsen.check.TraceBuilder.nanos;
+import static io.leasehold.jepsen.check.TraceBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry.FencedWrite;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry.FencedWrite;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class FencingTest {
 
   @Test
   void aTokenBelongsToOneHolder() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("l", 2, "l/2", 2, 2, 20))
         .isRefused(checker, "two holders got the same token");
@@ -34,7 +34,7 @@ class FencingTest {
 
   @Test
   void aTokenIsTheCreateRevisionOfItsKey() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(acquired("l", 1, "l/1", 3, 3, 10))
         .canonical(1)
         .watched(1, 10, puts("l/1", "", 2, 2, 1, 1))
@@ -44,7 +44,7 @@ class FencingTest {
 
   @Test
   void aLockKeyIsAttachedToTheRequestedLease() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .canonical(1)
         .watched(1, 10, puts("l/1", "", 2, 2, 1))
@@ -53,7 +53,7 @@ class FencingTest {
 
   @Test
   void aHeldLockIsNotGrantedToAnotherClient() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("l", 2, "l/2", 3, 3, 20))
         .canonical(1)
@@ -66,7 +66,7 @@ class FencingTest {
   @Test
   void waitersMustHaveLeftTheQueueToo() {
     // Nothing shows that the first client ever held the lock.
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(acquired("l", 2, "l/2", 3, 3, 20))
         .canonical(1)
         .watched(1, 10, puts("l/1", "", 2, 2, 1, 1))
@@ -88,22 +88,22 @@ class FencingTest {
   }
 
   /** The last key is granted the lock while all exist. */
-  private static HistoryBuilder queued(Request.Mode mode, String... keys) {
+  private static TraceBuilder queued(Request.Mode mode, String... keys) {
     int last = keys.length;
     Request acquire = new Request.Acquire("l", last, new Request.Attempt(1, mode, 0, 0, -1));
-    HistoryBuilder history =
-        new HistoryBuilder()
+    TraceBuilder trace =
+        new TraceBuilder()
             .ok(acquire, new Answer.Acquired(keys[last - 1], last + 1, last + 1), last + 1, 0, 20)
             .canonical(1);
     for (int lease = 1; lease <= last; lease++) {
-      history.watched(1, lease, puts(keys[lease - 1], "", lease + 1, lease + 1, 1, lease));
+      trace.watched(1, lease, puts(keys[lease - 1], "", lease + 1, lease + 1, 1, lease));
     }
-    return history;
+    return trace;
   }
 
   @Test
   void locksWithDifferentNamesAreIndependent() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("m", 2, "m/2", 3, 3, 20))
         .canonical(1)
@@ -114,13 +114,13 @@ class FencingTest {
 
   @Test
   void grantingALockAfterItsKeyWasDeletedIsAViolation() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(acquired("l", 1, "l/1", 2, 3, 20))
         .canonical(1)
         .watched(1, 10, puts("l/1", "", 2, 2, 1, 1))
         .watched(1, 25, deletes("l/1", 3))
         .isRefused(checker, "though its key was there from 2 to 3 only");
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(acquired("l", 1, "l/1", 2, 0, 20))
         .canonical(1)
         .watched(1, 5, puts("l/1", "", 2, 2, 1, 1))
@@ -133,7 +133,7 @@ class FencingTest {
     Request.Attempt attempt = new Request.Attempt(1, Request.Mode.EXCLUSIVE, 0, 0, -1);
     Request acquire = new Request.Acquire("l", 1, attempt);
     Request release = new Request.Release("l", "l/1", 2, attempt);
-    Supplier<HistoryBuilder> released =
+    Supplier<TraceBuilder> released =
         () -> twoHolders().ok(release, new Answer.Released(), 4, 20, 25);
 
     released.get().ok(acquire, new Answer.NotHeld("SUPERSEDED"), 4, 40, 50).isFine(checker);
@@ -178,14 +178,14 @@ class FencingTest {
 
   @Test
   void inconclusiveWithoutALog() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .isInconclusive(checker, "no canonical");
   }
 
   @Test
   void notApplicableWithoutLocks() {
-    new HistoryBuilder().doesNotApply(checker);
+    new TraceBuilder().doesNotApply(checker);
   }
 
   private static Request guarded(long token) {
@@ -203,8 +203,8 @@ class FencingTest {
     return new FencedWrite("store", sequence, token, accepted, 0);
   }
 
-  private static HistoryBuilder twoHolders() {
-    return new HistoryBuilder()
+  private static TraceBuilder twoHolders() {
+    return new TraceBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("l", 2, "l/2", 3, 4, 30))
         .canonical(1)

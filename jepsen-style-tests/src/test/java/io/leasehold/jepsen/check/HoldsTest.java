@@ -3,8 +3,8 @@ package io.leasehold.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.check.Holds.Beginning;
-import io.leasehold.jepsen.history.Entry.Held;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry.Held;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -42,9 +42,9 @@ class HoldsTest {
   }
 
   @Test
-  void theHoldsInTheHistoryOfAFaultRunAreJudged() {
+  void theHoldsInTheTraceOfAFaultRunAreJudged() {
     Verdicts verdicts =
-        Judge.judge(History.of(hold(2, 0, 11), hold(1, 10, 20)), RunParameters.defaults());
+        Judge.judge(Trace.of(hold(2, 0, 11), hold(1, 10, 20)), RunParameters.defaults());
     assertThat(verdicts.of(Property.ONE_HOLDER).ruling()).isEqualTo(Ruling.VIOLATED);
     assertThat(verdicts.of(Property.GROWING_TOKENS).ruling()).isEqualTo(Ruling.VIOLATED);
   }

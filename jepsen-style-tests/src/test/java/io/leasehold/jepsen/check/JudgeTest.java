@@ -1,15 +1,15 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
-import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Entry.Counter;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.Entry.Stall;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Json;
+import io.leasehold.jepsen.trace.Entry.Counter;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.Stall;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Json;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class JudgeTest {
   @Test
   void everyPropertyGetsAVerdict() {
-    Verdicts verdicts = judge(new HistoryBuilder(), Map.of());
+    Verdicts verdicts = judge(new TraceBuilder(), Map.of());
     assertThat(verdicts.each().stream().map(Verdict::property))
         .containsExactly(
             Property.NEVER_EARLY,
@@ -151,17 +151,17 @@ class JudgeTest {
   }
 
   @Test
-  void aHistoryOfManyOperationsIsJudgedInTime() {
-    History history = new History(LegalRun.of(1, 5_000));
-    assertThat(Judge.judge(history, RunParameters.defaults()).of(Property.SERIALIZABLE).ruling())
+  void aTraceOfManyOperationsIsJudgedInTime() {
+    Trace trace = new Trace(LegalRun.of(1, 5_000));
+    assertThat(Judge.judge(trace, RunParameters.defaults()).of(Property.SERIALIZABLE).ruling())
         .isEqualTo(Ruling.OK);
   }
 
-  private static Verdicts judge(HistoryBuilder history, Map<String, Double> minimums) {
-    return Judge.judge(history.history(), RunParameters.defaults().withMinimums(minimums));
+  private static Verdicts judge(TraceBuilder trace, Map<String, Double> minimums) {
+    return Judge.judge(trace.trace(), RunParameters.defaults().withMinimums(minimums));
   }
 
-  private static HistoryBuilder good() {
+  private static TraceBuilder good() {
     return leaseOf(4).gone(1, 5000, 5010);
   }
 }

@@ -1,14 +1,14 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
-import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
-import static io.leasehold.jepsen.check.HistoryBuilder.puts;
+import static io.leasehold.jepsen.check.TraceBuilder.deletes;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.nanos;
+import static io.leasehold.jepsen.check.TraceBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Request;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +58,7 @@ class LatenessTest {
 
   @Test
   void renewalDelayedByALossyLinkMayArriveAfterItsTimeout() {
-    HistoryBuilder history =
+    TraceBuilder trace =
         leaseOf(4)
             .renewalUnknown(1, 1000, 1100)
             .renewed(1, 4, 2000, 2010)
@@ -66,8 +66,8 @@ class LatenessTest {
             .gone(1, 7590, 7600);
     FaultWindow lossy = new FaultWindow("LOSSY_LINKS_ALL", "n1", nanos(500), nanos(1500));
 
-    history.isRefused(checker, "1590 ms late");
-    history.with(lossy).doesNotApply(checker);
+    trace.isRefused(checker, "1590 ms late");
+    trace.with(lossy).doesNotApply(checker);
   }
 
   @Test
@@ -116,12 +116,12 @@ class LatenessTest {
   /**
    * @param cutEndMillis when the cut was healed; -1 for none
    */
-  private static HistoryBuilder aRenewalGivenUpAfterACutUntil(long cutEndMillis) {
-    HistoryBuilder history = leaseOf(4);
+  private static TraceBuilder aRenewalGivenUpAfterACutUntil(long cutEndMillis) {
+    TraceBuilder trace = leaseOf(4);
     if (cutEndMillis >= 0) {
-      history.fault("PARTITION_LEADER", "n1", 500, cutEndMillis);
+      trace.fault("PARTITION_LEADER", "n1", 500, cutEndMillis);
     }
-    return history
+    return trace
         .renewalUnknown(1, 1700, 2100)
         .renewed(1, 4, 2300, 2310)
         .left(1, 1, 4, 8900, 8910);
@@ -299,12 +299,12 @@ class LatenessTest {
     assertThat(renewedAfterChange(12_011).rulingOf(checker, parameters)).isEqualTo(Ruling.VIOLATED);
   }
 
-  private static HistoryBuilder ofNewLeader(long first, long second) {
+  private static TraceBuilder ofNewLeader(long first, long second) {
     return leaseOf(4).with(leader(1, first)).with(leader(2, second)).left(1, 1, 4, 10_500, 10_501);
   }
 
   /** Changed at 1000, renewed from 3500 on, due at 7510. */
-  private static HistoryBuilder renewedAfterChange(long goneMillis) {
+  private static TraceBuilder renewedAfterChange(long goneMillis) {
     return leaseOf(4)
         .with(leader(1, 100))
         .with(leader(2, 1000))
@@ -323,7 +323,7 @@ class LatenessTest {
   }
 
   /** Due at 4010, seen alive at 4500 still. */
-  private static HistoryBuilder leftAlone() {
+  private static TraceBuilder leftAlone() {
     return leaseOf(4).left(1, 1, 4, 4500, 4501);
   }
 }

@@ -1,12 +1,12 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
-import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
-import static io.leasehold.jepsen.check.HistoryBuilder.puts;
+import static io.leasehold.jepsen.check.TraceBuilder.deletes;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.nanos;
+import static io.leasehold.jepsen.check.TraceBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.MemberState;
 import org.junit.jupiter.api.Test;
 
 class LeaderChangeLatenessTest {
@@ -38,7 +38,7 @@ class LeaderChangeLatenessTest {
   }
 
   /** A lease that lives through one change, whose key goes then. */
-  private static HistoryBuilder endingUnderAWatch(long at) {
+  private static TraceBuilder endingUnderAWatch(long at) {
     return changes(1)
         .put("k", "v", 1, 2, 20, 30)
         .canonical(1)
@@ -48,19 +48,19 @@ class LeaderChangeLatenessTest {
 
   @Test
   void onlyChangesWithinTheLeasesLifeCount() {
-    HistoryBuilder history =
-        new HistoryBuilder().with(leader(1, 0)).with(leader(2, 5)).with(leader(3, 1000));
-    busy(history).granted(1, 4, 10, 20).left(1, 1, 4, 6900, 6905);
-    assertThat(ruling(history)).isEqualTo(Ruling.OK);
-    assertThat(history.judgedBy(checker, PARAMETERS).figure("most leader changes of one lease"))
+    TraceBuilder trace =
+        new TraceBuilder().with(leader(1, 0)).with(leader(2, 5)).with(leader(3, 1000));
+    busy(trace).granted(1, 4, 10, 20).left(1, 1, 4, 6900, 6905);
+    assertThat(ruling(trace)).isEqualTo(Ruling.OK);
+    assertThat(trace.judgedBy(checker, PARAMETERS).figure("most leader changes of one lease"))
         .isEqualTo(1);
-    assertThat(ruling(history.left(1, 1, 4, 7100, 7101))).isEqualTo(Ruling.VIOLATED);
+    assertThat(ruling(trace.left(1, 1, 4, 7100, 7101))).isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
   void timeWithoutResponsesDoesNotCountAsLateness() {
-    HistoryBuilder quiet =
-        new HistoryBuilder().with(leader(1, 0)).with(leader(2, 3000)).granted(1, 4, 0, 10);
+    TraceBuilder quiet =
+        new TraceBuilder().with(leader(1, 0)).with(leader(2, 3000)).granted(1, 4, 0, 10);
     // From 10 to 9000 no client got a response.
     assertThat(ruling(quiet.left(1, 1, 4, 8990, 9000))).isEqualTo(Ruling.OK);
   }
@@ -75,32 +75,32 @@ class LeaderChangeLatenessTest {
 
   @Test
   void notApplicableWithoutLeaderChanges() {
-    new HistoryBuilder().with(leader(1, 0)).granted(1, 4, 0, 10).doesNotApply(checker);
-    new HistoryBuilder()
+    new TraceBuilder().with(leader(1, 0)).granted(1, 4, 0, 10).doesNotApply(checker);
+    new TraceBuilder()
         .with(leader(1, 0))
         .with(leader(1, 9))
         .granted(1, 4, 0, 10)
         .doesNotApply(checker);
   }
 
-  private Ruling ruling(HistoryBuilder history) {
-    return history.rulingOf(checker, PARAMETERS);
+  private Ruling ruling(TraceBuilder trace) {
+    return trace.rulingOf(checker, PARAMETERS);
   }
 
   /** A lease granted at 10, and so many changes a second apart. */
-  private static HistoryBuilder changes(int count) {
-    HistoryBuilder history = leaseOf(4);
+  private static TraceBuilder changes(int count) {
+    TraceBuilder trace = leaseOf(4);
     for (int term = 1; term <= count + 1; term++) {
-      history.with(leader(term, term * 1000L - 1000));
+      trace.with(leader(term, term * 1000L - 1000));
     }
-    return busy(history);
+    return busy(trace);
   }
 
-  private static HistoryBuilder busy(HistoryBuilder history) {
+  private static TraceBuilder busy(TraceBuilder trace) {
     for (int at = 0; at < 13_000; at += 100) {
-      history.read("other", 1, at, at + 10);
+      trace.read("other", 1, at, at + 10);
     }
-    return history;
+    return trace;
   }
 
   private static MemberState leader(long term, long at) {

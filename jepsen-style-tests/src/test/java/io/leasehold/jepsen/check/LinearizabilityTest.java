@@ -107,7 +107,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aLegalHistoryWithOneWrongReadIsAViolation() {
+  void aLegalTraceWithOneWrongReadIsAViolation() {
     for (int seed = 0; seed < MUTATION_SEEDS; seed++) {
       Random random = new Random(seed);
       List<Call> calls = legal(random, 100);
@@ -120,7 +120,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aLegalHistoryThatLacksAWriteThatWasReadIsAViolation() {
+  void aLegalTraceThatLacksAWriteThatWasReadIsAViolation() {
     for (int seed = 0; seed < MUTATION_SEEDS; seed++) {
       List<Call> calls = legal(new Random(seed), 100);
       List<Call> written =

@@ -1,11 +1,11 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import org.junit.jupiter.api.Test;
 
 class LockBeliefTest {
@@ -117,29 +117,29 @@ class LockBeliefTest {
 
   @Test
   void naiveClientThatHoldsPastItsTtlIsAViolation() {
-    HistoryBuilder history =
+    TraceBuilder trace =
         leases().with(acquired(1, 100)).with(acquired(2, 5000)).by(1).read("x", 1, 6000, 6010);
-    assertThat(history.judgedBy(checker).ruling()).isEqualTo(Ruling.OK);
-    assertThat(history.rulingOf(checker, NAIVE)).isEqualTo(Ruling.VIOLATED);
+    assertThat(trace.judgedBy(checker).ruling()).isEqualTo(Ruling.OK);
+    assertThat(trace.rulingOf(checker, NAIVE)).isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
   void theNaiveClientThatReleasedInTimeIsFine() {
-    HistoryBuilder history =
+    TraceBuilder trace =
         leases()
             .with(acquired(1, 100))
             .by(1)
             .ok(new Request.Release("l", "l/1", 1), new Answer.Released(), 5, 200, 210)
             .with(acquired(2, 300));
-    assertThat(history.rulingOf(checker, NAIVE)).isEqualTo(Ruling.OK);
+    assertThat(trace.rulingOf(checker, NAIVE)).isEqualTo(Ruling.OK);
   }
 
   @Test
   void notApplicableWithoutLocks() {
-    new HistoryBuilder().doesNotApply(checker);
+    new TraceBuilder().doesNotApply(checker);
   }
 
-  private static HistoryBuilder leases() {
+  private static TraceBuilder leases() {
     return leaseOf(4).granted(2, 60, 0, 10).granted(3, 60, 0, 10);
   }
 

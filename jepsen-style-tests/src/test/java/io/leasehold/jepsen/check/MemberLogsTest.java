@@ -2,9 +2,9 @@ package io.leasehold.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Trace;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
@@ -17,7 +17,7 @@ class MemberLogsTest {
   private static final List<Entry> NOTHING_BROKEN = List.of();
 
   private static Verdict judge(List<Entry> entries, String... lines) throws IOException {
-    MemberLogs logs = new MemberLogs(new History(entries));
+    MemberLogs logs = new MemberLogs(new Trace(entries));
     logs.read("n1", new BufferedReader(new StringReader(String.join("\n", lines))));
     return logs.verdict();
   }

@@ -1,13 +1,13 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
-import static io.leasehold.jepsen.check.HistoryBuilder.puts;
+import static io.leasehold.jepsen.check.TraceBuilder.deletes;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,13 +16,13 @@ class NeverEarlyTest {
 
   @Test
   void aLeaseMayEndWhenItsTtlIsOver() {
-    new HistoryBuilder().granted(1, 4, 100, 110).gone(1, 4095, 4100).isFine(checker);
+    new TraceBuilder().granted(1, 4, 100, 110).gone(1, 4095, 4100).isFine(checker);
   }
 
   @Test
   void aLeaseMayNotEndAMillisecondEarlier() {
     Verdict verdict =
-        new HistoryBuilder()
+        new TraceBuilder()
             .granted(1, 4, 100, 110)
             .gone(1, 4090, 4099)
             .isRefused(checker, "lease 1 was gone 1.0 ms before its TTL of 4 s was over");
@@ -32,14 +32,14 @@ class NeverEarlyTest {
 
   @Test
   void theTtlCountsFromWhenTheRenewalWasSent() {
-    HistoryBuilder renewed = leaseOf(4).renewed(1, 4, 2000, 3000);
+    TraceBuilder renewed = leaseOf(4).renewed(1, 4, 2000, 3000);
     renewed.gone(1, 5990, 6000).isFine(checker);
     leaseOf(4).renewed(1, 4, 2000, 3000).gone(1, 5980, 5999).isRefused(checker, "1.0 ms");
   }
 
   @Test
   void grantedTtlCountsNotTheRequestedOne() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .ok(new Request.Grant(0, 1), new Answer.Granted(1, 2), 1, 0, 10)
         .gone(1, 1500, 1501)
         .isRefused(checker, "TTL of 2 s");
@@ -47,7 +47,7 @@ class NeverEarlyTest {
 
   @Test
   void earlierGrantWithALaterDeadlineStillCounts() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .granted(1, 9, 0, 1)
         .renewed(1, 4, 1000, 1001)
         .gone(1, 6000, 6001)
@@ -131,25 +131,25 @@ class NeverEarlyTest {
 
   @Test
   void absenceBeforeTheGrantIsAcknowledgedIsNotALeaseEnd() {
-    new HistoryBuilder().gone(1, 0, 8).granted(1, 4, 5, 10).gone(1, 9, 20).isFine(checker);
+    new TraceBuilder().gone(1, 0, 8).granted(1, 4, 5, 10).gone(1, 9, 20).isFine(checker);
   }
 
   @Test
   void clockDriftIsTolerated() {
     RunParameters fast = RunParameters.defaults().withRho(0.25);
-    HistoryBuilder history = leaseOf(4).gone(1, 3199, 3200);
-    assertThat(history.rulingOf(checker, fast)).isEqualTo(Ruling.OK);
+    TraceBuilder trace = leaseOf(4).gone(1, 3199, 3200);
+    assertThat(trace.rulingOf(checker, fast)).isEqualTo(Ruling.OK);
     assertThat(leaseOf(4).gone(1, 3198, 3199).rulingOf(checker, fast)).isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
   void notApplicableWithoutLeases() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .read("k", 1, 0, 1, new RecordedKeyValue("k", "v", 1, 1, 1, 0))
         .doesNotApply(checker);
   }
 
-  private static HistoryBuilder granted() {
+  private static TraceBuilder granted() {
     return leaseOf(4).granted(2, 4, 0, 10);
   }
 }

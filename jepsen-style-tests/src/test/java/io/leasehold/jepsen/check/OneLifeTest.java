@@ -1,13 +1,13 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
-import static io.leasehold.jepsen.check.HistoryBuilder.puts;
+import static io.leasehold.jepsen.check.TraceBuilder.deletes;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.puts;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -60,8 +60,8 @@ class OneLifeTest {
   @Test
   void aLeaseThatCameWithALockEndsWithItsRelease() {
     Request.Attempt attempt = new Request.Attempt(1, Request.Mode.EXCLUSIVE, 1, 4, -1);
-    HistoryBuilder released =
-        new HistoryBuilder()
+    TraceBuilder released =
+        new TraceBuilder()
             .unknown(new Request.Acquire("l", 1, attempt), 0, 10)
             .renewed(1, 4, 11, 12)
             .ok(new Request.Acquire("l", 1, attempt), new Answer.Acquired("l/1", 2, 2), 2, 20, 30)
@@ -124,7 +124,7 @@ class OneLifeTest {
 
   @Test
   void observingALeaseBeforeItsGrantWasSentIsAViolation() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .listed(0, 10, 1L)
         .granted(1, 4, 11, 20)
         .isRefused(checker, "lease 1 was there before it was asked for");
@@ -132,16 +132,16 @@ class OneLifeTest {
 
   @Test
   void aLeaseMayBeSeenWhileItsGrantIsUnderWay() {
-    new HistoryBuilder().listed(0, 12, 1L).granted(1, 4, 11, 20).isFine(checker);
+    new TraceBuilder().listed(0, 12, 1L).granted(1, 4, 11, 20).isFine(checker);
   }
 
   @Test
   void oneNotFoundAmongManyRenewalsIsAViolation() {
-    HistoryBuilder history = leaseOf(4);
+    TraceBuilder trace = leaseOf(4);
     for (long i = 1; i <= 50; i++) {
-      history.renewed(1, 4, 100 * i, 100 * i + 10);
+      trace.renewed(1, 4, 100 * i, 100 * i + 10);
     }
-    history.gone(1, 4990, 4995).isRefused(checker, "lease 1");
+    trace.gone(1, 4990, 4995).isRefused(checker, "lease 1");
   }
 
   @Test
@@ -156,10 +156,10 @@ class OneLifeTest {
 
   @Test
   void notApplicableWithoutLeases() {
-    new HistoryBuilder().doesNotApply(checker);
+    new TraceBuilder().doesNotApply(checker);
   }
 
-  private static HistoryBuilder ended() {
+  private static TraceBuilder ended() {
     return leaseOf(4).gone(1, 100, 120);
   }
 }

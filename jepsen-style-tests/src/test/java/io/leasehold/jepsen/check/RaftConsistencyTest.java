@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+import static io.leasehold.jepsen.check.TraceBuilder.nanos;
 
-import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.MemberState;
 import org.junit.jupiter.api.Test;
 
 class RaftConsistencyTest {
@@ -10,7 +10,7 @@ class RaftConsistencyTest {
 
   @Test
   void oneLeaderPerTermAndOneStatePerIndexPass() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(state("n1", 1, 1, true, 5, "a"))
         .with(state("n2", 1, 1, false, 5, "a"))
         .with(state("n2", 2, 2, true, 6, "b"))
@@ -21,7 +21,7 @@ class RaftConsistencyTest {
 
   @Test
   void deposedLeaderMayStillClaimItsOldTerm() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(state("n1", 1, 1, true, 5, ""))
         .with(state("n2", 2, 2, true, 6, ""))
         .with(state("n1", 3, 1, true, 5, ""))
@@ -30,7 +30,7 @@ class RaftConsistencyTest {
 
   @Test
   void twoLeadersOfOneTermAreAViolation() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(state("n1", 1, 1, true, 5, ""))
         .with(state("n2", 9, 1, true, 6, ""))
         .isRefused(checker, "term 1 has two leaders");
@@ -38,7 +38,7 @@ class RaftConsistencyTest {
 
   @Test
   void aTermThatGoesBackIsAViolation() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(state("n1", 2, 1, false, 5, ""))
         .with(state("n1", 1, 2, false, 5, ""))
         .isRefused(checker, "n1 went back to an earlier term");
@@ -46,7 +46,7 @@ class RaftConsistencyTest {
 
   @Test
   void differentStatesOfTheSameEntriesAreAViolation() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(state("n1", 1, 1, true, 5, "a"))
         .with(state("n2", 2, 1, false, 6, "b"))
         .with(state("n2", 3, 1, false, 5, "c"))
@@ -55,7 +55,7 @@ class RaftConsistencyTest {
 
   @Test
   void aMemberThatForgotItsStateInARestartIsAViolation() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(state("n1", 1, 1, true, 5, "a"))
         .with(state("n1", 2, 1, true, 5, "b"))
         .isRefused(checker, "up to 5");
@@ -63,7 +63,7 @@ class RaftConsistencyTest {
 
   @Test
   void notApplicableWithoutMemberStates() {
-    new HistoryBuilder().doesNotApply(checker);
+    new TraceBuilder().doesNotApply(checker);
   }
 
   private static MemberState state(

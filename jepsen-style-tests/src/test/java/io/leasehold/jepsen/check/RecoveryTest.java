@@ -1,9 +1,9 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+import static io.leasehold.jepsen.check.TraceBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Request;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -95,8 +95,8 @@ class RecoveryTest {
     assertThat(writtenLate("n2", "kill all").rulingOf(checker, slow)).isEqualTo(Ruling.OK);
   }
 
-  private static HistoryBuilder writtenLate(String member, String fault) {
-    return new HistoryBuilder()
+  private static TraceBuilder writtenLate(String member, String fault) {
+    return new TraceBuilder()
         .fault(fault, "n1", 500, 1000)
         .on(member)
         .put("a", "1", 0, 2, 2000, 11_001);
@@ -104,11 +104,11 @@ class RecoveryTest {
 
   @Test
   void notApplicableWithoutFaults() {
-    new HistoryBuilder().put("a", "1", 0, 2, 20, 30).doesNotApply(checker);
+    new TraceBuilder().put("a", "1", 0, 2, 20, 30).doesNotApply(checker);
     broken().doesNotApply(checker);
   }
 
-  private static HistoryBuilder broken() {
-    return new HistoryBuilder().fault("kill", "n1", 500, 1000);
+  private static TraceBuilder broken() {
+    return new TraceBuilder().fault("kill", "n1", 500, 1000);
   }
 }

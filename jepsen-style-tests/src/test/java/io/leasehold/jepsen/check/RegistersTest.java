@@ -2,11 +2,11 @@ package io.leasehold.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -22,12 +22,12 @@ class RegistersTest {
   @Test
   void revisionsAreIgnored() {
     // The revisions are invalid, but other checkers cover that.
-    new HistoryBuilder().put("a", "1", 0, 9, 20, 30).read("a", 1, 40, 50, A).isFine(checker);
+    new TraceBuilder().put("a", "1", 0, 9, 20, 30).read("a", 1, 40, 50, A).isFine(checker);
   }
 
   @Test
   void aStaleReadIsAViolation() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .read("a", 3, 60, 70, A)
@@ -36,8 +36,8 @@ class RegistersTest {
 
   @Test
   void deleteResetsTheRegister() {
-    HistoryBuilder deleted =
-        new HistoryBuilder().put("a", "1", 0, 2, 20, 30).deleted("a", 3, 40, 50);
+    TraceBuilder deleted =
+        new TraceBuilder().put("a", "1", 0, 2, 20, 30).deleted("a", 3, 40, 50);
     deleted.read("a", 3, 60, 70).isFine(checker);
     deleted.read("a", 3, 80, 90, A).isRefused(checker, "a: after");
   }
@@ -53,7 +53,7 @@ class RegistersTest {
 
   @Test
   void anUnknownWriteMayShowLate() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .unknown(new Request.Put("a", "1", 0, false), 20, 30)
         .read("a", 1, 40, 50)
         .read("a", 2, 60, 70, A)
@@ -62,7 +62,7 @@ class RegistersTest {
 
   @Test
   void rejectedWriteMustNotBeVisible() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .failed(new Request.Put("a", "1", 0, false), "no leader", 20, 30)
         .read("a", 2, 60, 70, A)
         .isRefused(checker, "a: after");
@@ -70,36 +70,36 @@ class RegistersTest {
 
   @Test
   void leasedRangeDeletedAndLockKeysAreSkipped() {
-    new HistoryBuilder().put("a", "1", 7, 2, 20, 30).read("a", 3, 5000, 5010).doesNotApply(checker);
-    new HistoryBuilder()
+    new TraceBuilder().put("a", "1", 7, 2, 20, 30).read("a", 3, 5000, 5010).doesNotApply(checker);
+    new TraceBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .unknown(new Request.Delete(RecordedKeyRange.prefix("a"), false), 32, 34)
         .read("a", 3, 60, 70)
         .doesNotApply(checker);
-    new HistoryBuilder()
+    new TraceBuilder()
         .unknown(new Request.Acquire("a", 7), 20, 30)
         .read("a/7", 3, 60, 70, new RecordedKeyValue("a/7", "", 2, 2, 1, 7))
         .doesNotApply(checker);
   }
 
   @Test
-  void correctHistoriesPass() {
+  void correctTracesPass() {
     for (int seed = 0; seed < 50; seed++) {
-      Evidence evidence = Evidence.of(new History(LegalRun.of(seed, 100)));
+      Evidence evidence = Evidence.of(new Trace(LegalRun.of(seed, 100)));
       assertThat(checker.check(evidence, RunParameters.defaults()).ruling())
           .as("seed %s", seed)
           .isIn(Ruling.OK, Ruling.NOT_APPLICABLE);
     }
   }
 
-  private static HistoryBuilder set(String expected, boolean succeeded) {
+  private static TraceBuilder set(String expected, boolean succeeded) {
     Request txn =
         new Request.Txn(
             List.of(Request.Guard.value("a", Request.Relation.EQUAL, expected)),
             List.of(new Request.Put("a", "2", 0, false)),
             List.of());
     List<Answer> parts = succeeded ? List.of(new Answer.Written(null)) : List.of();
-    return new HistoryBuilder()
+    return new TraceBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .ok(txn, new Answer.Decided(succeeded, parts), 3, 40, 50);
   }

@@ -1,11 +1,11 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Json;
-import io.leasehold.jepsen.history.Reach;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Json;
+import io.leasehold.jepsen.trace.Reach;
+import io.leasehold.jepsen.trace.Request;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -31,11 +31,11 @@ class RenewalAvailabilityTest {
 
   @Test
   void failedRenewalsCountAsAttempts() {
-    HistoryBuilder history = leaseOf(6);
+    TraceBuilder trace = leaseOf(6);
     for (int at = 2000; at <= 8000; at += 2000) {
-      history.renewalUnknown(1, at, at + 500);
+      trace.renewalUnknown(1, at, at + 500);
     }
-    history.gone(1, 9000, 9010).isRefused(checker, "lease 1");
+    trace.gone(1, 9000, 9010).isRefused(checker, "lease 1");
   }
 
   @Test
@@ -53,11 +53,11 @@ class RenewalAvailabilityTest {
 
   @Test
   void leasesWithAShortTtlAreSkipped() {
-    HistoryBuilder history = leaseOf(4);
+    TraceBuilder trace = leaseOf(4);
     for (int at = 1000; at <= 9000; at += 1000) {
-      history.renewed(1, 4, at, at + 10);
+      trace.renewed(1, 4, at, at + 10);
     }
-    history.gone(1, 9500, 9510).doesNotApply(checker);
+    trace.gone(1, 9500, 9510).doesNotApply(checker);
   }
 
   @Test
@@ -86,12 +86,12 @@ class RenewalAvailabilityTest {
     leaseOf(6).gone(1, 7000, 7010).doesNotApply(checker);
   }
 
-  private static HistoryBuilder renewing(long until) {
-    HistoryBuilder history = leaseOf(6);
+  private static TraceBuilder renewing(long until) {
+    TraceBuilder trace = leaseOf(6);
     for (long at = 2000; at <= until; at += 2000) {
-      history.renewed(1, 6, at, at + 10);
+      trace.renewed(1, 6, at, at + 10);
     }
-    return history;
+    return trace;
   }
 
   @Test

@@ -1,20 +1,20 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+import static io.leasehold.jepsen.check.TraceBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.Entry.Stall;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.Stall;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the check for hangs with members that have ten seconds to recover after a fault. */
 class SilentMembersTest {
   private static Verdict judge(List<UnexpectedExit> ends, Entry... entries) {
-    return SilentMembers.judge(ends, History.of(entries), RunParameters.defaults());
+    return SilentMembers.judge(ends, Trace.of(entries), RunParameters.defaults());
   }
 
   private static FaultWindow fault(String kind, String target) {

@@ -2,10 +2,10 @@ package io.leasehold.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Reach;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Reach;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,14 +23,14 @@ final class StableLeaderTest {
     "UNBOUNDED, n3, 31, NOT_APPLICABLE"
   })
   void termEndsOnlyForARecentFaultOfItsLeader(Reach reach, String hit, long healed, Ruling ruling) {
-    History history =
-        History.of(
+    Trace trace =
+        Trace.of(
             new MemberState("n1", 30 * SECOND, 1, true, 1, 1, -1, ""),
             new FaultWindow("F", hit, 0, healed * SECOND),
             new MemberState("n2", 32 * SECOND, 2, true, 1, 1, -1, ""));
     RunParameters parameters = RunParameters.defaults().withReachByFault(Map.of("F", reach));
 
-    assertThat(new StableLeader().check(Evidence.of(history), parameters).ruling())
+    assertThat(new StableLeader().check(Evidence.of(trace), parameters).ruling())
         .isEqualTo(ruling);
   }
 }

@@ -1,21 +1,21 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
-import static io.leasehold.jepsen.check.HistoryBuilder.puts;
+import static io.leasehold.jepsen.check.TraceBuilder.deletes;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.Phase;
-import io.leasehold.jepsen.history.Entry.WatchAnswer;
-import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Op.Result;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.Phase;
+import io.leasehold.jepsen.trace.Entry.WatchAnswer;
+import io.leasehold.jepsen.trace.Event;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Op.Result;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -45,7 +45,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void aRestoredHistoryBeginsWithTheKeysOfItsFirstRead() {
+  void aRestoredTraceBeginsWithTheKeysOfItsFirstRead() {
     restored().read("a", 900, 20, 30, A1).isFine(checker);
     restored().read("a", 900, 20, 30).isRefused(checker, "at revision 900 the answer is");
   }
@@ -53,19 +53,19 @@ class StrictSerializabilityTest {
   @Test
   void onlyTheKeysOfUnrecordedClientsChangeWithoutARequest() {
     restored()
-        .watched(1, 25, HistoryBuilder.puts("unrecorded/b", "1", 901, 901, 1))
+        .watched(1, 25, TraceBuilder.puts("unrecorded/b", "1", 901, 901, 1))
         .read("a", 901, 30, 40, A1)
         .isFine(checker);
     restored()
-        .watched(1, 25, HistoryBuilder.puts("b", "1", 901, 901, 1))
+        .watched(1, 25, TraceBuilder.puts("b", "1", 901, 901, 1))
         .isRefused(checker, "to a value that nobody wrote");
   }
 
-  private static HistoryBuilder restored() {
+  private static TraceBuilder restored() {
     RecordedKeyRange all = RecordedKeyRange.all();
-    return new HistoryBuilder()
+    return new TraceBuilder()
         .ok(Request.Range.of(all), new Answer.Ranged(List.of(A1), 1, false), 900, 0, 10)
-        .with(new Phase(Phase.INHERITED, HistoryBuilder.nanos(11)))
+        .with(new Phase(Phase.INHERITED, TraceBuilder.nanos(11)))
         .with(new Entry.WatchOpened(1, "n1", all, 901, 900, false, false, false, true, 0));
   }
 
@@ -92,7 +92,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void historyIsReadAsItWas() {
+  void traceIsReadAsItWas() {
     Request old =
         new Request.Range(RecordedKeyRange.one("a"), 2, false, 0, false, Request.Order.KEY);
     twoWrites().ok(old, new Answer.Ranged(List.of(A1), 1, false), 3, 500, 510).isFine(checker);
@@ -103,7 +103,7 @@ class StrictSerializabilityTest {
 
   @Test
   void writeBelowAnObservedRevisionIsAViolation() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .put("a", "1", 0, 3, 20, 30)
         .put("a", "2", 0, 2, 40, 50)
         .canonical(1)
@@ -113,7 +113,7 @@ class StrictSerializabilityTest {
 
   @Test
   void aLostWriteIsRejectedWhicheverRequestTookItsRevision() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("b", "x", 0, 2, 40, 50)
         .canonical(1)
@@ -133,7 +133,7 @@ class StrictSerializabilityTest {
 
   @Test
   void aWriteOfUnknownOutcomeDoesNotHappenBeforeItWasSent() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .put("a", "1", 0, 3, 20, 30)
         .unknown(new Request.Put("b", "x", 0, false), 40, 50)
         .canonical(1)
@@ -152,7 +152,7 @@ class StrictSerializabilityTest {
 
   @Test
   void writeMustCreateANewRevision() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .put("a", "1", 0, 1, 20, 30)
         .canonical(1)
         .watched(1, 30)
@@ -193,7 +193,7 @@ class StrictSerializabilityTest {
 
   @Test
   void releaseOfAMissingKeyCreatesNoRevision() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .put("a", "1", 0, 2, 5, 8)
         .with(FencingTest.acquired("l", 1, "l/1", 3, 3, 20))
         .ok(new Request.Release("m", "m/9", 1), new Answer.Released(), 3, 30, 40)
@@ -205,7 +205,7 @@ class StrictSerializabilityTest {
 
   @Test
   void lockServiceCallsExplainTheirWatchEvents() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(FencingTest.acquired("l", 1, "l/1", 2, 2, 10))
         .ok(new Request.Release("l", "l/1", 2), new Answer.Released(), 3, 20, 25)
         .unknown(new Request.Acquire("l", 2), 26, 40)
@@ -265,7 +265,7 @@ class StrictSerializabilityTest {
 
   @Test
   void versionsAndRevisionsAreCounted() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .canonical(1)
@@ -276,8 +276,8 @@ class StrictSerializabilityTest {
 
   @Test
   void incompleteLogIsInconclusive() {
-    new HistoryBuilder().put("a", "1", 0, 2, 20, 30).isInconclusive(checker, "no canonical watch");
-    new HistoryBuilder()
+    new TraceBuilder().put("a", "1", 0, 2, 20, 30).isInconclusive(checker, "no canonical watch");
+    new TraceBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .canonical(1)
@@ -291,7 +291,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void aCorrectHistoryPasses() {
+  void aCorrectTracePasses() {
     for (int seed = 0; seed < SEEDS; seed++) {
       Verdict verdict = judge(LegalRun.of(seed, REQUESTS));
       assertThat(verdict.ruling()).as("seed %s: %s", seed, verdict).isEqualTo(Ruling.OK);
@@ -300,7 +300,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void everyMutationOfALegalHistoryIsRefuted() {
+  void everyMutationOfALegalTraceIsRefuted() {
     for (Mutation mutation : Mutation.values()) {
       int made = 0;
       for (int seed = 0; seed < SEEDS; seed++) {
@@ -318,7 +318,7 @@ class StrictSerializabilityTest {
   }
 
   private Verdict judge(List<Entry> entries) {
-    return checker.check(Evidence.of(new History(entries)), RunParameters.defaults());
+    return checker.check(Evidence.of(new Trace(entries)), RunParameters.defaults());
   }
 
   /** One thing that a correct cluster never does. */
@@ -431,12 +431,12 @@ class StrictSerializabilityTest {
     }
   }
 
-  private static HistoryBuilder unknownWrite() {
+  private static TraceBuilder unknownWrite() {
     return twoWrites().unknown(new Request.Put("b", "x", 0, false), 52, 55);
   }
 
-  private static HistoryBuilder twoWrites() {
-    return new HistoryBuilder()
+  private static TraceBuilder twoWrites() {
+    return new TraceBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .canonical(1)

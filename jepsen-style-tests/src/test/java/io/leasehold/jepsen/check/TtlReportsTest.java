@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
 
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Request;
 import org.junit.jupiter.api.Test;
 
 class TtlReportsTest {

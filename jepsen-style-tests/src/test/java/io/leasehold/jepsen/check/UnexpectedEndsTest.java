@@ -2,8 +2,8 @@ package io.leasehold.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class UnexpectedEndsTest {
   private static Ruling judge(long endSeconds, FaultWindow... faults) {
     UnexpectedExit end = new UnexpectedExit("n2", 1, TimeUnit.SECONDS.toNanos(endSeconds));
-    return UnexpectedEnds.judge(List.of(end), new History(List.of(faults))).ruling();
+    return UnexpectedEnds.judge(List.of(end), new Trace(List.of(faults))).ruling();
   }
 
   private static FaultWindow fault(String kind, String target) {
@@ -42,7 +42,7 @@ class UnexpectedEndsTest {
 
   @Test
   void aRunWithoutExitsIsOk() {
-    assertThat(UnexpectedEnds.judge(List.of(), new History(List.of())).ruling())
+    assertThat(UnexpectedEnds.judge(List.of(), new Trace(List.of())).ruling())
         .isEqualTo(Ruling.OK);
   }
 }

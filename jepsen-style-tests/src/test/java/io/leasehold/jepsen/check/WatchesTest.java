@@ -1,21 +1,21 @@
 package io.leasehold.jepsen.check;
 
-import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
-import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
-import static io.leasehold.jepsen.check.HistoryBuilder.puts;
+import static io.leasehold.jepsen.check.TraceBuilder.deletes;
+import static io.leasehold.jepsen.check.TraceBuilder.nanos;
+import static io.leasehold.jepsen.check.TraceBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.Phase;
-import io.leasehold.jepsen.history.Entry.WatchAnswer;
-import io.leasehold.jepsen.history.Entry.WatchClosed;
-import io.leasehold.jepsen.history.Entry.WatchOpened;
-import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.RecordedKeyRange;
-import io.leasehold.jepsen.history.RecordedKeyValue;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.Phase;
+import io.leasehold.jepsen.trace.Entry.WatchAnswer;
+import io.leasehold.jepsen.trace.Entry.WatchClosed;
+import io.leasehold.jepsen.trace.Entry.WatchOpened;
+import io.leasehold.jepsen.trace.Event;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.RecordedKeyRange;
+import io.leasehold.jepsen.trace.RecordedKeyValue;
+import io.leasehold.jepsen.trace.Request;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -156,8 +156,8 @@ class WatchesTest {
 
   @Test
   void healthyWatchMustDeliverInTime() {
-    HistoryBuilder history = log().with(watch(2)).watched(5, 60, A2, B2);
-    history.isFine(checker);
+    TraceBuilder trace = log().with(watch(2)).watched(5, 60, A2, B2);
+    trace.isFine(checker);
     log()
         .with(watch(2))
         .watched(5, 60, A2, B2)
@@ -189,7 +189,7 @@ class WatchesTest {
   }
 
   /** A watch from the first revision that receives nothing. */
-  private static HistoryBuilder lastingUntil(long openedMillis, long closedMillis) {
+  private static TraceBuilder lastingUntil(long openedMillis, long closedMillis) {
     return log().with(watch(2, openedMillis)).with(new WatchClosed(5, 0, "", nanos(closedMillis)));
   }
 
@@ -209,7 +209,7 @@ class WatchesTest {
 
   @Test
   void watchMayBeCancelledOnlyIfItsStartIsCompacted() {
-    HistoryBuilder compacted =
+    TraceBuilder compacted =
         log()
             .ok(new Request.Compact(4), new Answer.Compacted(), 4, 55, 56)
             .with(watch(2))
@@ -228,7 +228,7 @@ class WatchesTest {
 
   @Test
   void incompleteLogIsInconclusive() {
-    new HistoryBuilder()
+    new TraceBuilder()
         .with(watch(2))
         .watched(5, 60, A2, B2)
         .isInconclusive(checker, "no canonical watch");
@@ -236,14 +236,14 @@ class WatchesTest {
 
   @Test
   void notApplicableWithoutWatches() {
-    new HistoryBuilder().doesNotApply(checker);
+    new TraceBuilder().doesNotApply(checker);
   }
 
   @Test
-  void aCorrectHistoryPasses() {
+  void aCorrectTracePasses() {
     for (int seed = 0; seed < 100; seed++) {
-      History history = new History(LegalRun.of(seed, 100));
-      Verdict verdict = checker.check(Evidence.of(history), RunParameters.defaults());
+      Trace trace = new Trace(LegalRun.of(seed, 100));
+      Verdict verdict = checker.check(Evidence.of(trace), RunParameters.defaults());
       assertThat(verdict.ruling()).as("seed %s: %s", seed, verdict).isEqualTo(Ruling.OK);
     }
   }
@@ -261,8 +261,8 @@ class WatchesTest {
         5, "n2", RecordedKeyRange.all(), start, 1, false, false, false, false, nanos(openedMillis));
   }
 
-  private static HistoryBuilder log() {
-    return new HistoryBuilder()
+  private static TraceBuilder log() {
+    return new TraceBuilder()
         .on("n1")
         .canonical(1)
         .watched(1, 51, A2, B2)

@@ -1,13 +1,13 @@
 package io.leasehold.jepsen.client;
 
-import static io.leasehold.jepsen.history.Op.Result.FAIL;
-import static io.leasehold.jepsen.history.Op.Result.INFO;
-import static io.leasehold.jepsen.history.Op.Result.OK;
+import static io.leasehold.jepsen.trace.Op.Result.FAIL;
+import static io.leasehold.jepsen.trace.Op.Result.INFO;
+import static io.leasehold.jepsen.trace.Op.Result.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
-import io.leasehold.jepsen.history.Op.Result;
+import io.leasehold.jepsen.trace.Op.Result;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Json;
+import io.leasehold.jepsen.trace.Json;
 import io.leasehold.jepsen.nemesis.Schedule.Lengths;
 import java.io.IOException;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.OptionalPrograms;
-import io.leasehold.jepsen.history.Json;
+import io.leasehold.jepsen.trace.Json;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

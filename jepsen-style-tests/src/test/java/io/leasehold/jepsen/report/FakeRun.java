@@ -3,17 +3,17 @@ package io.leasehold.jepsen.report;
 import io.leasehold.jepsen.check.Judge;
 import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.check.Verdicts;
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.Entry.Stall;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.HistoryWriter;
-import io.leasehold.jepsen.history.Json;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Op.Result;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Entry.Stall;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.TraceWriter;
+import io.leasehold.jepsen.trace.Json;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Op.Result;
+import io.leasehold.jepsen.trace.Request;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,17 +85,17 @@ final class FakeRun {
     return with(new MemberState(other, at * MILLI, 2 + elections(at), true, at, at, 20, ""));
   }
 
-  History history() {
-    return new History(entries);
+  Trace trace() {
+    return new Trace(entries);
   }
 
   Verdicts verdicts() {
-    return Judge.judge(history(), PARAMETERS);
+    return Judge.judge(trace(), PARAMETERS);
   }
 
   /** Writes what a run leaves behind. */
   void store(Path directory) throws IOException {
-    storeHistory(directory);
+    storeTrace(directory);
     Files.writeString(directory.resolve("verdict.json"), Json.write(verdicts()));
     String steps = "[{\"kind\": \"KILL_LEADER\", \"quietMillis\": 5000}]";
     Files.writeString(
@@ -108,8 +108,8 @@ final class FakeRun {
         logs.resolve("n1.log"), "INFO up\nWARN no leader\nERROR the disk is <full>\n");
   }
 
-  void storeHistory(Path directory) throws IOException {
-    try (HistoryWriter writer = new HistoryWriter(directory.resolve("history.jsonl"))) {
+  void storeTrace(Path directory) throws IOException {
+    try (TraceWriter writer = new TraceWriter(directory.resolve("history.jsonl"))) {
       for (Entry entry : entries) {
         writer.append(entry);
       }

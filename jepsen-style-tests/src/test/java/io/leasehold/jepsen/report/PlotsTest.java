@@ -3,11 +3,11 @@ package io.leasehold.jepsen.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry.MemberState;
-import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Trace;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.report.Picture.Line;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ class PlotsTest {
       ops.add(renewal(5 * SECOND, 5 * SECOND + millis * 1_000_000));
     }
     ops.add(renewal(20 * SECOND, 20 * SECOND));
-    OperationPlots plots = new OperationPlots(new History(ops));
+    OperationPlots plots = new OperationPlots(new Trace(ops));
     assertThat(plots.latency()).hasSize(1);
     assertThat(plots.latency().get(0).lines().stream().map(PlotsTest::firstValue))
         .containsExactly(100.0, 4.0, 3.0);
@@ -45,8 +45,8 @@ class PlotsTest {
 
   @Test
   void aLongUnresponsiveMemberIsNotShownAsLeader() {
-    History history =
-        History.of(
+    Trace trace =
+        Trace.of(
             state(0, 2, true),
             state(500, 2, true),
             state(700, 2, false),
@@ -54,14 +54,14 @@ class PlotsTest {
             state(2000, 3, false),
             state(2100, 3, true));
     assertThat(
-            Leaderships.ofEachMember(history).stream()
+            Leaderships.ofEachMember(trace).stream()
                 .map(bar -> bar.words() + " " + bar.from() + " " + bar.to()))
         .containsExactly(
             "n1 leads term 2 0.0 0.7",
             "n1 follows in term 2 0.7 0.9",
             "n1 follows in term 3 2.0 2.1",
             "n1 leads term 3 2.1 2.1");
-    assertThat(Leaderships.ofLeaders(history)).hasSize(2);
+    assertThat(Leaderships.ofLeaders(trace)).hasSize(2);
   }
 
   private static MemberState state(long millis, long term, boolean leader) {
@@ -72,9 +72,9 @@ class PlotsTest {
   void samplingKeepsFailedOperationsAndViolationEvidence() {
     FakeRun run = new FakeRun(5, 60, 20_000).withEarlyEnd(77, 16_000);
     Proofs proofs = Proofs.of(run.verdicts());
-    List<Op> ops = run.history().ops();
+    List<Op> ops = run.trace().ops();
     List<Op> failed = ops.stream().filter(op -> !op.isOk()).toList();
-    assertThat(new Timeline(run.history(), proofs).telling(ops, 50))
+    assertThat(new Timeline(run.trace(), proofs).telling(ops, 50))
         .containsAll(failed)
         .containsAll(proofs.lines().stream().map(Op.class::cast).toList())
         .hasSizeBetween(failed.size() + 40, failed.size() + 60);
@@ -83,7 +83,7 @@ class PlotsTest {
   @Test
   void everyLeaseIsInOneBinOfItsLateness() {
     LeaseEndPlots ends =
-        new LeaseEndPlots(new FakeRun(1, 30, 45_000).history(), FakeRun.PARAMETERS);
+        new LeaseEndPlots(new FakeRun(1, 30, 45_000).trace(), FakeRun.PARAMETERS);
     LeaseEndPlots.Spread all = ends.spreads().get("all leases");
     assertThat(ends.bins().stream().mapToLong(bin -> bin.quiet() + bin.broken()).sum())
         .isEqualTo(all.leases());

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.check.Verdicts;
-import io.leasehold.jepsen.history.Entry.FaultWindow;
-import io.leasehold.jepsen.history.Entry.Phase;
-import io.leasehold.jepsen.history.Json;
-import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Op.Result;
-import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.Phase;
+import io.leasehold.jepsen.trace.Json;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Op.Result;
+import io.leasehold.jepsen.trace.Request;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -68,7 +68,7 @@ class ReportTest {
     for (Result result : Result.values()) {
       String kind = result.name().toLowerCase(Locale.ROOT);
       assertThat(bars.stream().filter(bar -> bar.get("kind").asText().equals(kind)))
-          .hasSize((int) run.history().ops().stream().filter(op -> op.result() == result).count());
+          .hasSize((int) run.trace().ops().stream().filter(op -> op.result() == result).count());
     }
     assertThat(bars.stream().filter(bar -> bar.has("proof")).map(bar -> bar.get("proof").asText()))
         .containsExactlyInAnyOrder("1.1", "1.2", "2.1", "2.2");
@@ -78,7 +78,7 @@ class ReportTest {
   void plotBackgroundShowsFaultWindows() throws IOException {
     FakeRun run = new FakeRun(8, 3, 45_000).with(new Phase(Phase.FINAL, 40_000_000_000L));
     JsonNode bands = json(write(run, Report.REPORT).selectFirst("#background")).get("bands");
-    List<FaultWindow> faults = run.history().faults();
+    List<FaultWindow> faults = run.trace().faults();
     for (int i = 0; i < faults.size(); i++) {
       assertThat(bands.get(i).get("name").asText()).isEqualTo(Phrases.fault(faults.get(i)));
       assertThat(bands.get(i).get("from").asDouble()).isEqualTo(faults.get(i).fromNanos() / 1e9);
@@ -149,9 +149,9 @@ class ReportTest {
 
   @Test
   void aRunThatWasKilledIsShownWithoutAVerdict() throws IOException {
-    new FakeRun(15, 3, 20_000).storeHistory(directory);
-    Path history = directory.resolve("history.jsonl");
-    Files.writeString(history, "{\"is\":\"op\",\"pro", StandardOpenOption.APPEND);
+    new FakeRun(15, 3, 20_000).storeTrace(directory);
+    Path trace = directory.resolve("history.jsonl");
+    Files.writeString(trace, "{\"is\":\"op\",\"pro", StandardOpenOption.APPEND);
     Report.write(directory);
     assertThat(read(Report.REPORT).text()).contains("Not judged", "There is no plan.json");
   }

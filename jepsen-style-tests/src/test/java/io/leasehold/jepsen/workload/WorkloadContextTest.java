@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.RunClock;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.Entry.FencedWrite;
-import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.FencedWrite;
+import io.leasehold.jepsen.trace.Op;
 import io.leasehold.sockets.HostPort;
 import java.time.Duration;
 import java.util.List;

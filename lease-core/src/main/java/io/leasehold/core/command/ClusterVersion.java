@@ -34,10 +34,10 @@ public final class ClusterVersion {
   public static final int EVENTS = 3;
 
   /**
-   * Log schema 7, in which the history gets its ID; the row of the state and the line of the
+   * Log schema 7, in which the incarnation gets its ID; the row of the state and the line of the
    * identity file that record it.
    */
-  public static final int HISTORIES = 4;
+  public static final int INCARNATIONS = 4;
 
   /**
    * Log schema 8, in which locks are acquired and released; rows of the state that record recent

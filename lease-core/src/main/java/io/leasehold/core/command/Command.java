@@ -289,14 +289,14 @@ public sealed interface Command {
   record CompleteRestore(long revision) implements Command {}
 
   /**
-   * Gives the history its ID, unless it has one. Needs {@link ClusterVersion#HISTORIES}.
+   * Gives the incarnation its ID, unless it has one. Needs {@link ClusterVersion#INCARNATIONS}.
    *
    * @param id a random number other than 0
    */
-  record BindHistory(long id) implements Command {
-    public BindHistory {
+  record BindIncarnation(long id) implements Command {
+    public BindIncarnation {
       if (id == 0) {
-        throw new IllegalArgumentException("history ID 0 means no history");
+        throw new IllegalArgumentException("incarnation ID 0 means no incarnation");
       }
     }
   }

@@ -132,8 +132,8 @@ public sealed interface Outcome {
   /** No restore is pending: it has been completed, or there was none. */
   record RestoreCompleted(long revision) implements Outcome {}
 
-  /** The history has this ID, from this command or an earlier one. */
-  record HistoryBound(long id) implements Outcome {}
+  /** The incarnation has this ID, from this command or an earlier one. */
+  record IncarnationBound(long id) implements Outcome {}
 
   /** The cluster has this version now, which may be higher than the command asked for. */
   record ClusterVersionSet(int version) implements Outcome {}

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the lease, key and member events of each applied log entry, for the history that
+ * Records the lease, key and member events of each applied log entry, for the event log that
  * operators query. Apply thread.
  *
  * <p>What it writes depends on the entry and the replicated state alone (rule S10). Thousands of

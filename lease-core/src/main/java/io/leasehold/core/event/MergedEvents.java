@@ -5,7 +5,7 @@ import io.leasehold.core.key.ByteArray;
 import java.util.Collection;
 
 /**
- * Merges the lease, key and member events of several log entries into one event history record,
+ * Merges the lease, key and member events of several log entries into one event log record,
  * which {@link EventReader} can decode. Stateless.
  */
 public final class MergedEvents {

@@ -12,9 +12,9 @@ import java.util.List;
  */
 public sealed interface MemberChange {
 
-  /** Records the founding members. Does nothing if any members are already recorded. */
-  record Found(List<Membership> members) implements MemberChange {
-    public Found {
+  /** Records the initial members. Does nothing if any members are already recorded. */
+  record Bootstrap(List<Membership> members) implements MemberChange {
+    public Bootstrap {
       members = List.copyOf(members);
       if (members.isEmpty()) {
         throw new IllegalArgumentException("a cluster is formed of members");

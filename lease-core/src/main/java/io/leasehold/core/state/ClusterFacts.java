@@ -29,17 +29,17 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the cluster's version, its history, and a restore that is pending. Apply thread. */
+/** Keeps the cluster's version, its incarnation, and a restore that is pending. Apply thread. */
 final class ClusterFacts {
 private final StateStore store;
 private final KeySpace keys;
 private final EventRecorder recorder;
-private int clusterVersion = ClusterVersion.NONE; private @Nullable RestoreMarker restoration; private History history = History.NONE; private long hash;
+private int clusterVersion = ClusterVersion.NONE; private @Nullable RestoreMarker restoration; private Incarnation incarnation = Incarnation.NONE; private long hash;
 
 ClusterFacts(StateStore store, KeySpace keys, EventRecorder recorder) {this.store = store;this.keys = keys;this.recorder = recorder;}
 
-void reload() { clusterVersion = store.clusterVersion(); restoration = store.restoration(); history = store.history();
-hash = RecordHash.ofClusterVersion(clusterVersion) + RecordHash.of(restoration) + RecordHash.of(history); }
+void reload() { clusterVersion = store.clusterVersion(); restoration = store.restoration(); incarnation = store.incarnation();
+hash = RecordHash.ofClusterVersion(clusterVersion) + RecordHash.of(restoration) + RecordHash.of(incarnation); }
 
 long hash() { return hash; }
 
@@ -47,7 +47,7 @@ int clusterVersion() { return clusterVersion; }
 
 @Nullable RestoreMarker restoration() { return restoration; }
 
-History history() { return history; }
+Incarnation incarnation() { return incarnation; }
 
   Outcome setClusterVersion(long entryTerm, Command.SetClusterVersion set) {
     if (set.version() > clusterVersion) {
@@ -73,14 +73,14 @@ History history() { return history; }
     return new Outcome.RestoreCompleted(keys.revision());
   }
 
-  Outcome bindHistory(Command.BindHistory bind) {
-    if (!history.isBound()) {
-      hash -= RecordHash.of(history);
-      history = new History(bind.id(), history.predecessors());
-      hash += RecordHash.of(history);
-      store.putHistory(history);
+  Outcome bindIncarnation(Command.BindIncarnation bind) {
+    if (!incarnation.isBound()) {
+      hash -= RecordHash.of(incarnation);
+      incarnation = new Incarnation(bind.id(), incarnation.predecessors());
+      hash += RecordHash.of(incarnation);
+      store.putIncarnation(incarnation);
     }
-    return new Outcome.HistoryBound(history.id());
+    return new Outcome.IncarnationBound(incarnation.id());
   }
 
   /** Members of earlier releases cannot read events, nor leases that describe their holders. */

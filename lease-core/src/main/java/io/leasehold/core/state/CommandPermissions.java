@@ -68,7 +68,7 @@ public final class CommandPermissions {
     } else if (command instanceof Command.Checkpoint
         || command instanceof Command.RegisterMember
         || command instanceof Command.SetClusterVersion
-        || command instanceof Command.BindHistory
+        || command instanceof Command.BindIncarnation
         || command instanceof Command.StopRenewals
         || command instanceof Command.CompleteRestore) {
       return List.of();
@@ -78,7 +78,7 @@ public final class CommandPermissions {
 
   /** Returns whether the leader proposes a change on its own behalf. */
   private static boolean isOfMembers(MemberChange change) {
-    return change instanceof MemberChange.Found
+    return change instanceof MemberChange.Bootstrap
         || change instanceof MemberChange.Joined
         || change instanceof MemberChange.Left;
   }

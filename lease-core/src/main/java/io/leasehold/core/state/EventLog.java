@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stores the history of ended leases, detached keys and cluster changes that operators query. When
+ * Stores the log of ended leases, detached keys and cluster changes that operators query. When
  * there are too many events, trims the oldest to the latest few per lock, election or service.
  *
  * <p>Events are kept for a day, up to {@link #ALL_BYTES_MAX}, and for longer while they are few.

@@ -212,8 +212,8 @@ private void willAttach(long leaseId) {
       return cluster.setClusterVersion(entryTerm, set);
     } else if (command instanceof Command.CompleteRestore complete) {
       return cluster.completeRestore(complete);
-    } else if (command instanceof Command.BindHistory bind) {
-      return cluster.bindHistory(bind);
+    } else if (command instanceof Command.BindIncarnation bind) {
+      return cluster.bindIncarnation(bind);
     }
     throw new IllegalStateException("no rule for " + command);
   }
@@ -250,7 +250,7 @@ private void willAttach(long leaseId) {
 
   /**
    * Returns current and former members in ID order: the same list until it changes. Empty until the
-   * founding members are recorded.
+   * initial members are recorded.
    */
   public List<Membership> memberships() {
     return members.memberships();
@@ -274,9 +274,9 @@ private void willAttach(long leaseId) {
     return cluster.restoration();
   }
 
-  /** Returns the history that the log belongs to. */
-  public History history() {
-    return cluster.history();
+  /** Returns the incarnation that the log belongs to. */
+  public Incarnation incarnation() {
+    return cluster.incarnation();
   }
 
   /** Returns the users, roles and limits. */

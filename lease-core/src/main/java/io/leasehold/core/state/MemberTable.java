@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Applies membership changes to the replicated state, and records the addresses that members
  * register.
  *
- * <p>Until the founding members are recorded, which needs cluster version 2, any name may register.
+ * <p>Until the initial members are recorded, which needs cluster version 2, any name may register.
  * Confined to the apply thread.
  */
 final class MemberTable {
@@ -106,7 +106,7 @@ final class MemberTable {
 
   Outcome change(MemberChange change) {
     Outcome outcome;
-    if (change instanceof MemberChange.Found found) {
+    if (change instanceof MemberChange.Bootstrap found) {
       outcome = found(found);
     } else if (change instanceof MemberChange.Add add) {
       outcome = add(add);
@@ -127,7 +127,7 @@ final class MemberTable {
     return outcome;
   }
 
-  private Outcome found(MemberChange.Found found) {
+  private Outcome found(MemberChange.Bootstrap found) {
     if (memberships.isEmpty()) {
       found.members().forEach(this::put);
     }

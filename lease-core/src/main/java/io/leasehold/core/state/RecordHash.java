@@ -113,13 +113,13 @@ final class RecordHash {
                 ^ Objects.hash(request.token(), request.reason(), request.to()));
   }
 
-  /** {@link History#NONE} adds nothing, to match members that predate histories. */
-  static long of(History history) {
-    long hash = history.id();
-    for (long predecessor : history.predecessors()) {
+  /** {@link Incarnation#NONE} adds nothing, to match members that predate incarnations. */
+  static long of(Incarnation incarnation) {
+    long hash = incarnation.id();
+    for (long predecessor : incarnation.predecessors()) {
       hash = spread(hash) ^ predecessor;
     }
-    return history.equals(History.NONE) ? 0 : spread(hash ^ 0x68697374L);
+    return incarnation.equals(Incarnation.NONE) ? 0 : spread(hash ^ 0x68697374L);
   }
 
   /** The initial auth state adds nothing, to match members that predate users. */

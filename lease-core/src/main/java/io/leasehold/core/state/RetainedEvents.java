@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Retains the latest events of each lock, election and service when the {@link EventLog} is
- * trimmed, so that mass expiry cannot erase their history.
+ * trimmed, so that mass expiry cannot erase their records.
  *
  * <p>They are merged into multi-entry records, which precede all other records. The result depends
  * only on the records (rule S10). Apply thread.

@@ -108,12 +108,12 @@ public interface StateStore {
   /** Calls the visitor for each stored note, in no particular order. */
   void forEachLockNote(java.util.function.Consumer<LockNote> visitor);
 
-  /** Writes the ID and the predecessors of the history. */
-  default void putHistory(History history) {}
+  /** Writes the ID and the predecessors of the incarnation. */
+  default void putIncarnation(Incarnation incarnation) {}
 
-  /** Returns the history; {@link History#NONE} when it was never written. */
-  default History history() {
-    return History.NONE;
+  /** Returns the incarnation; {@link Incarnation#NONE} when it was never written. */
+  default Incarnation incarnation() {
+    return Incarnation.NONE;
   }
 
   /**

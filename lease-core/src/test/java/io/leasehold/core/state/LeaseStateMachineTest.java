@@ -421,17 +421,17 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void historyKeepsItsFirstIdAndItsPredecessors() {
-    store.putHistory(new History(0, List.of(5L)));
+  void incarnationKeepsItsFirstIdAndItsPredecessors() {
+    store.putIncarnation(new Incarnation(0, List.of(5L)));
     machine.reload();
     long unbound = machine.stateHash();
 
-    assertThat(machine.apply(1, new Command.BindHistory(7))).isEqualTo(new Outcome.HistoryBound(7));
-    assertThat(machine.apply(2, new Command.BindHistory(8))).isEqualTo(new Outcome.HistoryBound(7));
+    assertThat(machine.apply(1, new Command.BindIncarnation(7))).isEqualTo(new Outcome.IncarnationBound(7));
+    assertThat(machine.apply(2, new Command.BindIncarnation(8))).isEqualTo(new Outcome.IncarnationBound(7));
 
     long bound = machine.stateHash();
     machine.reload();
-    assertThat(machine.history()).isEqualTo(new History(7, List.of(5L)));
+    assertThat(machine.incarnation()).isEqualTo(new Incarnation(7, List.of(5L)));
     assertThat(machine.stateHash()).isEqualTo(bound).isNotEqualTo(unbound);
   }
 }

@@ -26,13 +26,13 @@ class MemberTableTest {
 
   @BeforeEach
   void formCluster() {
-    change(new MemberChange.Found(List.of(founder(A, "a"), founder(B, "b"))));
+    change(new MemberChange.Bootstrap(List.of(initialMember(A, "a"), initialMember(B, "b"))));
     register("a", "id-a", 0);
     register("b", "id-b", 0);
   }
 
-  private static Membership founder(long id, String name) {
-    return Membership.ofFounder(id, name, name + ":2380", url(name));
+  private static Membership initialMember(long id, String name) {
+    return Membership.ofInitialMember(id, name, name + ":2380", url(name));
   }
 
   private static String url(String host) {
@@ -71,9 +71,9 @@ class MemberTableTest {
   }
 
   @Test
-  void foundersAreRecordedOnce() {
-    change(new MemberChange.Found(List.of(founder(7, "c"))));
-    assertThat(machine.memberships()).containsExactly(founder(A, "a"), founder(B, "b"));
+  void initialMembersAreRecordedOnce() {
+    change(new MemberChange.Bootstrap(List.of(initialMember(7, "c"))));
+    assertThat(machine.memberships()).containsExactly(initialMember(A, "a"), initialMember(B, "b"));
   }
 
   @Test

@@ -22,7 +22,7 @@ public final class MemoryStore implements StateStore {
   private long leaseTimeMillis;
   private int clusterVersion;
   private @Nullable RestoreMarker restoration;
-  private History history = History.NONE;
+  private Incarnation incarnation = Incarnation.NONE;
   private AuthState auth = AuthState.INITIAL;
   private final TreeMap<String, MemberRecord> members = new TreeMap<>();
   private final TreeMap<Long, Membership> memberships = new TreeMap<>();
@@ -128,13 +128,13 @@ public final class MemoryStore implements StateStore {
   }
 
   @Override
-  public void putHistory(History newHistory) {
-    history = newHistory;
+  public void putIncarnation(Incarnation newIncarnation) {
+    incarnation = newIncarnation;
   }
 
   @Override
-  public History history() {
-    return history;
+  public Incarnation incarnation() {
+    return incarnation;
   }
 
   /** Makes this the state of a backup. */
@@ -215,7 +215,7 @@ public final class MemoryStore implements StateStore {
     copy.leaseTimeMillis = leaseTimeMillis;
     copy.clusterVersion = clusterVersion;
     copy.restoration = restoration;
-    copy.history = history;
+    copy.incarnation = incarnation;
     copy.releases.putAll(releases);
     copy.notes.putAll(notes);
     copy.auth = auth;

@@ -193,10 +193,10 @@ class RecordedEventsTest {
   @Test
   void memberRemovalIsRecorded() {
     changeMembers(
-        new MemberChange.Found(
+        new MemberChange.Bootstrap(
             List.of(
-                Membership.ofFounder(1, "n1", "n1:2380", "http://n1:2380"),
-                Membership.ofFounder(2, "n2", "n2:2380", "http://n2:2380"))));
+                Membership.ofInitialMember(1, "n1", "n1:2380", "http://n1:2380"),
+                Membership.ofInitialMember(2, "n2", "n2:2380", "http://n2:2380"))));
     apply(
         1,
         ClientIdentity.NONE,

@@ -43,7 +43,7 @@ public final class EntryCodec {
   /** The highest schema that is read. */
   static final int SCHEMA = 8;
 
-  private static final int SCHEMA_OF_HISTORIES = 7;
+  private static final int SCHEMA_OF_INCARNATIONS = 7;
 
   /** The schema of entries with a timestamp, a holder or the name of a leader. */
   private static final int SCHEMA_OF_EVENTS = 6;
@@ -109,8 +109,8 @@ public final class EntryCodec {
     if ((command instanceof Command.Grant grant && !grant.description().isEmpty())
         || (command instanceof Command.SetClusterVersion set && !set.leader().isEmpty())) {
       return SCHEMA_OF_EVENTS;
-    } else if (command instanceof Command.BindHistory) {
-      return SCHEMA_OF_HISTORIES;
+    } else if (command instanceof Command.BindIncarnation) {
+      return SCHEMA_OF_INCARNATIONS;
     } else if (command instanceof Command.Acquire
         || command instanceof Command.Release
         || command instanceof Command.HandOver
@@ -251,7 +251,7 @@ public final class EntryCodec {
     } else if (command instanceof Command.CompleteRestore complete) {
       record.setCompleteRestore(
           CompleteRestoreRecord.newBuilder().setRevision(complete.revision()));
-    } else if (command instanceof Command.BindHistory bind) {
+    } else if (command instanceof Command.BindIncarnation bind) {
       record.setBindHistory(BindHistoryRecord.newBuilder().setId(bind.id()));
     } else {
       throw new IllegalStateException("no record for " + command);
@@ -321,7 +321,7 @@ public final class EntryCodec {
       case SET_CLUSTER_VERSION -> setClusterVersion(record.getSetClusterVersion());
       case BIND_HISTORY -> {
         requireKnownFields(record.getBindHistory());
-        yield new Command.BindHistory(record.getBindHistory().getId());
+        yield new Command.BindIncarnation(record.getBindHistory().getId());
       }
       case COMPLETE_RESTORE -> {
         requireKnownFields(record.getCompleteRestore());

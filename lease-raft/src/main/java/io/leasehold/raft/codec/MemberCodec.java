@@ -20,17 +20,17 @@ public final class MemberCodec {
   /** Returns the message that carries a change. */
   public static ChangeMembersRecord record(MemberChange change) {
     ChangeMembersRecord.Builder record = ChangeMembersRecord.newBuilder();
-    if (change instanceof MemberChange.Found found) {
-      FoundMembersRecord.Builder founders = FoundMembersRecord.newBuilder();
+    if (change instanceof MemberChange.Bootstrap found) {
+      FoundMembersRecord.Builder initialMembers = FoundMembersRecord.newBuilder();
       for (Membership member : found.members()) {
-        founders.addFounders(
+        initialMembers.addFounders(
             FounderRecord.newBuilder()
                 .setId(member.id())
                 .setName(member.name())
                 .setRaftAddress(member.raftAddress())
                 .setPeerUrl(member.peerUrl()));
       }
-      record.setFound(founders);
+      record.setFound(initialMembers);
     } else if (change instanceof MemberChange.Add add) {
       record.setAdd(
           AddMemberRecord.newBuilder()
@@ -83,12 +83,12 @@ public final class MemberCodec {
     EntryCodec.requireKnownFields(record);
     List<Membership> members = new ArrayList<>(record.getFoundersCount());
     for (FounderRecord founder : record.getFoundersList()) {
-      EntryCodec.requireKnownFields(founder);
+      EntryCodec.requireKnownFields(initialMember);
       members.add(
-          Membership.ofFounder(
-              founder.getId(), founder.getName(), founder.getRaftAddress(), founder.getPeerUrl()));
+          Membership.ofInitialMember(
+              initialMember.getId(), initialMember.getName(), initialMember.getRaftAddress(), initialMember.getPeerUrl()));
     }
-    return new MemberChange.Found(members);
+    return new MemberChange.Bootstrap(members);
   }
 
   private static MemberChange add(AddMemberRecord add) throws CorruptEntryException {

@@ -58,7 +58,7 @@ public record ClusterIdentity(
     return new ClusterIdentity(token, raftAddresses, origin);
   }
 
-  /** Returns an origin that names the cluster of a backup without a history ID. */
+  /** Returns an origin that names the cluster of a backup without an incarnation ID. */
   public static String originInCluster(String origin, long clusterId) {
     return origin + OF_CLUSTER + Long.toHexString(clusterId);
   }

@@ -273,9 +273,9 @@ public final class DataDirectory implements AutoCloseable {
     return identity.clusterVersion();
   }
 
-  /** Returns the ID of the history that the log belongs to; 0 until it is known. Any thread. */
-  public long history() {
-    return identity.history();
+  /** Returns the ID of the incarnation that the log belongs to; 0 until it is known. Any thread. */
+  public long incarnation() {
+    return identity.incarnation();
   }
 
   /**
@@ -284,29 +284,29 @@ public final class DataDirectory implements AutoCloseable {
    */
   public void requireClusterVersion(int version) throws DataDirectoryException {
     if (version > identity.clusterVersion()) {
-      rewrite(version, identity.history());
+      rewrite(version, identity.incarnation());
     }
   }
 
   /**
-   * Binds this directory to a history for good. The state has the ID too, but loses its last
+   * Binds this directory to an incarnation for good. The state has the ID too, but loses its last
    * entries in a crash. Apply thread.
    */
-  public void bindHistory(long history) throws DataDirectoryException {
-    if (identity.history() == 0) {
-      rewrite(identity.clusterVersion(), history);
-    } else if (identity.history() != history) {
+  public void bindIncarnation(long incarnation) throws DataDirectoryException {
+    if (identity.incarnation() == 0) {
+      rewrite(identity.clusterVersion(), incarnation);
+    } else if (identity.incarnation() != incarnation) {
       throw new DataDirectoryException(
           String.format(
-              "%s: belongs to history %016x, but its log to history %016x%s",
-              root, identity.history(), history, MOVE_ASIDE));
+              "%s: belongs to incarnation %016x, but its log to incarnation %016x%s",
+              root, identity.incarnation(), incarnation, MOVE_ASIDE));
     }
   }
 
-  private void rewrite(int version, long history) throws DataDirectoryException {
+  private void rewrite(int version, long incarnation) throws DataDirectoryException {
     IdentityFile raised =
         new IdentityFile(
-            identity.cluster(), identity.name(), identity.identity(), version, history);
+            identity.cluster(), identity.name(), identity.identity(), version, incarnation);
     try {
       raised.write(root);
       identity = raised;

@@ -24,10 +24,10 @@ import java.util.zip.CRC32C;
  * @param name the member's name
  * @param identity 128 bits in hexadecimal
  * @param clusterVersion the cluster version that a member has to understand to use the directory
- * @param history the ID of the history that the log belongs to; 0 until it is known
+ * @param incarnation the ID of the incarnation that the log belongs to; 0 until it is known
  */
 record IdentityFile(
-    String cluster, String name, String identity, int clusterVersion, long history) {
+    String cluster, String name, String identity, int clusterVersion, long incarnation) {
   static final String FILE = "member.properties";
 
   /** The format of a directory without a cluster version; each version has the next one. */
@@ -65,14 +65,14 @@ record IdentityFile(
             values.getOrDefault("name", ""),
             values.getOrDefault("identity", ""),
             Integer.parseInt(version) - FORMAT_WITHOUT_VERSION,
-            history(values.getOrDefault("history", "0")));
+            incarnation(values.getOrDefault("history", "0")));
     if (!IDENTITY.matcher(file.identity).matches() || file.name.isEmpty()) {
       throw new IOException("damaged: the name or identity is missing");
     }
     return file;
   }
 
-  private static long history(String hex) throws IOException {
+  private static long incarnation(String hex) throws IOException {
     try {
       return Long.parseUnsignedLong(hex, 16);
     } catch (NumberFormatException e) {
@@ -88,7 +88,7 @@ record IdentityFile(
             + ("cluster=" + cluster + "\n")
             + ("name=" + name + "\n")
             + ("identity=" + identity + "\n")
-            + (history == 0 ? "" : String.format(Locale.ROOT, "history=%016x\n", history));
+            + (incarnation == 0 ? "" : String.format(Locale.ROOT, "history=%016x\n", incarnation));
     replace(root.resolve(FILE), text + checksumLine(text));
   }
 

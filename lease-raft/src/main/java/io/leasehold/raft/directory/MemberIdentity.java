@@ -8,7 +8,7 @@ import java.util.List;
  * Identifies this member within its cluster, by name, ID and Raft address. Fixed at its first
  * start.
  *
- * @param addedId the ID that the cluster gave the member when it was added; 0 for a founding
+ * @param addedId the ID that the cluster gave the member when it was added; 0 for a bootstrap
  *     member, whose ID follows from the cluster's identity
  * @param members the cluster's members when this member first asked; empty if it never did
  */
@@ -19,8 +19,8 @@ public record MemberIdentity(
     members = List.copyOf(members);
   }
 
-  /** Returns the identity of a founding member. */
-  public static MemberIdentity ofFounder(ClusterIdentity cluster, String name) {
+  /** Returns the identity of an initial member. */
+  public static MemberIdentity ofInitialMember(ClusterIdentity cluster, String name) {
     return new MemberIdentity(cluster, name, 0, List.of());
   }
 

@@ -53,7 +53,7 @@ record Adoption(JoinContext join) {
     }
   }
 
-  /** Returns whether a running cluster is this member's, although its founders may be others. */
+  /** Returns whether a running cluster is this member's, although its initial members may be others. */
   boolean joinsUnasked(ClusterIdentity formed) {
     return join.config.autoReplace() && formed.token().equals(join.cluster.token());
   }
@@ -113,7 +113,7 @@ record Adoption(JoinContext join) {
     List<Membership> members = new ArrayList<>();
     for (KnownMember member : reply.getMembersList()) {
       members.add(
-          Membership.ofFounder(
+          Membership.ofInitialMember(
               member.getId(), member.getName(), member.getRaftAddress(), member.getPeerUrl()));
     }
     return members;

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Joins the cluster before Raft starts, registers the member afterwards, and detects its removal.
  *
- * <p>A member whose data directory is new either founds the cluster together with others that are
+ * <p>A member whose data directory is new either bootstraps the cluster together with others that are
  * new as well, or comes late, or lost its data. The last must not vote: with its votes forgotten it
  * could help elect a leader that lacks acknowledged entries. The identity recorded for its name
  * distinguishes that case. The member then stops, or replaces that identity if its settings say so.
@@ -39,7 +39,7 @@ public final class ClusterJoin implements MembershipService.Self {
   private final JoinContext join;
   private final LogProgress progress;
   private final Quarantine quarantine;
-  private final Founding founding;
+  private final Bootstrap bootstrap;
   private final Registration registration;
   private final Replacement replacement;
 
@@ -62,7 +62,7 @@ public final class ClusterJoin implements MembershipService.Self {
     this.progress = progress;
     this.quarantine = quarantine;
     Adoption adoption = new Adoption(join);
-    this.founding = new Founding(join, adoption);
+    this.bootstrap = new Bootstrap(join, adoption);
     this.registration = new Registration(join, adoption, quarantine);
     this.replacement = new Replacement(join, registration, votingRight);
   }
@@ -92,28 +92,28 @@ public final class ClusterJoin implements MembershipService.Self {
   }
 
   /**
-   * Waits until this member may start Raft. Returns true when it starts as a founding member, false
+   * Waits until this member may start Raft. Returns true when it starts as an initial member, false
    * when it starts without any vote, to be added by the leader.
    *
    * @throws OtherClusterException if this member is new to a cluster whose identity differs from
    *     the one derived from the settings; restart it under the identity in the exception
    */
   public boolean awaitAdmission() throws RaftStartException, DataDirectoryException {
-    boolean isFounder = !join.roster.own().isAdded();
+    boolean isInitialMember = !join.roster.own().isAdded();
     if (!directory.isFresh() && !directory.isJoining()) {
       if (config.replace()) {
         LOG.info(
             "{} holds the data of member {}: nothing to replace", directory.root(), config.name());
       }
       refuseCopy();
-      return isFounder;
+      return isInitialMember;
     }
     if (config.replace() && directory.isFresh()) {
       directory.markJoining();
     }
     directory.establish();
     if (!directory.isJoining()) {
-      foundOrRegister(isFounder && config.initialClusterState() == ClusterState.NEW);
+      bootstrapOrRegister(isInitialMember && config.initialClusterState() == ClusterState.NEW);
     }
     if (directory.isJoining()) {
 
@@ -125,13 +125,13 @@ public final class ClusterJoin implements MembershipService.Self {
     // Written before Raft first runs here, so that a crash of all members while the cluster forms
     // leaves none of them waiting for a leader that needs it.
     directory.markStarted();
-    return isFounder;
+    return isInitialMember;
   }
 
-  private void foundOrRegister(boolean mayFound) throws RaftStartException, DataDirectoryException {
-    while (!(mayFound && founding.foundsCluster()) && !registered()) {
-      // The member with data may fall silent, so only a founding that needs all can be retried.
-      mayFound &= config.autoReplace();
+  private void bootstrapOrRegister(boolean mayBootstrap) throws RaftStartException, DataDirectoryException {
+    while (!(mayBootstrap && bootstrap.bootstrapsCluster()) && !registered()) {
+      // The member with data may fall silent, so only a bootstrap that needs all can be retried.
+      mayBootstrap &= config.autoReplace();
       join.report("member {} is waiting for a leader to register it", config.name());
       join.pause();
     }
@@ -170,7 +170,7 @@ public final class ClusterJoin implements MembershipService.Self {
       if (directory.isJoining()) {
         replacement.awaitVote();
       }
-      foundOrRegister(false);
+      bootstrapOrRegister(false);
       isConfirmed = true;
       directory.markRegistered(config.ownAddress().url());
       confirmed.run();

@@ -102,9 +102,9 @@ public final class MembershipClient {
   /**
    * Asks a member who it is; returns null if it does not answer.
    *
-   * @param otherHistory receives the process that refuses this member's history
+   * @param otherIncarnation receives the process that refuses this member's incarnation
    */
-  @Nullable HelloReply hello(String peer, Consumer<Peer> otherHistory) {
+  @Nullable HelloReply hello(String peer, Consumer<Peer> otherIncarnation) {
     HelloRequest request =
         HelloRequest.newBuilder().setClusterId(own.getClusterId()).setName(own.getName()).build();
     try {
@@ -113,7 +113,7 @@ public final class MembershipClient {
       Metadata trailers = e.getTrailers();
       Peer refusing = trailers == null ? null : PeerIdentity.peerOf(trailers);
       if (refusing != null) {
-        otherHistory.accept(refusing);
+        otherIncarnation.accept(refusing);
       }
       return null;
     }

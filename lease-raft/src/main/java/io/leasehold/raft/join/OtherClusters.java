@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides from one round of calls whether this member is the odd one among members of other
- * clusters or histories.
+ * clusters or incarnations.
  *
  * <p>Only an answer under the name that was called counts. Once Raft runs, it also needs this
  * cluster's token. Used by one thread.
@@ -51,7 +51,7 @@ final class OtherClusters {
     join.calls.reconnect(peer);
   }
 
-  /** Records that a member of another history has refused this one. */
+  /** Records that a member of another incarnation has refused this one. */
   void add(String peer, Peer refusing) {
     boolean knowsAnother =
         !List.of("", join.directory.identity()).contains(refusing.view().recordedIdentity());
@@ -81,13 +81,13 @@ final class OtherClusters {
     }
   }
 
-  /** Only a restore or a recovery of its own history takes the place of a cluster that has run. */
+  /** Only a restore or a recovery of its own incarnation takes the place of a cluster that has run. */
   private boolean mayDescendFromOwn(RegisterReply reply, ClusterIdentity formed) {
-    long history = join.directory.history();
+    long incarnation = join.directory.incarnation();
     return !join.isRaftRunning
-        || (history == 0
+        || (incarnation == 0
             ? !formed.origin().isEmpty()
-            : reply.getPredecessorsList().contains(history));
+            : reply.getPredecessorsList().contains(incarnation));
   }
 
   /** Records that the address of a member leads to a process with another name. */

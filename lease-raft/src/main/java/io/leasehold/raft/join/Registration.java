@@ -26,7 +26,7 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
     List<String> voters = join.log.voters();
     OtherClusters others = new OtherClusters(join, voters.isEmpty() ? join.named() : voters);
     // Once Raft runs, this member may be the leader that has to answer.
-    for (String member : join.isRaftRunning ? join.peersAndSelf() : peersOfCommonestHistory()) {
+    for (String member : join.isRaftRunning ? join.peersAndSelf() : peersOfCommonestIncarnation()) {
       RegisterReply reply = ask(member, replace, others);
       if (isDecision(reply, member, others)) {
         return reply;
@@ -49,30 +49,30 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
   }
 
   /**
-   * Returns the answering peers that a new directory may ask. It has no history to compare, and a
-   * name may lead into a neighbour with the same cluster ID. So it joins the history that most
+   * Returns the answering peers that a new directory may ask. It has no incarnation to compare, and a
+   * name may lead into a neighbour with the same cluster ID. So it joins the incarnation that most
    * peers answer for, and waits in a tie.
    */
-  private List<String> peersOfCommonestHistory() {
-    Map<String, Long> histories = new TreeMap<>();
+  private List<String> peersOfCommonestIncarnation() {
+    Map<String, Long> incarnations = new TreeMap<>();
     for (String peer : join.peers()) {
       HelloReply hello = join.calls.hello(peer, refusing -> {});
       if (hello != null) {
         boolean isCalled =
             hello.getName().equals(peer) && hello.getClusterId() == join.cluster.id();
-        histories.put(peer, isCalled ? hello.getHistory() : 0);
+        incarnations.put(peer, isCalled ? hello.getHistory() : 0);
       }
     }
-    List<Long> known = histories.values().stream().filter(history -> history != 0).toList();
+    List<Long> known = incarnations.values().stream().filter(incarnation -> incarnation != 0).toList();
     List<String> peers = new ArrayList<>();
-    histories.forEach(
-        (peer, history) -> {
-          if (history == 0 || 2 * Collections.frequency(known, history) > known.size()) {
+    incarnations.forEach(
+        (peer, incarnation) -> {
+          if (incarnation == 0 || 2 * Collections.frequency(known, incarnation) > known.size()) {
             peers.add(peer);
           } else {
             join.report(
-                "members {} answer for different histories; if that lasts, check DNS",
-                String.join(", ", histories.keySet()));
+                "members {} answer for different incarnations; if that lasts, check DNS",
+                String.join(", ", incarnations.keySet()));
             join.calls.reconnect(peer);
           }
         });
@@ -92,7 +92,7 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
     if (hello.getClusterId() != join.cluster.id() || !join.isRaftRunning || replace) {
       return null;
     }
-    // It has not refused this history, so it has only moved, and may be the only way to the leader.
+    // It has not refused this incarnation, so it has only moved, and may be the only way to the leader.
     RegisterReply reply = join.calls.register(member, false, true);
     return reply != null && reply.getResult() == RegisterReply.Result.DONE ? reply : null;
   }

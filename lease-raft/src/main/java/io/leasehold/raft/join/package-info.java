@@ -1,4 +1,4 @@
-/** Takes a starting member into its cluster: founding, registering, replacing, and removal. */
+/** Takes a starting member into its cluster: bootstrapping, registering, replacing, and removal. */
 @NullMarked
 package io.leasehold.raft.join;
 

@@ -347,10 +347,10 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   /**
    * Starts the Raft node.
    *
-   * @param founders the initial configuration; empty for a member that is added later
+   * @param initial members the initial configuration; empty for a member that is added later
    */
   public void start(
-      Collection<PeerAddress> founders,
+      Collection<PeerAddress> initialMembers,
       RaftLinkService links,
       MemberNodeOptions options,
       Pulse pulse)
@@ -359,7 +359,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     Node started =
         node.start(
             ownPeer(),
-            founders,
+            initialMembers,
             stateMachine,
             state::members,
             links,
@@ -448,7 +448,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
 
   /**
    * Returns the current and former members as applied here; the same list until they change. Empty
-   * until the founding members are recorded.
+   * until the initial members are recorded.
    */
   public List<Membership> memberships() {
     return applied().memberships();
@@ -514,12 +514,12 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   }
 
   @Override
-  public void close(Duration handOver) {
+  public void close(Duration transferMax) {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    if (!handOver.isZero() && leadership().isLeader() && voters.names().size() > 1) {
-      transfer.handOver(voters.others(), leadership, handOver);
+    if (!transferMax.isZero() && leadership().isLeader() && voters.names().size() > 1) {
+      transfer.resign(voters.others(), leadership, transferMax);
     }
     stop();
   }

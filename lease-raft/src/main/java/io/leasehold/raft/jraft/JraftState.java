@@ -8,7 +8,7 @@ import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.History;
+import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LockTable;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.ReplicatedState;
@@ -87,11 +87,11 @@ record JraftState(
   }
 
   @Override
-  public History history() {
-    History history = stateMachine.applied().history();
+  public Incarnation incarnation() {
+    Incarnation incarnation = stateMachine.applied().incarnation();
     // After a crash, the state may lack the entry that the directory has seen applied.
-    long id = history.isBound() ? history.id() : directory.history();
-    return new History(id, history.predecessors()).after(formerClusterId);
+    long id = incarnation.isBound() ? incarnation.id() : directory.incarnation();
+    return new Incarnation(id, incarnation.predecessors()).after(formerClusterId);
   }
 
   @Override

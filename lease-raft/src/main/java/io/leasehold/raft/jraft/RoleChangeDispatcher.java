@@ -118,17 +118,17 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
     markDirectory(applied.get());
   }
 
-  /** A failure stops the member: after a restart, it could follow a leader of another history. */
+  /** A failure stops the member: after a restart, it could follow a leader of another incarnation. */
   private void markDirectory(LeaseStateMachineAdapter.Applied state) {
     try {
       if (state.clusterVersion() > directory.clusterVersion()) {
         directory.requireClusterVersion(state.clusterVersion());
         LOG.info("cluster version is {}", state.clusterVersion());
       }
-      long history = state.history().id();
-      if (history != 0 && history != directory.history()) {
-        directory.bindHistory(history);
-        LOG.info("the cluster has history {}", String.format("%016x", history));
+      long incarnation = state.incarnation().id();
+      if (incarnation != 0 && incarnation != directory.incarnation()) {
+        directory.bindIncarnation(incarnation);
+        LOG.info("the cluster has incarnation {}", String.format("%016x", incarnation));
       }
     } catch (DataDirectoryException e) {
       throw new StateStoreException(String.valueOf(e.getMessage()), e);

@@ -107,7 +107,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             .setIdentity(self.identity())
             .setProcess(twins.process())
             .setConfirmed(self.isConfirmed())
-            .setHistory(state.history().id());
+            .setHistory(state.incarnation().id());
     if (!isFresh) {
       reply.setCluster(cluster.toMessage());
     }
@@ -222,7 +222,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       return false;
     }
     if (roster.wasRemoved(memberId)) {
-      // It may have been added again under a founding member's name.
+      // It may have been added again under an initial member's name.
       answer(answers, introduction(request, removed(name)));
       return false;
     }
@@ -247,12 +247,12 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     refusal
         .setResult(Result.REFUSED)
         .setCluster(cluster.toMessage())
-        .addAllPredecessors(state.history().predecessors())
+        .addAllPredecessors(state.incarnation().predecessors())
         .setLacksLeader(log.leadership().leader() == null);
     Membership caller = memberOf(request);
     if (caller != null) {
-      boolean isFounder = caller.id() == roster.idOf(request.getName(), 0);
-      refusal.setIsMember(true).setMemberId(isFounder ? 0 : caller.id());
+      boolean isInitialMember = caller.id() == roster.idOf(request.getName(), 0);
+      refusal.setIsMember(true).setMemberId(isInitialMember ? 0 : caller.id());
     }
     for (Membership member : roster.present()) {
       refusal.addMembers(
@@ -320,7 +320,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       return;
     }
     if (known == null && hasLostVote(request.getName())) {
-      // Admitted as founders, two members that a recovery left out would elect each other.
+      // Admitted as initial members, two members that a recovery left out would elect each other.
       answer(answers, conflict(request.getName()));
       return;
     }
@@ -437,7 +437,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private RegisterReply conflict(String name) {
     return RegisterReply.newBuilder()
         .setResult(Result.CONFLICT)
-        .setFencesReplaced(state.clusterVersion() >= ClusterVersion.HISTORIES)
+        .setFencesReplaced(state.clusterVersion() >= ClusterVersion.INCARNATIONS)
         .setDetail(
             "the data directory of member "
                 + name

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param called the Raft address of the intended recipient of a call; null in a response, and from
  *     an earlier version
  * @param version the highest cluster version that it supports
- * @param addedId the ID assigned when it was added; 0 for a founding member
+ * @param addedId the ID assigned when it was added; 0 for an initial member
  */
 public record Peer(
     String name,
@@ -28,10 +28,10 @@ public record Peer(
     return called == null || called.equals(member.toString());
   }
 
-  /** Returns why a member stops whose name this peer's history has given to another directory. */
+  /** Returns why a member stops whose name this peer's incarnation has given to another directory. */
   public String supersedes(String ownName) {
     return String.format(
-        "belongs to another history than member %s at %s, whose cluster has a leader and knows %s with another data directory; check --data-dir and the peers' addresses. If that cluster is the right one, move this directory aside, keep it, and start the member once with --replace-member",
+        "belongs to another incarnation than member %s at %s, whose cluster has a leader and knows %s with another data directory; check --data-dir and the peers' addresses. If that cluster is the right one, move this directory aside, keep it, and start the member once with --replace-member",
         name, PeerAddress.shown(peerUrl), ownName);
   }
 
@@ -40,7 +40,7 @@ public record Peer(
    * index.
    *
    * @param lastLogIndex distinguishes a member that lost its data from one that is ahead
-   * @param history the ID of the sender's history; 0 while it knows none
+   * @param incarnation the ID of the sender's incarnation; 0 while it knows none
    * @param recordedIdentity the identity that the sender has on record for the recipient; empty for
    *     none
    * @param durableIndex how long the sender has known the recipient's synced log to be
@@ -49,7 +49,7 @@ public record Peer(
    */
   public record View(
       long lastLogIndex,
-      long history,
+      long incarnation,
       boolean hasLeader,
       String recordedIdentity,
       long durableIndex,

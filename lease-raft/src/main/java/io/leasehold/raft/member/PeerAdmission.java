@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits only the members of this history, each with the data directory that is on record for it,
+ * Admits only the members of this incarnation, each with the data directory that is on record for it,
  * and remembers how long each one's durable log was. Any thread; never blocks.
  */
 public final class PeerAdmission implements PeerGuard {
@@ -46,7 +46,7 @@ public final class PeerAdmission implements PeerGuard {
   private final ReplicatedState state;
   private final LogProgress progress;
   private final InboundLinks links;
-  private final HistoryCheck histories;
+  private final IncarnationCheck incarnations;
   private final Quarantine quarantine;
   private final VotingRight votingRight;
 
@@ -68,7 +68,7 @@ public final class PeerAdmission implements PeerGuard {
     this.state = state;
     this.progress = progress;
     this.links = links;
-    this.histories = new HistoryCheck(directory, roster, log, state, progress, quarantine);
+    this.incarnations = new IncarnationCheck(directory, roster, log, state, progress, quarantine);
     this.quarantine = quarantine;
     this.votingRight = votingRight;
   }
@@ -78,14 +78,14 @@ public final class PeerAdmission implements PeerGuard {
     Admitted known = peer == null ? null : admitted.get(peer);
     return new Peer.View(
         progress.heldIndex(),
-        directory.history(),
+        directory.incarnation(),
         log.leadership().leader() != null,
-        histories.recordedIdentity(peer),
+        incarnations.recordedIdentity(peer),
         known == null || peer == null
             ? 0
             : Math.max(known.durableIndex.get(), progress.acknowledgedBy(peer)),
         known == null ? "" : known.peer.identity(),
-        histories.label(peer));
+        incarnations.label(peer));
   }
 
   @Override
@@ -94,13 +94,13 @@ public final class PeerAdmission implements PeerGuard {
   }
 
   @Override
-  public @Nullable String otherHistory(Peer peer) {
-    return histories.objection(peer);
+  public @Nullable String otherIncarnation(Peer peer) {
+    return incarnations.objection(peer);
   }
 
   @Override
   public boolean yieldsToOtherCluster(Peer peer) {
-    return histories.yieldsToOtherCluster(peer);
+    return incarnations.yieldsToOtherCluster(peer);
   }
 
   @Override
@@ -144,10 +144,10 @@ public final class PeerAdmission implements PeerGuard {
    * member elects itself without asking. An only voter misses no entry, so it knows every member.
    */
   private boolean isOutdatedOnlyVoter(Peer peer) {
-    boolean isOfThisHistory =
+    boolean isOfThisIncarnation =
         peer.view().recordedIdentity().equals(directory.identity())
-            || (directory.history() != 0 && directory.history() == peer.view().history());
-    return isOfThisHistory
+            || (directory.incarnation() != 0 && directory.incarnation() == peer.view().incarnation());
+    return isOfThisIncarnation
         && progress.isReplayed()
         && (roster.withId(roster.idOf(peer.name(), peer.addedId())) == null || claimsMore(peer))
         && log.voters().equals(List.of(roster.own().name()));
@@ -161,7 +161,7 @@ public final class PeerAdmission implements PeerGuard {
     if (!peer.addresses(roster.own().raftAddress())) {
       return "this is member " + roster.own().name() + ", not " + peer.called();
     }
-    String foreign = otherHistory(peer);
+    String foreign = otherIncarnation(peer);
     if (foreign != null) {
       return foreign;
     }
@@ -196,15 +196,15 @@ public final class PeerAdmission implements PeerGuard {
    * stale, and that member may be the one to update them.
    */
   private boolean mayKnowMore(Peer peer) {
-    long own = directory.history();
+    long own = directory.incarnation();
     return peer.view().lastLogIndex() > progress.appliedIndex()
-        && (own == 0 || own == peer.view().history());
+        && (own == 0 || own == peer.view().incarnation());
   }
 
   @Override
   public RaftFrame.Builder stamp(RaftFrame.Builder frame) {
     return frame
-        .setHistory(directory.history())
+        .setHistory(directory.incarnation())
         .setDurableIndex(progress.durableIndex())
         .setDiskIdle(!progress.isWriting())
         .setSyncMicros(progress.syncMicros());
@@ -212,7 +212,7 @@ public final class PeerAdmission implements PeerGuard {
 
   @Override
   public boolean accepts(@Nullable PeerAddress sender, RaftFrame frame) {
-    long own = directory.history();
+    long own = directory.incarnation();
     if (own != 0 && frame.getHistory() != 0 && frame.getHistory() != own) {
       return false;
     }

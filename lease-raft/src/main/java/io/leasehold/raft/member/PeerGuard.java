@@ -19,8 +19,8 @@ public interface PeerGuard {
   /** Returns the Raft address of a member; null if it cannot have one in this cluster. */
   @Nullable PeerAddress raftAddressOf(Peer peer);
 
-  /** Returns why a member belongs to another history; null if it may belong to this one. */
-  @Nullable String otherHistory(Peer peer);
+  /** Returns why a member belongs to another incarnation; null if it may belong to this one. */
+  @Nullable String otherIncarnation(Peer peer);
 
   /** Notes a call from a member with another cluster ID; returns whether this one stops for it. */
   boolean yieldsToOtherCluster(Peer peer);
@@ -31,7 +31,7 @@ public interface PeerGuard {
   /** Returns the cluster version that the other members must understand. */
   int requiredVersion();
 
-  /** Adds this member's history and the state of its disk to a frame. */
+  /** Adds this member's incarnation and the state of its disk to a frame. */
   RaftFrame.Builder stamp(RaftFrame.Builder frame);
 
   /**

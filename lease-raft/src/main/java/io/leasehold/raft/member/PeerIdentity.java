@@ -43,7 +43,7 @@ public final class PeerIdentity {
   private static final Metadata.Key<String> CALLED = key("leasehold-called-member");
   private static final Metadata.Key<String> VERSION = key("leasehold-version");
   private static final Metadata.Key<String> ADDED_ID = key("leasehold-member-id");
-  private static final Metadata.Key<String> HISTORY = key("leasehold-history");
+  private static final Metadata.Key<String> INCARNATION = key("leasehold-history");
   private static final Metadata.Key<String> HAS_LEADER = key("leasehold-has-leader");
   private static final Metadata.Key<String> RECORDED_IDENTITY = key("leasehold-recorded-identity");
   private static final Metadata.Key<String> DURABLE_INDEX = key("leasehold-durable-index");
@@ -143,7 +143,7 @@ public final class PeerIdentity {
         refusals.refused(callsTo(recipient), String.valueOf(result.getDescription()));
         Peer refusing = peerOf(trailers);
         if (refusing != null && recipient.equals(guard.raftAddressOf(refusing))) {
-          String unused = guard.otherHistory(refusing); // this member may be the one to stop
+          String unused = guard.otherIncarnation(refusing); // this member may be the one to stop
         }
       }
       super.onClose(result, trailers);
@@ -217,8 +217,8 @@ public final class PeerIdentity {
     };
   }
 
-  /** Returns the interceptor that admits every caller except a member of another history. */
-  public ServerInterceptor noOtherHistory() {
+  /** Returns the interceptor that admits every caller except a member of another incarnation. */
+  public ServerInterceptor noOtherIncarnation() {
     return new ServerInterceptor() {
       @Override
       public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -227,10 +227,10 @@ public final class PeerIdentity {
         if (caller != null && !cluster.equals(headers.get(CLUSTER))) {
           // Told of another cluster here, the caller could take itself for the odd member.
           return guard.yieldsToOtherCluster(caller)
-              ? refuse(call, "this member was founded by mistake, and stops", null)
+              ? refuse(call, "this member was bootstrapped by mistake, and stops", null)
               : next.startCall(call, headers);
         }
-        String why = caller == null ? null : guard.otherHistory(caller);
+        String why = caller == null ? null : guard.otherIncarnation(caller);
         return why == null ? next.startCall(call, headers) : refuse(call, why, caller);
       }
     };
@@ -267,7 +267,7 @@ public final class PeerIdentity {
       headers.put(ADDED_ID, Long.toHexString(member.addedId()));
     }
     headers.put(LAST_LOG_INDEX, Long.toString(view.lastLogIndex()));
-    headers.put(HISTORY, Long.toHexString(view.history()));
+    headers.put(INCARNATION, Long.toHexString(view.incarnation()));
     headers.put(HAS_LEADER, Boolean.toString(view.hasLeader()));
     headers.put(RECORDED_IDENTITY, view.recordedIdentity());
     headers.put(DURABLE_INDEX, Long.toString(view.durableIndex()));
@@ -293,7 +293,7 @@ public final class PeerIdentity {
           Long.parseUnsignedLong(get(headers, ADDED_ID, "0"), HEX),
           new Peer.View(
               Long.parseLong(get(headers, LAST_LOG_INDEX, "")),
-              Long.parseUnsignedLong(get(headers, HISTORY, "0"), HEX),
+              Long.parseUnsignedLong(get(headers, INCARNATION, "0"), HEX),
               Boolean.parseBoolean(headers.get(HAS_LEADER)),
               get(headers, RECORDED_IDENTITY, ""),
               Long.parseLong(get(headers, DURABLE_INDEX, "0")),

@@ -59,24 +59,24 @@ public final class Roster {
     this.own = own;
     this.recorded = recorded;
     this.first =
-        Index.of(own.members().isEmpty() ? founders(own.cluster(), addresses) : own.members());
+        Index.of(own.members().isEmpty() ? initialMembers(own.cluster(), addresses) : own.members());
     this.latest = first;
   }
 
-  private static List<Membership> founders(
+  private static List<Membership> initialMembers(
       ClusterIdentity cluster, Map<String, PeerAddress> addresses) {
-    List<Membership> founders = new ArrayList<>();
+    List<Membership> initialMembers = new ArrayList<>();
     cluster
         .raftAddresses()
         .forEach(
             (name, raftAddress) ->
-                founders.add(
-                    Membership.ofFounder(
+                initialMembers.add(
+                    Membership.ofInitialMember(
                         cluster.memberId(name),
                         name,
                         raftAddress.toString(),
                         addresses.getOrDefault(name, raftAddress).url())));
-    return founders;
+    return initialMembers;
   }
 
   private Index index() {
@@ -145,12 +145,12 @@ public final class Roster {
   /**
    * Returns a member's ID from its declared identity.
    *
-   * @param addedId the ID assigned when it was added; 0 for a founding member
-   * @return 0 if it is neither an added nor a founding member
+   * @param addedId the ID assigned when it was added; 0 for an initial member
+   * @return 0 if it is neither an added nor an initial member
    */
   public long idOf(String name, long addedId) {
-    boolean isFounder = addedId == 0 && own.cluster().raftAddresses().containsKey(name);
-    return isFounder ? own.cluster().memberId(name) : addedId;
+    boolean isInitialMember = addedId == 0 && own.cluster().raftAddresses().containsKey(name);
+    return isInitialMember ? own.cluster().memberId(name) : addedId;
   }
 
   /** As {@link #idOf(String, long)}, for the Raft address; null if there is none. */

@@ -40,9 +40,9 @@ public final class SettingsCheck {
 
   /**
    * Fails if the settings found a cluster of several members, while this member has always been a
-   * cluster of its own. The others would found a second one. Call once Raft runs; blocks.
+   * cluster of its own. The others would bootstrap a second one. Call once Raft runs; blocks.
    */
-  public void refuseLoneFounder() throws RaftStartException, InterruptedException {
+  public void refuseLoneInitialMember() throws RaftStartException, InterruptedException {
     List<String> alone = List.of(config.name());
     if (config.initialClusterState() != ClusterState.NEW
         || config.initialCluster().size() == 1
@@ -84,7 +84,7 @@ public final class SettingsCheck {
     log.readBarrier(
         isCurrent -> {
           if (!isCurrent) {
-            // A joining member knows only the founders until it has caught up.
+            // A joining member knows only the initial members until it has caught up.
             log.whenApplied(maintenance.status().appliedIndex() + 1, this::warnOfStrangers);
             return;
           }

@@ -327,7 +327,7 @@ public final class RaftMember implements AutoCloseable {
     new PeriodicCheck(workers, () -> votingRight.isChanged(log), () -> votingRight.persist(log))
         .start(pulse, RECONNECT_MILLIS);
 
-    boolean isFounder = join.awaitAdmission();
+    boolean isInitialMember = join.awaitAdmission();
     PeerLinkContext transport =
         new PeerLinkContext(
             identity.clientInterceptor(),
@@ -347,13 +347,13 @@ public final class RaftMember implements AutoCloseable {
             config.electionTimeoutMillis() * 1_000_000L,
             replica::voteMillis);
     replica.start(
-        isFounder ? roster.own().cluster().raftAddresses().values() : List.of(),
+        isInitialMember ? roster.own().cluster().raftAddresses().values() : List.of(),
         links,
         new MemberNodeOptions(transport),
         pulse);
     SettingsCheck settings =
         new SettingsCheck(config, roster, replica.log(), replica.maintenance());
-    settings.refuseLoneFounder();
+    settings.refuseLoneInitialMember();
     Thread thread =
         threads("cluster-join").newThread(() -> join.confirm(settings::warnOfDifferences, fatal));
     confirming = thread;
@@ -392,17 +392,17 @@ public final class RaftMember implements AutoCloseable {
   }
 
   /**
-   * Transfers leadership if held, waits at most {@code handOver} for the successor, and stops. If
+   * Transfers leadership if held, waits at most {@code transferMax} for the successor, and stops. If
    * that is zero, stops at once without a transfer. Releases the peer port. Blocks.
    */
-  public void close(Duration handOver) {
+  public void close(Duration transferMax) {
     Thread thread = confirming;
     if (thread != null) {
       thread.interrupt();
     }
     // A pending interrupt would skip the wait for the port, which must close before the loops.
     boolean wasInterrupted = Thread.interrupted();
-    replica.close(handOver);
+    replica.close(transferMax);
     closePort();
     channels.close();
     release();
@@ -453,7 +453,7 @@ public final class RaftMember implements AutoCloseable {
             .permitKeepAliveWithoutCalls(true)
             .permitKeepAliveTime(PERMIT_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-            .addService(ServerInterceptors.intercept(membership, identity.noOtherHistory()));
+            .addService(ServerInterceptors.intercept(membership, identity.noOtherIncarnation()));
     ServerInterceptor membersOnly = identity.membersOnly(this::learnAddress);
     for (BindableService service : forMembers) {
       builder.addService(ServerInterceptors.intercept(service, membersOnly));

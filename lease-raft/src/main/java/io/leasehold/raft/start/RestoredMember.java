@@ -99,7 +99,7 @@ public record RestoredMember(
                     restoration,
                     RestoredRaftFiles.INDEX,
                     RestoredRaftFiles.TERM));
-        ClusterFile.write(root, MemberIdentity.ofFounder(cluster, name));
+        ClusterFile.write(root, MemberIdentity.ofInitialMember(cluster, name));
         directory.markStarted();
         // Written last: without an identity, the data belongs to no member.
         directory.establish();
@@ -116,10 +116,10 @@ public record RestoredMember(
     }
   }
 
-  /** Clients know a history without an ID by its cluster ID, and follow it to its successor. */
+  /** Clients know an incarnation without an ID by its cluster ID, and follow it to its successor. */
   private String fullOrigin(StateSource source) throws IOException {
     long formerCluster = source.summary().servedClusterId();
-    return formerCluster == 0 || RestoredStateWriter.hasHistoryId(source)
+    return formerCluster == 0 || RestoredStateWriter.hasIncarnationId(source)
         ? origin
         : ClusterIdentity.originInCluster(origin, formerCluster);
   }

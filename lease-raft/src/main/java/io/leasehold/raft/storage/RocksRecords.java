@@ -10,7 +10,7 @@ import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.History;
+import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LockNote;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.ReleaseRecord;
@@ -169,14 +169,14 @@ RocksRecords(Database database, EventRows events) {this.database = database;this
   }
 
   @Override
-  public void putHistory(History history) {
-    put(StateCodec.historyKey(), StateCodec.history(history));
+  public void putIncarnation(Incarnation incarnation) {
+    put(StateCodec.incarnationKey(), StateCodec.incarnation(incarnation));
   }
 
   @Override
-  public History history() {
-    byte[] value = database.ask("cannot read the state", db -> db.get(StateCodec.historyKey()));
-    return value == null ? History.NONE : StateCodec.history(value);
+  public Incarnation incarnation() {
+    byte[] value = database.ask("cannot read the state", db -> db.get(StateCodec.incarnationKey()));
+    return value == null ? Incarnation.NONE : StateCodec.incarnation(value);
   }
 
   @Override

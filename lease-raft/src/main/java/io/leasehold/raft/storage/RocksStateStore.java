@@ -10,7 +10,7 @@ import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.History;
+import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LockNote;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.ReleaseRecord;

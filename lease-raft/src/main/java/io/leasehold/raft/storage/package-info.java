@@ -31,7 +31,7 @@
  * 15                             the mark of a restore                    StateCodec
  * 16    member ID                a current or former member's role        MembershipRow
  * 17    log index                the entry's events                       EventRows
- * 18                             history ID and its predecessors          StateCodec
+ * 18                             incarnation ID and its predecessors      StateCodec
  * 19    hash of a lock's key     its last release                         StateCodec
  * </pre>
  *

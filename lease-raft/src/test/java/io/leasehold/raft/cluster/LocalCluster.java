@@ -265,15 +265,15 @@ public final class LocalCluster implements AutoCloseable {
     secured.put(name, tls);
   }
 
-  /** Stops a member without handing leadership over. */
+  /** Stops a member without transferring leadership. */
   public void stop(String name) {
     stop(name, Duration.ZERO);
   }
 
-  public void stop(String name, Duration handOver) {
+  public void stop(String name, Duration transferMax) {
     RaftMember member = running.remove(name);
     if (member != null) {
-      member.close(handOver);
+      member.close(transferMax);
     }
   }
 

@@ -129,7 +129,7 @@ class EntryCodecTest {
         new Command.SetAlarm(-3, Alarm.NO_SPACE, true),
         new Command.SetAlarm(0, Alarm.CORRUPT, false));
     written("v4-set-cluster-version", new Command.SetClusterVersion(1));
-    written("v7-bind-history", new Command.BindHistory(0x0102_0304_0506_0708L));
+    written("v7-bind-history", new Command.BindIncarnation(0x0102_0304_0506_0708L));
     QueueRule permits = new QueueRule(ByteArray.utf8("n"), QueueRule.Mode.PERMIT, 3);
     written(
         "v8-locks",
@@ -172,14 +172,14 @@ class EntryCodecTest {
             new AuthChange.SetLimit(
                 new Limit(Limit.Kind.USER_LEASES, ByteArray.utf8("ann"), 1000))));
     WRITTEN.put("v4-request", List.of(new LoggedCommand(request, client, grant)));
-    long founder = 0x0102_0304_0506_0708L;
+    long initialMember = 0x0102_0304_0506_0708L;
     written(
         "v5-change-members",
         Stream.<MemberChange>of(
-                new MemberChange.Found(
-                    List.of(Membership.ofFounder(founder, "n1", "a:2380", "http://a:2380"))),
+                new MemberChange.Bootstrap(
+                    List.of(Membership.ofInitialMember(initialMember, "n1", "a:2380", "http://a:2380"))),
                 new MemberChange.Add(
-                    -3, "fffffffffffffffd.member:1", "http://[::1]:2380", false, founder),
+                    -3, "fffffffffffffffd.member:1", "http://[::1]:2380", false, initialMember),
                 new MemberChange.Add(4, "4.member:1", "http://b:2380", true, 0),
                 new MemberChange.Promote(4),
                 new MemberChange.Update(4, "http://c:2380"),

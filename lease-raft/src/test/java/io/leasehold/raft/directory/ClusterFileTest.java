@@ -31,7 +31,7 @@ class ClusterFileTest {
   }
 
   private void write(ClusterIdentity cluster) throws DataDirectoryException {
-    ClusterFile.write(directory, MemberIdentity.ofFounder(cluster, "n1"));
+    ClusterFile.write(directory, MemberIdentity.ofInitialMember(cluster, "n1"));
   }
 
   private void memberOf(ClusterIdentity cluster) throws DataDirectoryException {

@@ -23,7 +23,7 @@ class PeerAddressBookTest {
   private List<Membership> members = List.of();
   private final Roster roster =
       new Roster(
-          MemberIdentity.ofFounder(ClusterIdentity.ofNew("t", Map.of("n1", RAFT)), "n1"),
+          MemberIdentity.ofInitialMember(ClusterIdentity.ofNew("t", Map.of("n1", RAFT)), "n1"),
           Map.of("n1", CONFIGURED),
           () -> members);
   private final PeerAddressBook book =

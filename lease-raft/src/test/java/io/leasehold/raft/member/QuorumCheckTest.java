@@ -16,7 +16,7 @@ class QuorumCheckTest {
   private static String objection(MemberChange change, int voters, String... answering) {
     List<Membership> members = new ArrayList<>();
     for (int i = 1; i <= voters; i++) {
-      members.add(Membership.ofFounder(i, "n" + i, "n" + i + ":1", ""));
+      members.add(Membership.ofInitialMember(i, "n" + i, "n" + i + ":1", ""));
     }
     return new QuorumCheck(members, List.of(answering)).objection(change);
   }

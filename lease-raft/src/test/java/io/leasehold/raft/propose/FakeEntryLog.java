@@ -28,7 +28,7 @@ final class FakeEntryLog implements EntryLog {
     }
   }
 
-  final List<Appended> history = new ArrayList<>();
+  final List<Appended> everAppended = new ArrayList<>();
   private final Deque<Appended> open = new ArrayDeque<>();
   private boolean answersAtOnce;
   private boolean throwsNext;
@@ -50,8 +50,8 @@ final class FakeEntryLog implements EntryLog {
         throwsNext = false;
         throw new IllegalStateException("the log is broken");
       }
-      appended = new Appended(history.size() + 1, term, decode(entry), done);
-      history.add(appended);
+      appended = new Appended(everAppended.size() + 1, term, decode(entry), done);
+      everAppended.add(appended);
       now = answersAtOnce;
       if (!now) {
         open.add(appended);

@@ -93,7 +93,7 @@ class ProposalBatcherStressTest {
       assertThat(answers.get(i)).isEqualTo(1);
     }
     Map<Long, Long> last = new HashMap<>();
-    for (FakeEntryLog.Appended entry : log.history) {
+    for (FakeEntryLog.Appended entry : log.everAppended) {
       for (Command command : entry.commands()) {
         long id = ((Command.Grant) command).leaseId();
         assertThat(entry.term()).isEqualTo(1 + (id & 0xffff_ffffL) / (each / 4));
@@ -119,7 +119,7 @@ class ProposalBatcherStressTest {
     }
     assertThat(done.await(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
     int commands = proposers * (rounds + 1);
-    assertThat(log.history.size()).isLessThan(commands / 16);
+    assertThat(log.everAppended.size()).isLessThan(commands / 16);
   }
 
   private void proposeInALoop(long proposer, int left, CountDownLatch done) {

@@ -43,7 +43,7 @@ class ProposalBatcherTest {
   }
 
   private List<Integer> sizes() {
-    return log.history.stream().map(entry -> entry.commands().size()).toList();
+    return log.everAppended.stream().map(entry -> entry.commands().size()).toList();
   }
 
   @Test
@@ -156,7 +156,7 @@ class ProposalBatcherTest {
     grant(5, 2);
     grant(6, 1);
     log.applyAll();
-    assertThat(log.history)
+    assertThat(log.everAppended)
         .allSatisfy(
             entry ->
                 assertThat(entry.commands())
@@ -283,7 +283,7 @@ class ProposalBatcherTest {
     assertThat(results).hasSize(4).containsOnly(new Rejected(Rejection.STOPPING));
     log.applyAll();
     assertThat(results).hasSize(6);
-    assertThat(log.history).hasSize(2);
+    assertThat(log.everAppended).hasSize(2);
   }
 
   @Test

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Batches messages for one gRPC stream and writes them on its event loop, which saves system calls.
- * Other threads would hand over message by message, and the event loop would wake up for each. Only
+ * Other threads would pass on message by message, and the event loop would wake up for each. Only
  * large messages are written by the sending thread, to keep the event loop free.
  *
  * <p>Messages are buffered while gRPC is not ready. Producers check for capacity first, so a stream

@@ -1,7 +1,7 @@
 package io.leasehold.server.lease;
 
 import io.leasehold.server.auth.Authenticator;
-import io.leasehold.server.call.HistoryInterceptor;
+import io.leasehold.server.call.IncarnationInterceptor;
 import io.leasehold.server.call.ProgressGuard;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.metrics.CallMetrics;
@@ -12,6 +12,6 @@ import io.leasehold.server.metrics.CallMetrics;
 public record BypassedInterceptors(
     Authenticator callers,
     RequireLeader requireLeader,
-    HistoryInterceptor history,
+    IncarnationInterceptor incarnation,
     ProgressGuard progress,
     CallMetrics calls) {}

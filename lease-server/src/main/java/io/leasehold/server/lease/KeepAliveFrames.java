@@ -151,7 +151,7 @@ public final class KeepAliveFrames extends FrameFilter {
 
   private boolean isServedHere(Http2Headers headers) {
     return KeepAliveHeaders.isOrdinary(headers)
-        && KeepAliveHeaders.knowsHistory(headers, bypassed.history())
+        && KeepAliveHeaders.knowsIncarnation(headers, bypassed.incarnation())
         && !bypassed.progress().refusesRenewals()
         && !(KeepAliveHeaders.requiresLeader(headers) && bypassed.requireLeader().refuses());
   }

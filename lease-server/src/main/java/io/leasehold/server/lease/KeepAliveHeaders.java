@@ -3,8 +3,8 @@ package io.leasehold.server.lease;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.history.HistoryHeaders;
-import io.leasehold.server.call.HistoryInterceptor;
+import io.leasehold.api.incarnation.IncarnationHeaders;
+import io.leasehold.server.call.IncarnationInterceptor;
 import io.leasehold.server.call.RequireLeader;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ final class KeepAliveHeaders {
   private static final AsciiString IDENTITY = AsciiString.of("identity");
   private static final AsciiString TIMEOUT = AsciiString.of("grpc-timeout");
   private static final AsciiString HAS_LEADER = AsciiString.of("hasleader");
-  private static final AsciiString HISTORY = AsciiString.of(HistoryHeaders.HISTORY.name());
+  private static final AsciiString INCARNATION = AsciiString.of(IncarnationHeaders.INCARNATION.name());
   private static final AsciiString TOKEN = AsciiString.of("token");
   private static final AsciiString AUTHORIZATION = AsciiString.of("authorization");
   private static final AsciiString TRUE = AsciiString.of("true");
@@ -47,10 +47,10 @@ final class KeepAliveHeaders {
     return found == null ? null : found.toString();
   }
 
-  /** Returns whether a request leaves {@link HistoryInterceptor} nothing to refuse or report. */
-  static boolean knowsHistory(Http2Headers request, HistoryInterceptor history) {
-    CharSequence expected = request.get(HISTORY);
-    return expected == null || history.header().contentEquals(expected);
+  /** Returns whether a request leaves {@link IncarnationInterceptor} nothing to refuse or report. */
+  static boolean knowsIncarnation(Http2Headers request, IncarnationInterceptor incarnation) {
+    CharSequence expected = request.get(INCARNATION);
+    return expected == null || incarnation.header().contentEquals(expected);
   }
 
   /** As {@link RequireLeader#isRequired}. */

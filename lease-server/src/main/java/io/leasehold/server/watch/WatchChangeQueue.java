@@ -115,7 +115,7 @@ final class WatchChangeQueue {
     wake.run();
   }
 
-  /** Returns the newest revision that was handed over. */
+  /** Returns the newest revision that was queued. */
   long last() {
     return last;
   }

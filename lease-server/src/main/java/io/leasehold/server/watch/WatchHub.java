@@ -68,7 +68,7 @@ public final class WatchHub implements KeyListener {
   /**
    * @param recentBytesMax how much of recent changes to keep in memory
    * @param appliedRevision the revision as clients of this member see it; never less than that of a
-   *     change handed over
+   *     change queued
    * @param dispatcher runs one task at a time, in order
    * @param readers may block; two threads are enough
    */
@@ -156,7 +156,7 @@ public final class WatchHub implements KeyListener {
     return eventsSent.get();
   }
 
-  /** Returns how many revisions were handed over and not yet dispatched. */
+  /** Returns how many revisions were queued and not yet dispatched. */
   public long lag() {
     return Math.max(0, intake.last() - dispatchedRevision);
   }

@@ -121,7 +121,7 @@ public final class FakeEngine implements MemberEngine {
   }
 
   @Override
-  public void close(Duration handOver) {
+  public void close(Duration transferMax) {
     channels.values().forEach(ManagedChannel::shutdownNow);
     peerServer.shutdownNow();
     replica.close();

@@ -19,7 +19,7 @@ import io.leasehold.core.lessor.LessorObserver;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.History;
+import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.LockTable;
 import io.leasehold.core.state.MemberRecord;
@@ -65,7 +65,7 @@ public final class FakeReplica
   private final List<Consumer<Leadership>> listeners = new CopyOnWriteArrayList<>();
   private final Map<Long, CommandLog.Callback> outcomes = new HashMap<>();
   private final TreeMap<Long, Runnable> appliedWaiters = new TreeMap<>();
-  private volatile History history = History.NONE;
+  private volatile Incarnation incarnation = Incarnation.NONE;
   private volatile Leadership leadership = new Leadership(0, null, false);
   private volatile @Nullable Lessor lessor;
   private @Nullable Lessor demoted;
@@ -186,13 +186,13 @@ public final class FakeReplica
     answering = List.of(names);
   }
 
-  public void bind(History bound) {
-    history = bound;
+  public void bind(Incarnation bound) {
+    incarnation = bound;
   }
 
   @Override
-  public History history() {
-    return history;
+  public Incarnation incarnation() {
+    return incarnation;
   }
 
   /** Keeps compacted history on this member's disk until told otherwise. */
@@ -649,7 +649,7 @@ public final class FakeReplica
   }
 
   @Override
-  public void close(Duration handOver) {
+  public void close(Duration transferMax) {
     close();
   }
 

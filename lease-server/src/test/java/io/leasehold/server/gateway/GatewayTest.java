@@ -52,7 +52,7 @@ final class GatewayTest {
     "/v3/lease/leases, 4e-0, 503",
     "/v3/lease/keepalive, none, 503"
   })
-  void historyHeaderIsCheckedAndReturned(String path, String expected, int status)
+  void incarnationHeaderIsCheckedAndReturned(String path, String expected, int status)
       throws Exception {
     try (RawHttp http = open("n1")) {
       http.send(

@@ -99,7 +99,7 @@ class LocksServiceTest {
   }
 
   @Test
-  void lockWithItsOwnLeaseTakesTwoEntriesAndItsHandOverNone() {
+  void lockWithItsOwnLeaseTakesTwoEntriesAndItsSuccessionNone() {
     long before = entries();
     LockStatus held = locks("n1").acquire(own(0xab).build());
     assertThat(List.of(held.getState(), held.getKey(), held.getTtl()))

@@ -38,7 +38,7 @@ final class LauncherIT {
   /** What the scripts find in their environment beside what is there. */
   private final Map<String, String> environment = new HashMap<>();
 
-  /** Keeps leasectl from making its start-up archive in a process that outlives the test. */
+  /** Keeps leasectl from making its CDS or AOT cache in a process that outlives the test. */
   @BeforeEach
   void prepareLeasectl() {
     assertThat(run("leasectl", "--prepare").exitCode()).isZero();

@@ -91,7 +91,7 @@ final class NeighboursIT {
 
     startAt(theirs.get(2), 13);
 
-    assertNobodyStops(ours, theirs, "different histories");
+    assertNobodyStops(ours, theirs, "different incarnations");
   }
 
   @Test
@@ -115,7 +115,7 @@ final class NeighboursIT {
   }
 
   @Test
-  void replacementWaitsWhileItsPeersAnswerForDifferentHistories() throws IOException {
+  void replacementWaitsWhileItsPeersAnswerForDifferentIncarnations() throws IOException {
     List<MemberProcess> ours = found("ours", 10);
     found("theirs", 20);
     ours.get(2).kill();
@@ -123,7 +123,7 @@ final class NeighboursIT {
     MemberProcess replacement = member("replacement", 3);
     replacement.set("--replace-member", "true");
     startAt(replacement, 13);
-    awaitLog(replacement, "answer for different histories");
+    awaitLog(replacement, "answer for different incarnations");
 
     resolve("replacement", 11, 12, 13);
 

@@ -34,7 +34,7 @@ final class RollingRestartIT {
       load.awaitAnswers(2 * LEASES);
       load.resetFigures();
 
-      long longestHandOverMillis = 0;
+      long longestTransferMillis = 0;
       List<MemberProcess> leaderLast = new ArrayList<>(cluster.members());
       MemberProcess leader = cluster.leader();
       leaderLast.remove(leader);
@@ -44,7 +44,7 @@ final class RollingRestartIT {
         load.resetFigures();
         assertThat(member.stop()).as(member.lastLines()).isZero();
         if (leads) {
-          longestHandOverMillis = Math.max(longestHandOverMillis, load.longestPauseMillis());
+          longestTransferMillis = Math.max(longestTransferMillis, load.longestPauseMillis());
         }
         cluster.startAgain(member);
         load.awaitAnswers(2 * LEASES);
@@ -56,8 +56,8 @@ final class RollingRestartIT {
 
       System.out.printf(
           "Rolling restart under %d leases of %d s: leases ended: %d,"
-              + " pause while leadership was handed over: %d ms%n",
-          LEASES, TTL.toSeconds(), load.ended().size(), longestHandOverMillis);
+              + " pause while leadership was transferred: %d ms%n",
+          LEASES, TTL.toSeconds(), load.ended().size(), longestTransferMillis);
       assertThat(load.ended()).isEmpty();
       assertThat(written).isGreaterThan(100);
       for (MemberProcess member : cluster.members()) {

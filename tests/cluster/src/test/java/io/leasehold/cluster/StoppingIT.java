@@ -58,7 +58,7 @@ final class StoppingIT {
 
   @Test
   @Tag("tools")
-  void watchesOfEtcdctlSurviveAnOrderlyRestartOfEachMember() {
+  void watchesOfEtcdctlSurviveAGracefulRestartOfEachMember() {
     Etcdctl.assumeInstalled();
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       String from = "--rev=" + Keys.put(cluster.leader(), "k", "before");

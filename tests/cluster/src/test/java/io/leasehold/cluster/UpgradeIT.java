@@ -8,9 +8,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.StatusRequest;
-import io.leasehold.api.history.ClusterHistory;
-import io.leasehold.api.history.HistoryHeaders;
-import io.leasehold.api.history.HistoryReport;
+import io.leasehold.api.incarnation.ClusterIncarnation;
+import io.leasehold.api.incarnation.IncarnationHeaders;
+import io.leasehold.api.incarnation.IncarnationReport;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Hold;
 import io.leasehold.client.KeyRange;
@@ -153,7 +153,7 @@ Files.isDirectory(test.getTags().contains("long") ? Distribution.RELEASE_0_2 : D
 
       move(cluster, load, Server.LEASEHOLD, first, second);
       assertThat(MetricsPage.value(first, CLUSTER_VERSION)).isEqualTo(VERSION_OF_0_2);
-      assertThat(history(first).id()).as("a history ID while a member may go back").isZero();
+      assertThat(incarnation(first).id()).as("an incarnation ID while a member may go back").isZero();
 
       move(cluster, load, Server.RELEASE_0_2, second, first);
       move(cluster, load, Server.LEASEHOLD, first, second, cluster.member(2));
@@ -161,9 +161,9 @@ Files.isDirectory(test.getTags().contains("long") ? Distribution.RELEASE_0_2 : D
       for (MemberProcess member : cluster.members()) {
         awaitVersion(member, NEWEST_VERSION);
         Conditions.await(
-            member.name() + " has the history ID",
+            member.name() + " has the incarnation ID",
             SOON,
-            () -> history(member).id() != 0 && history(member).equals(history(first)));
+            () -> incarnation(member).id() != 0 && incarnation(member).equals(incarnation(first)));
       }
       MemberRequests requests = new MemberRequests(cluster);
       MemberProcess joiner = cluster.prepare("n4");
@@ -279,7 +279,7 @@ Files.isDirectory(test.getTags().contains("long") ? Distribution.RELEASE_0_2 : D
         () -> MetricsPage.value(member, CLUSTER_VERSION) == version);
   }
 
-  private static ClusterHistory history(MemberProcess member) {
+  private static ClusterIncarnation incarnation(MemberProcess member) {
     StatusRuntimeException refusal =
         assertThrows(
             StatusRuntimeException.class,
@@ -287,8 +287,8 @@ Files.isDirectory(test.getTags().contains("long") ? Distribution.RELEASE_0_2 : D
                 MaintenanceGrpc.newBlockingStub(member.channel())
                     .withInterceptors(
                         MetadataUtils.newAttachHeadersInterceptor(
-                            HistoryHeaders.expecting(HistoryHeaders.NONE)))
+                            IncarnationHeaders.expecting(IncarnationHeaders.NONE)))
                     .status(StatusRequest.getDefaultInstance()));
-    return HistoryReport.of(refusal.getTrailers()).orElseThrow().history();
+    return IncarnationReport.of(refusal.getTrailers()).orElseThrow().incarnation();
   }
 }

@@ -45,7 +45,7 @@ final class ContainersIT {
   private static final Duration FAULT = Duration.ofSeconds(8);
 
   /** The promise is 300 ms; a machine that is shared with the test is allowed three times that. */
-  private static final long HANDOVER_MILLIS_MAX = 900;
+  private static final long TRANSFER_MILLIS_MAX = 900;
 
   private ComposeCluster cluster;
 
@@ -158,7 +158,7 @@ final class ContainersIT {
           LEASES, pauseMillis, load.ended().size());
       assertThat(exitCode).isZero();
       assertThat(load.ended()).isEmpty();
-      assertThat(pauseMillis).isLessThan(HANDOVER_MILLIS_MAX);
+      assertThat(pauseMillis).isLessThan(TRANSFER_MILLIS_MAX);
     }
   }
 

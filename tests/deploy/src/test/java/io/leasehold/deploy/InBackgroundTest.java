@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the script that makes start-up archives in the background, with a fake Java. */
+/** Tests the script that makes CDS or AOT caches in the background, with a fake Java. */
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
 final class InBackgroundTest {

@@ -47,7 +47,7 @@ final class StubKubelet implements AutoCloseable {
   /** The last process of each pod, by its UID. */
   private final Map<String, Container> containers = new HashMap<>();
 
-  private final List<Container> history = new ArrayList<>();
+  private final List<Container> everStarted = new ArrayList<>();
   private final Set<String> stopping = new HashSet<>();
 
   private record Container(String pod, ChildProcess process, Instant started) {}
@@ -141,7 +141,7 @@ final class StubKubelet implements AutoCloseable {
         || (hasExited && container.started().plus(RESTART_DELAY).isBefore(Instant.now()))) {
       container = new Container(name, start(pod, name), Instant.now());
       containers.put(uid, container);
-      history.add(container);
+      everStarted.add(container);
     } else {
       report(pod, path, "Running", isReady(pod, name));
     }
@@ -217,7 +217,7 @@ final class StubKubelet implements AutoCloseable {
 
   /** Returns what all processes of the pods with this prefix have printed. */
   String logs(String prefix) {
-    return history.stream()
+    return everStarted.stream()
         .filter(container -> container.pod().startsWith(prefix))
         .map(container -> "--- " + container.pod() + "\n" + container.process().output())
         .collect(Collectors.joining());
@@ -225,7 +225,7 @@ final class StubKubelet implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    history.forEach(container -> container.process().kill());
+    everStarted.forEach(container -> container.process().kill());
     Files.writeString(home.resolve("pods.log"), logs(""));
   }
 }

@@ -90,8 +90,8 @@ public class Cluster<M extends MemberProcess> implements AutoCloseable {
     members.add(member);
   }
 
-  /** Makes the present members the founders of a cluster. */
-  public final void nameFounders(String token) {
+  /** Makes the present members the initial members of a cluster. */
+  public final void nameInitialMembers(String token) {
     for (M member : members) {
       member.set("--initial-cluster", list(members));
       member.set("--initial-cluster-token", token);

@@ -39,7 +39,7 @@ public final class LoopbackCluster extends Cluster<MemberProcess> {
     this.heap = heap;
     this.flags = List.of(flags);
     Machine.onFreePorts(host, size).forEach(machine -> addMember(machine, tls));
-    nameFounders("test-" + member(0).clientPort());
+    nameInitialMembers("test-" + member(0).clientPort());
     startAndAwait(members());
   }
 

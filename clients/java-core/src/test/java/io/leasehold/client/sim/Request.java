@@ -11,7 +11,7 @@ import io.leasehold.api.v1.LockResponses;
 
 /** Represents one request on its way to a member, with what a test may do to it. */
 public record Request(
-    SimulatedCall<?, ?> call, Message message, SimulatedMember member, long history) {
+    SimulatedCall<?, ?> call, Message message, SimulatedMember member, long incarnation) {
   /** Lists the kinds of requests. Acquires and releases are commits. */
   public enum Kind {
     GRANT,
@@ -35,8 +35,8 @@ public record Request(
   }
 
   public void serve() {
-    // A member refuses a request of another history.
-    if (history != member.history.get()) {
+    // A member refuses a request of another incarnation.
+    if (incarnation != member.incarnation.get()) {
       fail(Status.UNAVAILABLE);
       return;
     }
@@ -49,7 +49,7 @@ public record Request(
 
   /** Lets the request take effect without a response, as a copy on a broken connection does. */
   public void serveUnheard() {
-    new Request(SimulatedCall.closed(), message, member, history).serve();
+    new Request(SimulatedCall.closed(), message, member, incarnation).serve();
   }
 
   /** Refuses the request as a member does that enforces a limit. */

@@ -67,7 +67,7 @@ public final class SimulatedMember {
   private long lastLease = 0x100;
   private long lastIndex;
   private boolean isSuspended;
-  final AtomicLong history = new AtomicLong();
+  final AtomicLong incarnation = new AtomicLong();
   MemoryStore store;
   LeaseStateMachine machine;
 
@@ -105,12 +105,12 @@ public final class SimulatedMember {
   }
 
   /**
-   * Starts a new history, whose leases begin their TTL again. The streams of the former one fall
+   * Starts a new incarnation, whose leases begin their TTL again. The streams of the former one fall
    * silent.
    */
   public synchronized void restore(MemoryStore backup, long revision) {
     subscriptions.clear();
-    history.incrementAndGet();
+    incarnation.incrementAndGet();
     store = backup.copy();
     store.restored(new RestoreMarker(0, 0));
     machine = new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE);

@@ -141,9 +141,9 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
       batches.add(batch);
       batch
           .getRequestsList()
-          .forEach(one -> fate.accept(new Request(call, one, member, member.history.get())));
+          .forEach(one -> fate.accept(new Request(call, one, member, member.incarnation.get())));
     } else if (call.isOpen()) {
-      fate.accept(new Request(call, message, member, member.history.get()));
+      fate.accept(new Request(call, message, member, member.incarnation.get()));
     }
   }
 

@@ -30,7 +30,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Trains the JVM startup archive by sending typical requests to the first member, both as follower
+ * Trains the CDS or AOT cache by sending typical requests to the first member, both as follower
  * and as leader. Its JVM can then record the classes it needs and, where supported, the methods
  * worth compiling.
  */

@@ -41,7 +41,7 @@ public final class EventFollower {
   public void run(Clocks clocks) throws InterruptedException {
     Endpoints endpoints = wire.transport.endpoints();
     for (int attempts = 1; ; attempts++) {
-      long history = wire.transport.histories().moves();
+      long incarnation = wire.transport.incarnations().moves();
       Endpoint endpoint = endpoints.current();
       Status end = read(endpoint);
       if (end.isOk() && request.getUntilNow()) {
@@ -57,8 +57,8 @@ public final class EventFollower {
       }
       endpoints.leave(endpoint);
       clocks.pause(Duration.ofNanos(Backoff.STREAM.pauseNanos(attempts, new SystemJitterSource())));
-      if (history != wire.transport.histories().moves()) {
-        // A position means nothing in another history.
+      if (incarnation != wire.transport.incarnations().moves()) {
+        // A position means nothing in another incarnation.
         request = request.toBuilder().setAfter(EventPosition.getDefaultInstance()).build();
       }
     }

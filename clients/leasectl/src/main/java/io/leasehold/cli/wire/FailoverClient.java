@@ -6,15 +6,15 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.leasehold.api.history.ClusterHistory;
-import io.leasehold.api.history.HistoryReport;
-import io.leasehold.api.history.HistorySurvey;
+import io.leasehold.api.incarnation.ClusterIncarnation;
+import io.leasehold.api.incarnation.IncarnationReport;
+import io.leasehold.api.incarnation.IncarnationSurvey;
 import io.leasehold.client.internal.grpc.CallFailure;
 import io.leasehold.client.internal.grpc.Calls;
 import io.leasehold.client.internal.grpc.Endpoint;
 import io.leasehold.client.internal.grpc.Failures;
 import io.leasehold.client.internal.grpc.Headers;
-import io.leasehold.client.internal.grpc.HistoryProbe;
+import io.leasehold.client.internal.grpc.IncarnationProbe;
 import io.leasehold.client.internal.grpc.HolderHeaders;
 import io.leasehold.client.internal.grpc.Platform;
 import io.leasehold.client.internal.grpc.Transport;
@@ -57,7 +57,7 @@ public final class FailoverClient implements AutoCloseable {
   }
 
   /**
-   * Sends a request to any member of the command's history.
+   * Sends a request to any member of the command's incarnation.
    *
    * @throws WireException if it was rejected, timed out, or its outcome is unknown
    */
@@ -145,15 +145,15 @@ public final class FailoverClient implements AutoCloseable {
 
   /** Returns why an endpoint does not belong with the others, for each such endpoint. */
   public Map<String, String> strangers(List<String> endpoints) {
-    Map<String, CompletableFuture<Optional<HistoryReport>>> asked = new LinkedHashMap<>();
+    Map<String, CompletableFuture<Optional<IncarnationReport>>> asked = new LinkedHashMap<>();
     if (endpoints.size() > 1) {
-      endpoints.forEach(endpoint -> asked.put(endpoint, HistoryProbe.ask(at(endpoint))));
+      endpoints.forEach(endpoint -> asked.put(endpoint, IncarnationProbe.ask(at(endpoint))));
     }
-    Map<String, HistoryReport> reports = new LinkedHashMap<>();
+    Map<String, IncarnationReport> reports = new LinkedHashMap<>();
     asked.forEach((endpoint, report) -> report.join().ifPresent(one -> reports.put(endpoint, one)));
-    HistorySurvey survey = new HistorySurvey(endpoints, reports);
+    IncarnationSurvey survey = new IncarnationSurvey(endpoints, reports);
     Map<String, String> problems = new LinkedHashMap<>();
-    ClusterHistory own = survey.prevailing().orElse(null);
+    ClusterIncarnation own = survey.prevailing().orElse(null);
     if (own != null) {
       survey
           .strangersTo(own)

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /** Reads a {@link ResumedWatch} one response at a time, as etcdctl sees them. One thread reads. */
 public final class ResumingWatch implements ResumedWatch.Sink, AutoCloseable {
-  /** The reason with which a watch is cancelled when the command moves to another history. */
+  /** The reason with which a watch is cancelled when the command moves to another incarnation. */
   public static final String HISTORY_CHANGED =
       "the cluster was restored from a backup or re-created";
 
@@ -21,7 +21,7 @@ public final class ResumingWatch implements ResumedWatch.Sink, AutoCloseable {
 
   public ResumingWatch(FailoverClient wire, WatchCreateRequest request) {
     this.wire = wire;
-    watch = new ResumedWatch(wire.transport, request, wire.transport.histories().moves(), this);
+    watch = new ResumedWatch(wire.transport, request, wire.transport.incarnations().moves(), this);
   }
 
   /**
@@ -48,8 +48,8 @@ public final class ResumingWatch implements ResumedWatch.Sink, AutoCloseable {
   }
 
   @Override
-  public void skipped(long lostFrom, long continuesAt, boolean isNewHistory) {
-    cancel(isNewHistory ? HISTORY_CHANGED : "", isNewHistory ? 0 : continuesAt);
+  public void skipped(long lostFrom, long continuesAt, boolean isNewIncarnation) {
+    cancel(isNewIncarnation ? HISTORY_CHANGED : "", isNewIncarnation ? 0 : continuesAt);
   }
 
   @Override

@@ -17,7 +17,7 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.History;
+import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.time.NanoClock;
@@ -67,7 +67,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
       List<Membership> memberships,
       List<AlarmRecord> alarms,
       int clusterVersion,
-      History history) {}
+      Incarnation incarnation) {}
 
   /** Observes changes to this member's role and log. Apply thread. */
   public interface Roles {
@@ -298,7 +298,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
         machine.memberships(),
         machine.alarms(),
         machine.clusterVersion(),
-        machine.history());
+        machine.incarnation());
   }
 
   @Override

@@ -143,7 +143,7 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
     // A member of an earlier release sends no pings, and one that is down has no version.
     List<PeerId> silent =
         others.stream()
-            .filter(peer -> by != null && by.version(peer) >= ClusterVersion.HISTORIES)
+            .filter(peer -> by != null && by.version(peer) >= ClusterVersion.INCARNATIONS)
             .filter(peer -> !heard.contains(RaftSettings.address(peer)))
             .toList();
     return silent.size() >= majority() ? silent : List.of();

@@ -105,19 +105,19 @@ public final class LeadershipTransfer {
    * Transfers leadership and waits, for {@code timeout} at most, until another member leads.
    * Blocks.
    */
-  public void handOver(List<PeerId> candidates, LeadershipTracker tracker, Duration timeout) {
-    CountDownLatch handedOver = new CountDownLatch(1);
+  public void resign(List<PeerId> candidates, LeadershipTracker tracker, Duration timeout) {
+    CountDownLatch transferred = new CountDownLatch(1);
     tracker.onChange(
         leadership -> {
           if (leadership.leader() != null && !leadership.isLeader()) {
-            handedOver.countDown();
+            transferred.countDown();
           }
         });
     if (!start(candidates)) {
       return;
     }
     try {
-      if (!handedOver.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!transferred.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         LOG.warn("no other member took over leadership within {}", timeout);
       }
     } catch (InterruptedException e) {
@@ -189,7 +189,7 @@ public final class LeadershipTransfer {
       // Release 0.2 reports no durable index.
       durableIndexes.put(
           candidate,
-          by.version(candidate) < ClusterVersion.HISTORIES
+          by.version(candidate) < ClusterVersion.INCARNATIONS
               ? response.getLastLogIndex()
               : by.disks(List.of(candidate)).mapToLong(DiskReport::durableIndex).sum());
       if (reached(newIndex).size() >= needed) {

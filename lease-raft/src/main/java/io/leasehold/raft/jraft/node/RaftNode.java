@@ -78,13 +78,13 @@ public final class RaftNode {
   /**
    * Opens the log and starts the node.
    *
-   * @param founders the initial configuration; empty for a member that is added later
+   * @param initial members the initial configuration; empty for a member that is added later
    * @param records supplies the member records in the applied state
    * @param transferLeadership runs when this member's own snapshot turns out to be damaged
    */
   public Node start(
       PeerId self,
-      Collection<PeerAddress> founders,
+      Collection<PeerAddress> initialMembers,
       StateMachine stateMachine,
       Supplier<List<MemberRecord>> records,
       RaftLinkService links,
@@ -92,7 +92,7 @@ public final class RaftNode {
       Runnable transferLeadership)
       throws RaftStartException {
     Configuration initial = new Configuration();
-    founders.forEach(address -> initial.addPeer(RaftSettings.peer(address)));
+    initialMembers.forEach(address -> initial.addPeer(RaftSettings.peer(address)));
     options.setRaftOptions(raftOptions);
     RaftSettings.fill(options, config, directory, initial, stateMachine, storages);
     NodeManager.getInstance().addAddress(self.getEndpoint());

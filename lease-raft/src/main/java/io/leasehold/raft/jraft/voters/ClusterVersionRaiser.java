@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Raises the cluster version to this release's version once every member supports it. Until then
- * any member can be downgraded to the previous release. Then it gives the history its ID.
+ * any member can be downgraded to the previous release. Then it gives the incarnation its ID.
  *
  * <p>Runs only on the leader. A disconnected member counts as not supporting the version. A timer
  * checks; the executor proposes.
@@ -73,14 +73,14 @@ public final class ClusterVersionRaiser {
       // A cluster formed by this release has no earlier release to downgrade to.
       return new Command.SetClusterVersion(ClusterVersion.NEWEST);
     }
-    return state.clusterVersion() >= ClusterVersion.HISTORIES && !state.history().isBound()
-        ? new Command.BindHistory(random.nextLong() | 1)
+    return state.clusterVersion() >= ClusterVersion.INCARNATIONS && !state.incarnation().isBound()
+        ? new Command.BindIncarnation(random.nextLong() | 1)
         : null;
   }
 
   private boolean isDue() {
     Applied state = applied.get();
-    return (state.clusterVersion() < ClusterVersion.NEWEST || !state.history().isBound())
+    return (state.clusterVersion() < ClusterVersion.NEWEST || !state.incarnation().isBound())
         && leadership.lessor() != null;
   }
 

@@ -46,7 +46,7 @@ final class MembershipReconciler {
 
   private final LeadershipTracker leadership;
   private final CommandLog log;
-  private final Runnable handOver;
+  private final Runnable resign;
   private final Executor workers;
   private final LearnerProgress progress;
   private final PeriodicCheck check;
@@ -62,7 +62,7 @@ final class MembershipReconciler {
    * @param applied returns the members in the applied state
    * @param node supplies no node while this member is not participating in Raft
    * @param log appends membership records
-   * @param handOver transfers leadership
+   * @param resign transfers leadership
    * @param workers may wait for JRaft's locks
    */
   MembershipReconciler(
@@ -72,7 +72,7 @@ final class MembershipReconciler {
       ConfigurationChanges changes,
       LeadershipTracker leadership,
       CommandLog log,
-      Runnable handOver,
+      Runnable resign,
       Executor workers) {
     this.roster = roster;
     this.applied = applied;
@@ -82,7 +82,7 @@ final class MembershipReconciler {
 
     this.leadership = leadership;
     this.log = log;
-    this.handOver = handOver;
+    this.resign = resign;
     this.workers = workers;
     this.progress = new LearnerProgress(() -> applied.get().index());
     this.check = new PeriodicCheck(workers, this::isDue, this::check);
@@ -132,7 +132,7 @@ final class MembershipReconciler {
     }
     if (applied.get().memberships().isEmpty()) {
       if (applied.get().clusterVersion() >= ClusterVersion.MEMBER_CHANGES) {
-        propose(new MemberChange.Found(roster.present()), led.term());
+        propose(new MemberChange.Bootstrap(roster.present()), led.term());
       }
       return;
     }
@@ -200,9 +200,9 @@ final class MembershipReconciler {
           why -> ended(remove.member(), why));
     } else if (step instanceof Step.Promote promote) {
       promote(promote);
-    } else if (step instanceof Step.HandOver) {
+    } else if (step instanceof Step.TransferLeadership) {
       LOG.info("transferring leadership, because this member is being removed from the voters");
-      handOver.run();
+      resign.run();
     } else if (step instanceof Step.Propose propose) {
       propose(propose.change(), term);
     }

@@ -47,7 +47,7 @@ public record MembershipSteps(
     record RemoveVoter(Membership member, PeerId peer) implements Step {}
 
     /** Transfers leadership, because this member is about to lose its vote. */
-    record HandOver(Membership member) implements Step {}
+    record TransferLeadership(Membership member) implements Step {}
 
     /** Records in the replicated state that Raft's configuration has changed. */
     record Propose(MemberChange change) implements Step {}
@@ -82,7 +82,7 @@ public record MembershipSteps(
     if (!voters.contains(peer)) {
       return new Step.Propose(new MemberChange.Left(member.id()));
     }
-    return peer.equals(own) ? new Step.HandOver(member) : new Step.RemoveVoter(member, peer);
+    return peer.equals(own) ? new Step.TransferLeadership(member) : new Step.RemoveVoter(member, peer);
   }
 
   private @Nullable Step join(Membership member, PeerId peer) {
@@ -101,7 +101,7 @@ public record MembershipSteps(
       return null;
     }
     return own.equals(replaced)
-        ? new Step.HandOver(member)
+        ? new Step.TransferLeadership(member)
         : new Step.Promote(member, peer, replaced);
   }
 

@@ -57,7 +57,7 @@ public final class RaftMembership {
   /**
    * @param applied returns the members in the applied state
    * @param log appends membership records
-   * @param handOver transfers leadership
+   * @param resign transfers leadership
    * @param workers may wait for JRaft's locks
    */
   public RaftMembership(
@@ -67,7 +67,7 @@ public final class RaftMembership {
       LeadershipTracker leadership,
       CommitIndexNotifier commitNotices,
       CommandLog log,
-      Runnable handOver,
+      Runnable resign,
       Executor workers) {
 
     this.applied = applied;
@@ -79,7 +79,7 @@ public final class RaftMembership {
     this.changes = new ConfigurationChanges(node::get, voters);
     this.reconciler =
         new MembershipReconciler(
-            roster, applied, node::get, changes, leadership, log, handOver, workers);
+            roster, applied, node::get, changes, leadership, log, resign, workers);
     this.configurationCheck =
         new PeriodicCheck(
             workers,

@@ -29,7 +29,7 @@ import java.nio.file.Path;
  *
  * <p>Keys and leases are as they were saved. Each lease has its full TTL again. The former members'
  * records, alarms and lease time are dropped. The events of leases and keys are kept. The saved
- * history becomes the predecessor of a new one.
+ * incarnation becomes the predecessor of a new one.
  *
  * <p>Used by one thread.
  */
@@ -82,15 +82,15 @@ public final class RestoredStateWriter {
     StateFiles.syncTree(dir);
   }
 
-  /** Returns whether a state was saved after its history had got an ID. */
-  public static boolean hasHistoryId(StateSource source) throws IOException {
+  /** Returns whether a state was saved after its incarnation had got an ID. */
+  public static boolean hasIncarnationId(StateSource source) throws IOException {
     boolean[] isBound = {false};
     source.forEachRecord(
         (key, value) ->
             isBound[0] |=
                 key.length > 0
-                    && key[0] == StateCodec.KIND_HISTORY_ID
-                    && StateCodec.history(value).isBound());
+                    && key[0] == StateCodec.KIND_INCARNATION_ID
+                    && StateCodec.incarnation(value).isBound());
     return isBound[0];
   }
 
@@ -109,8 +109,8 @@ public final class RestoredStateWriter {
       case StateCodec.KIND_LEASE -> put(key, StateCodec.leaseWithoutEnd(value));
       case StateCodec.KIND_AUTH -> put(key, AuthRows.restoredSettings(value));
       case StateCodec.KIND_EVENTS -> put(StateCodec.eventsKey(nextEvents++), value);
-      case StateCodec.KIND_HISTORY_ID ->
-          put(key, StateCodec.history(StateCodec.history(value).successor()));
+      case StateCodec.KIND_INCARNATION_ID ->
+          put(key, StateCodec.incarnation(StateCodec.incarnation(value).successor()));
       case StateCodec.KIND_RESTORATION -> {
         // It was saved before its own restoration was complete: the older backup counts.
         RestoreMarker older = StateCodec.restoration(value);

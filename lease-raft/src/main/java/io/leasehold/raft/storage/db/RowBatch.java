@@ -42,11 +42,11 @@ public final class RowBatch {
   private int count;
 
   /** The native batch that holds all rows once they outgrow the array. */
-  private @Nullable WriteBatch handedOver;
+  private @Nullable WriteBatch spilled;
 
   public void put(byte[] key, byte[] value) {
-    if (handsOver(key.length + value.length)) {
-      handOver(batch -> batch.put(key, value));
+    if (spills(key.length + value.length)) {
+      spill(batch -> batch.put(key, value));
       return;
     }
     begin(TAG_PUT, key.length + value.length);
@@ -55,8 +55,8 @@ public final class RowBatch {
   }
 
   public void delete(byte[] key) {
-    if (handsOver(key.length)) {
-      handOver(batch -> batch.delete(key));
+    if (spills(key.length)) {
+      spill(batch -> batch.delete(key));
       return;
     }
     begin(TAG_DELETION, key.length);
@@ -65,8 +65,8 @@ public final class RowBatch {
 
   /** Deletes all rows in a half-open key range. */
   public void deleteRange(byte[] from, byte[] before) {
-    if (handsOver(from.length + before.length)) {
-      handOver(batch -> batch.deleteRange(from, before));
+    if (spills(from.length + before.length)) {
+      spill(batch -> batch.deleteRange(from, before));
       return;
     }
     begin(TAG_RANGE_DELETION, from.length + before.length);
@@ -75,13 +75,13 @@ public final class RowBatch {
   }
 
   public boolean isEmpty() {
-    return count == 0 && handedOver == null;
+    return count == 0 && spilled == null;
   }
 
   public void clear() {
-    if (handedOver != null) {
-      handedOver.close();
-      handedOver = null;
+    if (spilled != null) {
+      spilled.close();
+      spilled = null;
     }
     if (rows.length > CAPACITY_KEPT_MAX) {
       rows = new byte[CAPACITY_INITIAL];
@@ -92,9 +92,9 @@ public final class RowBatch {
 
   /** Returns the rows as a RocksDB batch, which the caller owns and closes. */
   public WriteBatch toWriteBatch() throws RocksDBException {
-    WriteBatch all = handedOver;
+    WriteBatch all = spilled;
     if (all != null) {
-      handedOver = null;
+      spilled = null;
       return all;
     }
     return fromHere();
@@ -105,20 +105,20 @@ public final class RowBatch {
     return new WriteBatch(Arrays.copyOf(rows, length));
   }
 
-  private boolean handsOver(int bytes) {
-    return handedOver != null || length + (long) bytes > BYTES_HERE_MAX;
+  private boolean spills(int bytes) {
+    return spilled != null || length + (long) bytes > BYTES_HERE_MAX;
   }
 
   /** Adds one row to the native batch, which starts with all rows buffered so far. */
-  private void handOver(Row row) {
+  private void spill(Row row) {
     try {
-      if (handedOver == null) {
-        handedOver = fromHere();
+      if (spilled == null) {
+        spilled = fromHere();
         rows = new byte[CAPACITY_INITIAL];
         length = HEADER_BYTES;
         count = 0;
       }
-      row.addTo(handedOver);
+      row.addTo(spilled);
     } catch (RocksDBException e) {
       throw new StateStoreException("cannot build a write batch: " + e.getMessage(), e);
     }

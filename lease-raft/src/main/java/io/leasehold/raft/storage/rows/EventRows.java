@@ -12,7 +12,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads and writes the RocksDB rows of the event history of leases, keys and members. The apply
+ * Reads and writes the RocksDB rows of the event log of leases, keys and members. The apply
  * thread also reads what is not committed yet; other threads only read committed rows.
  */
 public final class EventRows {

@@ -7,7 +7,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.History;
+import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.ReleaseRecord;
 import io.leasehold.core.state.RestoreMarker;
@@ -52,7 +52,7 @@ public final class StateCodec {
   public static final byte KIND_MEMBERSHIP = 16;
 
   public static final byte KIND_EVENTS = 17;
-  public static final byte KIND_HISTORY_ID = 18;
+  public static final byte KIND_INCARNATION_ID = 18;
   public static final byte KIND_RELEASE = 19;
   public static final byte KIND_LOCK_NOTE = 20;
 
@@ -287,28 +287,28 @@ public final class StateCodec {
     }
   }
 
-  public static byte[] historyKey() {
-    return new byte[] {KIND_HISTORY_ID};
+  public static byte[] incarnationKey() {
+    return new byte[] {KIND_INCARNATION_ID};
   }
 
-  /** Returns the ID of a history, followed by those of its predecessors. */
-  public static byte[] history(History history) {
-    ByteBuffer value = ByteBuffer.allocate(1 + Long.BYTES * (1 + history.predecessors().size()));
-    value.put(VERSION).putLong(history.id());
-    history.predecessors().forEach(value::putLong);
+  /** Returns the ID of an incarnation, followed by those of its predecessors. */
+  public static byte[] incarnation(Incarnation incarnation) {
+    ByteBuffer value = ByteBuffer.allocate(1 + Long.BYTES * (1 + incarnation.predecessors().size()));
+    value.put(VERSION).putLong(incarnation.id());
+    incarnation.predecessors().forEach(value::putLong);
     return value.array();
   }
 
-  public static History history(byte[] value) {
+  public static Incarnation incarnation(byte[] value) {
     if (value.length < Long.BYTES || value.length % Long.BYTES != 1) {
-      throw new DamagedValueException("a history of " + value.length + " bytes");
+      throw new DamagedValueException("an incarnation of " + value.length + " bytes");
     }
     checkVersion(value[0]);
     List<Long> predecessors = new ArrayList<>();
     for (int at = 1 + Long.BYTES; at < value.length; at += Long.BYTES) {
       predecessors.add((long) LONG.get(value, at));
     }
-    return new History((long) LONG.get(value, 1), predecessors);
+    return new Incarnation((long) LONG.get(value, 1), predecessors);
   }
 
   public static long appliedIndex(byte[] value) {

@@ -19,7 +19,7 @@ public class OpenGuard implements PeerGuard {
   }
 
   @Override
-  public String otherHistory(Peer peer) {
+  public String otherIncarnation(Peer peer) {
     return null;
   }
 

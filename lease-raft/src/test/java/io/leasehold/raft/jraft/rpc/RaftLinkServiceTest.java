@@ -88,7 +88,7 @@ class RaftLinkServiceTest {
   }
 
   @Test
-  void messageOfAnotherHistoryIsNotHandled() throws Exception {
+  void messageOfAnotherIncarnationIsNotHandled() throws Exception {
     open("n1").onNext(heartbeat(200_000).toBuilder().setHistory(7).build());
     assertThat(stickiness.nanosToVote()).isZero();
   }

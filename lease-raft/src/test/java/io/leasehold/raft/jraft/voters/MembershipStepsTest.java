@@ -63,7 +63,7 @@ class MembershipStepsTest {
     Membership leader = member(A, Role.VOTER, 0);
     Membership forLeader = member(N, Role.JOINING, id(A));
     assertThat(next(with(leader, forLeader), VOTERS, List.of(N), List.of(N)))
-        .isEqualTo(new Step.HandOver(forLeader));
+        .isEqualTo(new Step.TransferLeadership(forLeader));
   }
 
   @Test
@@ -98,6 +98,6 @@ class MembershipStepsTest {
     assertThat(next(with(leaving), List.of(A, B), NO_RESPONSE, NO_RESPONSE))
         .isEqualTo(new Step.Propose(new MemberChange.Left(id(C))));
     Membership own = member(A, Role.LEAVING, 0);
-    assertThat(next(with(own), VOTERS, NO_RESPONSE, NO_RESPONSE)).isEqualTo(new Step.HandOver(own));
+    assertThat(next(with(own), VOTERS, NO_RESPONSE, NO_RESPONSE)).isEqualTo(new Step.TransferLeadership(own));
   }
 }

@@ -43,7 +43,7 @@ class VotersTest {
 
   private static Roster roster() {
     ClusterIdentity cluster = ClusterIdentity.ofNew("test", Map.of("a", A, "b", B, "c", C));
-    return new Roster(MemberIdentity.ofFounder(cluster, "a"), Map.of(), List::of);
+    return new Roster(MemberIdentity.ofInitialMember(cluster, "a"), Map.of(), List::of);
   }
 
   private static Electorate electorate(PeerAddress... others) {

@@ -156,8 +156,8 @@ class RestoredStateWriterTest {
       machine.apply(1, new Command.Grant(7, 60_000));
       machine.apply(1, new Command.Checkpoint(LeaseIds.of(7), RemainingTimes.of(5_000), 90_000, 1));
       machine.apply(1, new Command.RegisterMember("n1", "00ff", List.of(), false));
-      Membership founder = Membership.ofFounder(7, "n1", "a:1", "http://a:1");
-      machine.apply(1, new Command.ChangeMembers(new MemberChange.Found(List.of(founder))));
+      Membership initialMember = Membership.ofInitialMember(7, "n1", "a:1", "http://a:1");
+      machine.apply(1, new Command.ChangeMembers(new MemberChange.Bootstrap(List.of(initialMember))));
       machine.apply(1, new Command.SetAlarm(3, Alarm.NO_SPACE, true));
       commit(store);
       try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);

@@ -72,7 +72,7 @@ class RowBatchTest {
   }
 
   @Test
-  void rowsThatAreTooManyForAnArrayAreHandedOverInOrder() throws RocksDBException {
+  void rowsThatAreTooManyForAnArrayAreSpilledInOrder() throws RocksDBException {
     byte[] value = new byte[3 << 20];
     try (WriteBatch theirs = new WriteBatch()) {
       for (byte i = 0; i < 10; i++) {

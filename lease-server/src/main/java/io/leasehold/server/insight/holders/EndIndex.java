@@ -5,9 +5,9 @@ import java.util.Arrays;
 
 /**
  * Indexes the recorded ends of locks and elections by name, so that the pages of a long list share
- * one read of the history.
+ * one read of the event log.
  *
- * <p>A chained hash table in arrays, with 32 bytes for each end; the size of the history limits it.
+ * <p>A chained hash table in arrays, with 32 bytes for each end; the size of the event log limits it.
  * Filled by one thread, and then read by any.
  */
 final class EndIndex {

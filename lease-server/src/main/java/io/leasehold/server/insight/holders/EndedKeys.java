@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the past holders of a lock, key or lease in the stored event history. Reads the disk; any
+ * Finds the past holders of a lock, key or lease in the stored event log. Reads the disk; any
  * thread.
  */
 final class EndedKeys {
@@ -88,7 +88,7 @@ final class EndedKeys {
    * @param sinceMillis earlier ends need not be read
    * @param isLongList whether more pages are likely to follow
    */
-  Map<ByteArray, Long> handOvers(
+  Map<ByteArray, Long> successions(
       Map<ByteArray, Long> tokens, long sinceMillis, boolean isLongList) {
     IndexedEnds indexed = isLongList ? index() : null;
     long afterEntry = indexed == null ? Long.MIN_VALUE : indexed.lastEntry();

@@ -71,12 +71,12 @@ final class HoldsQuery {
         earliest = Math.min(earliest, holder.getSinceMillis());
       }
     }
-    Map<ByteArray, Long> handOvers =
-        tokens.isEmpty() ? Map.of() : past.handOvers(tokens, earliest, isLongList);
+    Map<ByteArray, Long> successions =
+        tokens.isEmpty() ? Map.of() : past.successions(tokens, earliest, isLongList);
     holders.forEach(
         (name, holder) ->
             holder.setAcquiredMillis(
-                Math.max(holder.getSinceMillis(), handOvers.getOrDefault(name, 0L))));
+                Math.max(holder.getSinceMillis(), successions.getOrDefault(name, 0L))));
   }
 
   private HoldsResponse.Builder listInOrder(

@@ -130,7 +130,7 @@ final class HoldsQueryTest {
   }
 
   @Test
-  void laterPagesShareOneReadOfTheHistory() {
+  void laterPagesShareOneReadOfTheEventLog() {
     ReplicatedState real = cluster.replica("n1");
     AtomicInteger reads = new AtomicInteger();
     // Returns one entry at a time, so that each one that is read counts.
@@ -153,12 +153,12 @@ final class HoldsQueryTest {
       holdAndEnd(i);
     }
     for (int i = 1; i <= locks; i++) {
-      assertThat(handOver(past, i, Long.MAX_VALUE)).isPositive();
+      assertThat(succession(past, i, Long.MAX_VALUE)).isPositive();
     }
     assertThat(reads).hasValueLessThan(3 * locks);
-    assertThat(handOver(past, 1, 1)).as("the end of a later waiter").isZero();
+    assertThat(succession(past, 1, 1)).as("the end of a later waiter").isZero();
     holdAndEnd(locks + 1);
-    assertThat(handOver(past, locks + 1, Long.MAX_VALUE)).as("an end after the read").isPositive();
+    assertThat(succession(past, locks + 1, Long.MAX_VALUE)).as("an end after the read").isPositive();
   }
 
   private void holdAndEnd(long id) {
@@ -169,9 +169,9 @@ final class HoldsQueryTest {
     LeaseCalls.revoke(leases, id);
   }
 
-  private static long handOver(EndedKeys past, long id, long token) {
+  private static long succession(EndedKeys past, long id, long token) {
     ByteArray name = ByteArray.utf8("lock" + id);
-    return past.handOvers(Map.of(name, token), 0, true).getOrDefault(name, 0L);
+    return past.successions(Map.of(name, token), 0, true).getOrDefault(name, 0L);
   }
 
   @Test

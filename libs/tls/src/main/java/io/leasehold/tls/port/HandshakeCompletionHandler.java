@@ -57,14 +57,14 @@ final class HandshakeCompletionHandler extends ChannelInboundHandlerAdapter {
     }
     over();
     if (end.isSuccess()) {
-      handOver(ctx);
+      startProtocol(ctx);
     } else {
       // The TLS handler closes the connection.
       outcome.failed(ctx, end.cause());
     }
   }
 
-  private void handOver(ChannelHandlerContext ctx) {
+  private void startProtocol(ChannelHandlerContext ctx) {
     SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
     List<X509Certificate> chain = chain(session);
     Attributes attributes =

@@ -70,7 +70,7 @@ public final class BenchCluster extends Cluster<BenchMember> {
       member.jvmOptions().add("-Xmx" + heap);
       cluster.include(member, tls, all);
     }
-    cluster.nameFounders(home.getFileName().toString());
+    cluster.nameInitialMembers(home.getFileName().toString());
     try {
       cluster.startAndAwait(cluster.members());
     } catch (HarnessException e) {

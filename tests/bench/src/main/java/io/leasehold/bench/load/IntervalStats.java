@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /**
  * Accumulates operation counts, latencies and errors for one interval. Confined to the event loop
- * that fills it, until it is handed over.
+ * that fills it, until it is returned.
  */
 public final class IntervalStats {
   private final Latencies latencies = new Latencies();

@@ -48,7 +48,7 @@ final class MessageReader {
     }
   }
 
-  /** Hands over all whole messages and returns how many bytes they took. */
+  /** Delivers all whole messages and returns how many bytes they took. */
   private int messages(ByteBuf in, int begin, int length) {
     int at = begin;
     int end = begin + length;

@@ -51,7 +51,7 @@ final class FirstStartIT {
   }
 
   @Test
-  void leasectlSaysForWhomAFounderWaits() {
+  void leasectlSaysForWhomAnInitialMemberWaits() {
     try (ChildProcess alone = ChildProcess.start(Map.of(), member("http", 1))) {
       alone.awaitOutput("waiting for n2, n3");
       for (String line : List.of("get a", "endpoint health", "lock a -- true")) {

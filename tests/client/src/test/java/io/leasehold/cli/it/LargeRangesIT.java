@@ -102,10 +102,10 @@ private static void put(String prefix, int count) { for (int i = 0; i < count; i
 
   @Test
   void aLargeAnswerHasTheHeadersOfASmallOne() {
-    Metadata.Key<String> history =
+    Metadata.Key<String> incarnation =
         Metadata.Key.of("leasehold-history", Metadata.ASCII_STRING_MARSHALLER);
     Metadata asked = new Metadata();
-    asked.put(history, "any");
+    asked.put(incarnation, "any");
     AtomicReference<Metadata> answered = new AtomicReference<>();
     member
         .keys()
@@ -113,7 +113,7 @@ private static void put(String prefix, int count) { for (int i = 0; i < count; i
             MetadataUtils.newAttachHeadersInterceptor(asked),
             MetadataUtils.newCaptureMetadataInterceptor(answered, new AtomicReference<>()))
         .range(ALL.toBuilder().setLimit(7).build());
-    assertThat(answered.get().get(history)).isNotEmpty();
+    assertThat(answered.get().get(incarnation)).isNotEmpty();
   }
 
   @Test

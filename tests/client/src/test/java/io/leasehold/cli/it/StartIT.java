@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the {@code ./leasectl} script with and without a start-up archive. */
+/** Tests the {@code ./leasectl} script with and without a CDS or AOT cache. */
 @Timeout(180)
 @Tag("tools")
 final class StartIT {

@@ -18,7 +18,7 @@ import io.leasehold.client.internal.grpc.GrpcHandOvers;
 import io.leasehold.client.internal.grpc.GrpcKeyValue;
 import io.leasehold.client.internal.grpc.GrpcLeases;
 import io.leasehold.client.internal.grpc.GrpcWatch;
-import io.leasehold.client.internal.grpc.HistoryTracker;
+import io.leasehold.client.internal.grpc.IncarnationTracker;
 import io.leasehold.client.internal.grpc.HolderHeaders;
 import io.leasehold.client.internal.grpc.LockExchange;
 import io.leasehold.client.internal.grpc.MemberDiscovery;
@@ -118,7 +118,7 @@ public final class ClientContext implements AutoCloseable {
             HolderHeaders.of(name, System.getenv()));
     calls = transport.calls();
     Endpoints endpoints = transport.endpoints();
-    HistoryTracker histories = transport.histories();
+    IncarnationTracker incarnations = transport.incarnations();
     RenewalStream stream = new RenewalStream(endpoints, owner);
     kept =
         new KeptLeases(
@@ -133,8 +133,8 @@ public final class ClientContext implements AutoCloseable {
             kept,
             counters);
     stream.reportTo(engine);
-    histories.addListener(engine::historyChanged);
-    histories.addListener(revokedLeases::historyChanged);
+    incarnations.addListener(engine::incarnationChanged);
+    incarnations.addListener(revokedLeases::incarnationChanged);
     leases = new GrpcLeases(calls, callbacks, settings.rule(), kept, this::revoked);
     keys = new GrpcKeyValue(calls, namespace, callbacks);
     watches = new GrpcWatch(transport, namespace, callbacks);
@@ -300,8 +300,8 @@ public final class ClientContext implements AutoCloseable {
     return revokedLeases;
   }
 
-  public HistoryTracker histories() {
-    return transport.histories();
+  public IncarnationTracker incarnations() {
+    return transport.incarnations();
   }
 
   /** Returns the keys in the client's namespace that are attached to a lease; a direct future. */

@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 public final class ObservedRange implements AutoCloseable {
   /** Receives the state of the keys, in order, and one call at a time. */
   public interface Listener {
-    void reloaded(long history, Found all);
+    void reloaded(long incarnation, Found all);
 
-    void changed(long history, List<KeyChange> changes);
+    void changed(long incarnation, List<KeyChange> changes);
   }
 
   private final ClientContext core;
@@ -43,14 +43,14 @@ public final class ObservedRange implements AutoCloseable {
   }
 
   /** Starts to watch after a revision whose state the listener has. */
-  public synchronized void watchAfter(long history, long revision) {
+  public synchronized void watchAfter(long incarnation, long revision) {
     if (!isClosed) {
-      watcher = core.watches().watch(range, history, revision + 1, new Observer(history), executor);
+      watcher = core.watches().watch(range, incarnation, revision + 1, new Observer(incarnation), executor);
     }
   }
 
   private void reload() {
-    long history = core.histories().moves();
+    long incarnation = core.incarnations().moves();
     var unused =
         core.keys()
             .found(Read.of(range))
@@ -60,11 +60,11 @@ public final class ObservedRange implements AutoCloseable {
                     retry.failed(failure, this::reload);
                   } else if (!isClosed) {
                     try {
-                      listener.reloaded(history, found);
+                      listener.reloaded(incarnation, found);
                     } catch (RuntimeException | Error e) {
                       LoggerFactory.getLogger(ObservedRange.class).warn("a listener failed", e);
                     }
-                    watchAfter(history, found.revision());
+                    watchAfter(incarnation, found.revision());
                   }
                 },
                 executor);
@@ -85,11 +85,11 @@ public final class ObservedRange implements AutoCloseable {
 
   /** Follows one watch, which may still deliver events after a read has superseded it. */
   private final class Observer implements WatchObserver {
-    private final long history;
+    private final long incarnation;
     private boolean isOver;
 
-    Observer(long history) {
-      this.history = history;
+    Observer(long incarnation) {
+      this.incarnation = incarnation;
     }
 
     @Override
@@ -102,7 +102,7 @@ public final class ObservedRange implements AutoCloseable {
     @Override
     public void changed(List<KeyChange> changes) {
       if (!isOver && !isClosed) {
-        listener.changed(history, changes);
+        listener.changed(incarnation, changes);
       }
     }
 

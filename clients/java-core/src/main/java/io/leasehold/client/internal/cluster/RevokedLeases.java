@@ -44,12 +44,12 @@ public final class RevokedLeases {
   /**
    * Checks the leases one after the other, so that many clients do not flood a restored cluster.
    */
-  public synchronized void historyChanged() {
-    revokeAgain(List.copyOf(leaseIds), 0, core.histories().moves());
+  public synchronized void incarnationChanged() {
+    revokeAgain(List.copyOf(leaseIds), 0, core.incarnations().moves());
   }
 
-  private void revokeAgain(List<Long> all, int index, long history) {
-    if (index == all.size() || history != core.histories().moves()) {
+  private void revokeAgain(List<Long> all, int index, long incarnation) {
+    if (index == all.size() || incarnation != core.incarnations().moves()) {
       return;
     }
     long leaseId = all.get(index);
@@ -64,9 +64,9 @@ public final class RevokedLeases {
                 (done, failure) -> {
                   if (failure == null || failure.getCause() instanceof RefusedException) {
                     retry.succeeded();
-                    revokeAgain(all, index + 1, history);
+                    revokeAgain(all, index + 1, incarnation);
                   } else {
-                    retry.failed(failure, () -> revokeAgain(all, index, history));
+                    retry.failed(failure, () -> revokeAgain(all, index, incarnation));
                   }
                 },
                 core.owner());

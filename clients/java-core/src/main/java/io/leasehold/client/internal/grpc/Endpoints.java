@@ -2,7 +2,7 @@ package io.leasehold.client.internal.grpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ClientInterceptor;
-import io.leasehold.api.history.HistoryPin;
+import io.leasehold.api.incarnation.IncarnationPin;
 import io.leasehold.client.internal.time.MonotonicClock;
 import io.leasehold.net.HostResolver;
 import java.time.Duration;
@@ -44,7 +44,7 @@ public final class Endpoints implements AutoCloseable {
 
   private final Network network;
   private final @Nullable Login login;
-  private final HistoryTracker history;
+  private final IncarnationTracker incarnation;
 
   private final MonotonicClock clock;
   private final int firstMember;
@@ -63,9 +63,9 @@ public final class Endpoints implements AutoCloseable {
 
   private boolean isClosed;
 
-  Endpoints(Platform platform, Transport.Settings settings, HistoryTracker history) {
+  Endpoints(Platform platform, Transport.Settings settings, IncarnationTracker incarnation) {
     this.network = platform.network();
-    this.history = history;
+    this.incarnation = incarnation;
     this.clock = platform.clock();
     Transport.User user = settings.user();
     this.login = user == null ? null : new Login(user.name(), user.password(), clock);
@@ -78,31 +78,31 @@ public final class Endpoints implements AutoCloseable {
       named.add(connect(address, 0, members -> resolved(address, members)));
     }
     selector = new EndpointSelector(named, (int) (share * named.size()), clock);
-    history.track(this);
+    incarnation.track(this);
   }
 
   /** Makes the endpoint for one of the members behind an address. It connects when it is used. */
   private Endpoint connect(String address, int member, IntConsumer counted) {
     String name = member == 0 ? address : address + Endpoint.NUMBER + (member + 1);
-    List<ClientInterceptor> interceptors = new ArrayList<>(loginFor(history.pin()));
+    List<ClientInterceptor> interceptors = new ArrayList<>(loginFor(incarnation.pin()));
     // It runs first: a known stranger gets no login either.
-    interceptors.add(new HistoryGuard(history, name));
+    interceptors.add(new IncarnationGuard(incarnation, name));
     return new Endpoint(
         name,
         network.connect(address, new MemberResolver(firstMember + member, counted), interceptors));
   }
 
-  private List<ClientInterceptor> loginFor(HistoryPin pin) {
+  private List<ClientInterceptor> loginFor(IncarnationPin pin) {
     return login == null ? List.of() : List.of(login.atMember(pin));
   }
 
-  /** Returns the endpoint of an address, whatever its history. It takes no part in failover. */
+  /** Returns the endpoint of an address, whatever its incarnation. It takes no part in failover. */
   public synchronized Endpoint at(String address) {
     return direct.computeIfAbsent(
         address,
         first ->
             new Endpoint(
-                address, network.connect(address, new HostResolver(), loginFor(new HistoryPin()))));
+                address, network.connect(address, new HostResolver(), loginFor(new IncarnationPin()))));
   }
 
   /**

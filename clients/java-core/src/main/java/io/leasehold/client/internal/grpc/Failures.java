@@ -1,7 +1,7 @@
 package io.leasehold.client.internal.grpc;
 
 import io.grpc.Status;
-import io.leasehold.api.history.HistoryHeaders;
+import io.leasehold.api.incarnation.IncarnationHeaders;
 import io.leasehold.client.CompactedException;
 import io.leasehold.client.LeaseNotFoundException;
 import io.leasehold.client.LeaseholdException;
@@ -72,13 +72,13 @@ public final class Failures {
 
   /**
    * Returns whether the member rejected the request without effect: it lacks capacity, is behind,
-   * has another history, or needs a valid token.
+   * has another incarnation, or needs a valid token.
    */
   static boolean isTurnedAway(Status status) {
     // The code differs from server to server.
     return NOT_NOW.contains(String.valueOf(status.getDescription()))
         || isLoggedOut(status)
-        || HistoryHeaders.isRefusal(status);
+        || IncarnationHeaders.isRefusal(status);
   }
 
   /** Returns the status of a request whose token was rejected; a retry gets a new token. */

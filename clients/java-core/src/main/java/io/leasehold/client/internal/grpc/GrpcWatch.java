@@ -42,7 +42,7 @@ public final class GrpcWatch implements Watch {
   @Override
   public Watcher watch(KeyRange range, long fromRevision, WatchListener listener) {
     UsersWatch watch = new UsersWatch(range, listener);
-    Watcher watcher = open(range, transport.histories().moves(), fromRevision, watch);
+    Watcher watcher = open(range, transport.incarnations().moves(), fromRevision, watch);
     // Otherwise the caller's next write could precede the start of the watch.
     if (fromRevision == 0 && !Waits.await(watch.begun, transport.requestTimeout)) {
       LOG.warn("no member has created the watch yet: changes until then are not reported");
@@ -50,13 +50,13 @@ public final class GrpcWatch implements Watch {
     return watcher;
   }
 
-  /** Starts a watch for the client itself, from a revision of the given history. */
+  /** Starts a watch for the client itself, from a revision of the given incarnation. */
   public Watcher watch(
-      KeyRange range, long history, long fromRevision, WatchObserver observer, Executor executor) {
-    return open(range, history, fromRevision, new OwnWatch(observer, executor));
+      KeyRange range, long incarnation, long fromRevision, WatchObserver observer, Executor executor) {
+    return open(range, incarnation, fromRevision, new OwnWatch(observer, executor));
   }
 
-  private Watcher open(KeyRange range, long history, long fromRevision, Delivery delivery) {
+  private Watcher open(KeyRange range, long incarnation, long fromRevision, Delivery delivery) {
     if (isClosed) {
       delivery.closed();
       return () -> {};
@@ -68,7 +68,7 @@ public final class GrpcWatch implements Watch {
             .setRangeEnd(ClientMessages.bytes(stored.end()))
             .setStartRevision(fromRevision)
             .build();
-    ResumedWatch watch = new ResumedWatch(transport, request, history, delivery);
+    ResumedWatch watch = new ResumedWatch(transport, request, incarnation, delivery);
     if (isClosed) {
       delivery.closed();
     }
@@ -137,7 +137,7 @@ public final class GrpcWatch implements Watch {
     }
 
     @Override
-    public void skipped(long lostFrom, long continuesAt, boolean isNewHistory) {
+    public void skipped(long lostFrom, long continuesAt, boolean isNewIncarnation) {
       events.tell(observer::missed);
     }
 
@@ -178,7 +178,7 @@ public final class GrpcWatch implements Watch {
     }
 
     @Override
-    public void skipped(long lostFrom, long continuesAt, boolean isNewHistory) {
+    public void skipped(long lostFrom, long continuesAt, boolean isNewIncarnation) {
       events.tell(() -> listener.on(new WatchEvent.Compacted(lostFrom, continuesAt)));
     }
 

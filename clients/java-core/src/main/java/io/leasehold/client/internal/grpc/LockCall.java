@@ -35,8 +35,8 @@ abstract class LockCall {
 
   abstract void failed(LeaseholdException failure);
 
-  /** Ends this if it is of no use in the given history, and returns whether it did. */
-  boolean endIfObsolete(long history) {
+  /** Ends this if it is of no use in the given incarnation, and returns whether it did. */
+  boolean endIfObsolete(long incarnation) {
     return false;
   }
 

@@ -59,7 +59,7 @@ public final class LockExchange implements LockProtocol.Service {
   private final Transport transport;
   private final Platform platform;
   private final MonotonicClock clock;
-  private final HistoryTracker histories;
+  private final IncarnationTracker incarnations;
   private final Namespace namespace;
   private final DeadlineRule rule;
   private final LongSupplier leaseIds;
@@ -94,13 +94,13 @@ public final class LockExchange implements LockProtocol.Service {
     this.transport = transport;
     this.platform = transport.platform;
     this.clock = platform.clock();
-    this.histories = transport.histories();
+    this.incarnations = transport.incarnations();
     this.namespace = namespace;
     this.rule = rule;
     this.leaseIds = leaseIds;
     this.availableNanos = clock.nanoTime();
     transport.endpoints.whenLeft(endpoint -> post(() -> left(endpoint)));
-    histories.addListener(() -> post(this::flush));
+    incarnations.addListener(() -> post(this::flush));
   }
 
   @Override
@@ -157,7 +157,7 @@ public final class LockExchange implements LockProtocol.Service {
   private void add(LockCall call) {
     if (isClosed) {
       call.failed(closed());
-    } else if (call.id == 0 && !call.endIfObsolete(histories.moves())) {
+    } else if (call.id == 0 && !call.endIfObsolete(incarnations.moves())) {
       enqueue(call);
       if (!isFlushPlanned) {
         // Runs after the requests that are already queued for this thread, which join the batch.
@@ -217,7 +217,7 @@ public final class LockExchange implements LockProtocol.Service {
 
   private void flush() {
     isFlushPlanned = false;
-    if (stream != null && stream.history != histories.moves()) {
+    if (stream != null && stream.incarnation != incarnations.moves()) {
       drop();
     }
     if (stream == null) {
@@ -242,9 +242,9 @@ public final class LockExchange implements LockProtocol.Service {
   }
 
   private void removeObsolete() {
-    long history = histories.moves();
+    long incarnation = incarnations.moves();
     for (LockCall call : List.copyOf(unsent)) {
-      if (call.endIfObsolete(history)) {
+      if (call.endIfObsolete(incarnation)) {
         remove(call);
       }
     }
@@ -258,7 +258,7 @@ public final class LockExchange implements LockProtocol.Service {
         && batch.getRequestsCount() < BATCH_REQUESTS_MAX
         && bytes < BATCH_BYTES_MAX) {
       LockCall call = unsent.iterator().next();
-      if (call.endIfObsolete(histories.moves())) {
+      if (call.endIfObsolete(incarnations.moves())) {
         remove(call);
         continue;
       }
@@ -454,7 +454,7 @@ public final class LockExchange implements LockProtocol.Service {
 
   /** Receives the events of one stream, which count only while it is the open one. */
   private final class Stream extends ClientCall.Listener<LockResponses> {
-    final long history = histories.moves();
+    final long incarnation = incarnations.moves();
     final Endpoint endpoint = transport.endpoints.current();
     final ClientCall<LockRequests, LockResponses> call =
         endpoint.channel().newCall(LocksGrpc.getExchangeMethod(), CallOptions.DEFAULT);

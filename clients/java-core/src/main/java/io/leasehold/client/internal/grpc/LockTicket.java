@@ -223,12 +223,12 @@ final class LockTicket extends LockCall implements LockProtocol.Ticket {
   }
 
   @Override
-  boolean endIfObsolete(long history) {
-    boolean isOfFormerHistory = !isHeld && history != request.history();
-    if (isOfFormerHistory) {
-      listener.decided(Outcome.FORMER_HISTORY);
+  boolean endIfObsolete(long incarnation) {
+    boolean isOfFormerIncarnation = !isHeld && incarnation != request.incarnation();
+    if (isOfFormerIncarnation) {
+      listener.decided(Outcome.FORMER_INCARNATION);
     }
-    return isOfFormerHistory || isForgotten;
+    return isOfFormerIncarnation || isForgotten;
   }
 
   @Override
@@ -241,7 +241,7 @@ final class LockTicket extends LockCall implements LockProtocol.Ticket {
     final CompletableFuture<Removal> result = new CompletableFuture<>();
 
     @Override
-    boolean endIfObsolete(long history) {
+    boolean endIfObsolete(long incarnation) {
       return token == 0 && !LockTicket.this.isInDoubt && result.complete(Removal.NOT_NEEDED);
     }
 

@@ -15,8 +15,8 @@ import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthenticateRequest;
 import io.leasehold.api.etcdserverpb.AuthenticateResponse;
 import io.leasehold.api.etcdserverpb.WatchResponse;
-import io.leasehold.api.history.HistoryHeaders;
-import io.leasehold.api.history.HistoryPin;
+import io.leasehold.api.incarnation.IncarnationHeaders;
+import io.leasehold.api.incarnation.IncarnationPin;
 import io.leasehold.client.internal.protocol.LockProtocol.Listener;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.util.concurrent.CompletableFuture;
@@ -79,9 +79,9 @@ public final class Login {
   /**
    * Returns the interceptor that adds the token to requests to one member.
    *
-   * @param pin names the history in each login, so that a stranger refuses it as a stranger
+   * @param pin names the incarnation in each login, so that a stranger refuses it as a stranger
    */
-  ClientInterceptor atMember(HistoryPin pin) {
+  ClientInterceptor atMember(IncarnationPin pin) {
     return new Member(pin);
   }
 
@@ -100,10 +100,10 @@ public final class Login {
 
   /** Logs in at one member, once for all requests that wait for it. */
   private final class Member implements ClientInterceptor {
-    private final HistoryPin pin;
+    private final IncarnationPin pin;
     private @Nullable CompletableFuture<Token> underWay;
 
-    Member(HistoryPin pin) {
+    Member(IncarnationPin pin) {
       this.pin = pin;
     }
 
@@ -145,7 +145,7 @@ public final class Login {
           channel.newCall(
               AuthGrpc.getAuthenticateMethod(),
               CallOptions.DEFAULT.withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS));
-      call.start(new Answer(token, result), HistoryHeaders.expecting(pin.expected()));
+      call.start(new Answer(token, result), IncarnationHeaders.expecting(pin.expected()));
       call.request(2);
       call.sendMessage(request);
       call.halfClose();

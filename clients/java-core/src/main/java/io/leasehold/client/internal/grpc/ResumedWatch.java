@@ -42,8 +42,8 @@ public final class ResumedWatch {
     /** Takes events or a progress notification. Any thread runs {@code next} to fetch more. */
     void received(WatchResponse response, Runnable next);
 
-    /** Revisions are missing, because of a compaction or a move to another history. */
-    void skipped(long lostFrom, long continuesAt, boolean isNewHistory);
+    /** Revisions are missing, because of a compaction or a move to another incarnation. */
+    void skipped(long lostFrom, long continuesAt, boolean isNewIncarnation);
 
     /** Returns whether the watch is to be retried. */
     boolean failed(Problem problem, String address, Status status);
@@ -56,15 +56,15 @@ public final class ResumedWatch {
   private final WatchCreateRequest request;
   private final Sink sink;
 
-  /** The history that {@link #nextRevision} belongs to. */
-  private long history;
+  /** The incarnation that {@link #nextRevision} belongs to. */
+  private long incarnation;
 
   private long nextRevision;
 
-  /** The next revision of a history that was left, until the sink is notified; otherwise 0. */
+  /** The next revision of an incarnation that was left, until the sink is notified; otherwise 0. */
   private long lostFromRevision;
 
-  /** The highest revision that a member has reported in {@link #history}. */
+  /** The highest revision that a member has reported in {@link #incarnation}. */
   private long seenRevision;
 
   private int failures;
@@ -72,12 +72,12 @@ public final class ResumedWatch {
   private boolean isClosed;
   private @Nullable Incoming incoming;
 
-  /** Starts a watch whose start revision belongs to a history. Any thread. */
-  public ResumedWatch(Transport transport, WatchCreateRequest request, long history, Sink sink) {
+  /** Starts a watch whose start revision belongs to an incarnation. Any thread. */
+  public ResumedWatch(Transport transport, WatchCreateRequest request, long incarnation, Sink sink) {
     this.transport = transport;
     this.platform = transport.platform;
     this.request = request;
-    this.history = history;
+    this.incarnation = incarnation;
     this.sink = sink;
     nextRevision = request.getStartRevision();
     failingSinceNanos = platform.clock().nanoTime();
@@ -89,9 +89,9 @@ public final class ResumedWatch {
     if (isClosed || incoming != null) {
       return;
     }
-    if (history != transport.histories().moves()) {
-      // A revision means nothing in another history: the watch starts again from now.
-      history = transport.histories().moves();
+    if (incarnation != transport.incarnations().moves()) {
+      // A revision means nothing in another incarnation: the watch starts again from now.
+      incarnation = transport.incarnations().moves();
       lostFromRevision = lostFromRevision == 0 ? nextRevision : lostFromRevision;
       nextRevision = 0;
       seenRevision = 0;
@@ -146,8 +146,8 @@ public final class ResumedWatch {
   }
 
   /**
-   * Tells a member that lags from a new history, by a linearizable read. Only the revision reveals
-   * a new history if the former one had no ID, as with etcd.
+   * Tells a member that lags from a new incarnation, by a linearizable read. Only the revision reveals
+   * a new incarnation if the former one had no ID, as with etcd.
    */
   private void checkRevision(Incoming from) {
     RangeRequest read =
@@ -169,7 +169,7 @@ public final class ResumedWatch {
                             ended(from, Status.fromThrowable(failure));
                           } else if (response.getHeader().getRevision() < seenRevision) {
                             transport
-                                .histories()
+                                .incarnations()
                                 .revisionFell(seenRevision, response.getHeader().getRevision());
                           } else {
                             created(from, seenRevision);
@@ -212,8 +212,8 @@ public final class ResumedWatch {
     }
   }
 
-  /** Leaves the stream of the former history. */
-  void historyChanged() {
+  /** Leaves the stream of the former incarnation. */
+  void incarnationChanged() {
     drop();
     open();
   }

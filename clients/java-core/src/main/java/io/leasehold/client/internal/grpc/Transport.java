@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries requests and watches to one cluster, with failover, login and history tracking, for the
+ * Carries requests and watches to one cluster, with failover, login and incarnation tracking, for the
  * client and for leasectl. Any thread.
  */
 public final class Transport {
@@ -24,7 +24,7 @@ public final class Transport {
    * Holds what a transport connects to.
    *
    * @param isCommand whether it serves one command of an operator. It then begins at the first
-   *     address, takes that member's history, and gives a lone member the whole timeout
+   *     address, takes that member's incarnation, and gives a lone member the whole timeout
    */
   public record Settings(
       List<String> addresses, @Nullable User user, Duration requestTimeout, boolean isCommand) {}
@@ -35,30 +35,30 @@ public final class Transport {
   final HolderHeaders holder;
   final OutageLog outage = new OutageLog();
   final Set<ResumedWatch> watches = Collections.synchronizedSet(new LinkedHashSet<>());
-  private final HistoryTracker histories;
+  private final IncarnationTracker incarnations;
   private final Calls calls;
 
   public Transport(Platform platform, Settings settings, HolderHeaders holder) {
     this.platform = platform;
     this.holder = holder;
     requestTimeout = settings.requestTimeout();
-    histories = new HistoryTracker(platform, settings);
-    endpoints = new Endpoints(platform, settings, histories);
+    incarnations = new IncarnationTracker(platform, settings);
+    endpoints = new Endpoints(platform, settings, incarnations);
     calls = new Calls(platform, settings, endpoints, holder, outage);
     endpoints.whenLeft(
         left ->
             platform
                 .owner()
                 .execute(() -> List.copyOf(watches).forEach(watch -> watch.leave(left))));
-    histories.addListener(() -> List.copyOf(watches).forEach(ResumedWatch::historyChanged));
+    incarnations.addListener(() -> List.copyOf(watches).forEach(ResumedWatch::incarnationChanged));
   }
 
   public Calls calls() {
     return calls;
   }
 
-  public HistoryTracker histories() {
-    return histories;
+  public IncarnationTracker incarnations() {
+    return incarnations;
   }
 
   public Endpoints endpoints() {
@@ -69,7 +69,7 @@ public final class Transport {
   public void close() {
     calls.close();
     platform.owner().close();
-    histories.close();
+    incarnations.close();
     endpoints.close();
     platform.network().close();
     calls.endAll();

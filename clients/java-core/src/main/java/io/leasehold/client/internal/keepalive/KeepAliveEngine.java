@@ -220,7 +220,7 @@ public final class KeepAliveEngine {
       return;
     }
     kept.isTtlKnown = isExact;
-    kept.isOfFormerHistory = false;
+    kept.isOfFormerIncarnation = false;
     counters.answered(now - kept.sentNanos);
     shortestTtlNanos = Math.min(shortestTtlNanos, ttl);
     kept.planRenewal(interval(kept), now);
@@ -241,7 +241,7 @@ public final class KeepAliveEngine {
       // The cluster never expires a lease early, so it was revoked.
       boolean isEarly = kept.isConfirmed() && !kept.isLost(now);
       LossReason reason = isEarly ? LossReason.REVOKED : LossReason.EXPIRED;
-      lose(kept, kept.isOfFormerHistory ? LossReason.HISTORY_CHANGED : reason);
+      lose(kept, kept.isOfFormerIncarnation ? LossReason.HISTORY_CHANGED : reason);
       closeIdleStream();
     }
   }
@@ -320,11 +320,11 @@ public final class KeepAliveEngine {
     }
   }
 
-  /** Renews all leases at once on a new stream, to learn which of them the new history has. */
-  public void historyChanged() {
+  /** Renews all leases at once on a new stream, to learn which of them the new incarnation has. */
+  public void incarnationChanged() {
     long now = clock.nanoTime();
     for (KeepAliveState kept : List.copyOf(leases.values())) {
-      kept.isOfFormerHistory = true;
+      kept.isOfFormerIncarnation = true;
       kept.nextSendNanos = now;
       attend(kept, now);
     }

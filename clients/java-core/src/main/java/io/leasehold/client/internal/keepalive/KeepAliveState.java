@@ -53,8 +53,8 @@ public final class KeepAliveState extends AtomicLong {
 
   boolean isQueued;
 
-  /** Whether the client has moved to another history since the last renewal. */
-  boolean isOfFormerHistory;
+  /** Whether the client has moved to another incarnation since the last renewal. */
+  boolean isOfFormerIncarnation;
 
   private volatile boolean isAtRisk;
 

@@ -51,7 +51,7 @@ public final class Acquisition implements OpenSessions.Open {
   private final LockSpec lock;
   private final LeaseSource leases;
   private final WaitTimeout timeout;
-  private final long firstHistory;
+  private final long firstIncarnation;
   private final EventQueue<Runnable> events = new EventQueue<>(Runnable::run, Runnable::run);
   private final CompletableFuture<Optional<HeldKey>> result = new CompletableFuture<>();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
@@ -69,7 +69,7 @@ public final class Acquisition implements OpenSessions.Open {
     this.lock = lock;
     this.leases = leases;
     this.timeout = timeout;
-    this.firstHistory = core.histories().moves();
+    this.firstIncarnation = core.incarnations().moves();
     this.round = new Round();
   }
 
@@ -96,7 +96,7 @@ public final class Acquisition implements OpenSessions.Open {
           };
       case TAKEN -> waits() ? startOver() : giveUp(null);
       case KEY_LOST, LEASE_LOST -> leases.survivesLoss() ? startOver() : giveUp(lost(outcome));
-      case FORMER_HISTORY -> startOverAfter(0);
+      case FORMER_INCARNATION -> startOverAfter(0);
       case UNSUPPORTED -> {
         needsRecipe = true;
         yield startOverAfter(0);
@@ -122,8 +122,8 @@ public final class Acquisition implements OpenSessions.Open {
     if (round.lease != null && round.lease.isLost()) {
       return Outcome.LEASE_LOST;
     }
-    return round.entry != null && round.history != core.histories().moves()
-        ? Outcome.FORMER_HISTORY
+    return round.entry != null && round.incarnation != core.incarnations().moves()
+        ? Outcome.FORMER_INCARNATION
         : outcome;
   }
 
@@ -154,11 +154,11 @@ public final class Acquisition implements OpenSessions.Open {
     QueueEntry entry =
         new QueueEntry(core, lock.queue().key(leaseId, lock.number()), leaseId, ownsLease(), lease);
     round.entry = entry;
-    round.history = core.histories().moves();
+    round.incarnation = core.incarnations().moves();
     if (lease == null || ownsLease()) {
       return ask();
     }
-    round.continueAfter(lease.keys().claim(lock.queue(), entry, round.history));
+    round.continueAfter(lease.keys().claim(lock.queue(), entry, round.incarnation));
     return State.CLAIMING;
   }
 
@@ -166,14 +166,14 @@ public final class Acquisition implements OpenSessions.Open {
     QueueEntry entry = requireNonNull(round.entry);
     Duration ttl = round.lease == null ? leases.ttl() : null;
     var request =
-        new LockProtocol.Request(lock, entry.leaseId, entry.key, ttl, waits(), round.history);
+        new LockProtocol.Request(lock, entry.leaseId, entry.key, ttl, waits(), round.incarnation);
     LockProtocol protocol = round.isByService ? core.locks() : Recipe.protocol(core);
     entry.ticket = protocol.acquire(request, round);
     return State.ASKING;
   }
 
   private State hold() {
-    HeldKey held = new HeldKey(core, lock, requireNonNull(round.entry), round.history);
+    HeldKey held = new HeldKey(core, lock, requireNonNull(round.entry), round.incarnation);
     round.monitor = held.track();
     round.over.complete(null);
     return finish(held, null);
@@ -238,7 +238,7 @@ public final class Acquisition implements OpenSessions.Open {
 
   private LeaseLostException lost(Outcome outcome) {
     LossReason likely =
-        firstHistory == core.histories().moves() ? LossReason.REVOKED : LossReason.HISTORY_CHANGED;
+        firstIncarnation == core.incarnations().moves() ? LossReason.REVOKED : LossReason.HISTORY_CHANGED;
     return outcome == Outcome.LEASE_LOST
         ? requireNonNull(round.lease).lost(likely)
         : new LeaseLostException(
@@ -266,7 +266,7 @@ public final class Acquisition implements OpenSessions.Open {
     final CompletableFuture<Void> over = new CompletableFuture<>();
     @Nullable HeldKeyMonitor monitor;
     boolean isByService;
-    long history;
+    long incarnation;
     @Nullable OwnedLease lease;
     @Nullable QueueEntry entry;
 

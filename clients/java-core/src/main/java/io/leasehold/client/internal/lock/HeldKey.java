@@ -70,7 +70,7 @@ public final class HeldKey {
   /** The deadline for guarded work to stop; null while this is held. */
   private final AtomicReference<@Nullable Long> stopByNanos = new AtomicReference<>();
 
-  HeldKey(ClientContext core, LockSpec lock, QueueEntry entry, long history) {
+  HeldKey(ClientContext core, LockSpec lock, QueueEntry entry, long incarnation) {
     LockProtocol.Ticket ticket = Objects.requireNonNull(entry.ticket);
     this.core = core;
     this.lock = lock;
@@ -80,7 +80,7 @@ public final class HeldKey {
     this.sinceNanos = core.clock().nanoTime();
     this.monitor =
         new HeldKeyMonitor(
-            core, this, ticket, new QueueReader(core, lock.queue(), entry.key, token), history);
+            core, this, ticket, new QueueReader(core, lock.queue(), entry.key, token), incarnation);
   }
 
   /** Starts tracking; returns the listener for what the protocol reports. */
@@ -115,7 +115,7 @@ public final class HeldKey {
       core.lockTimes().held(core.clock().nanoTime() - sinceNanos);
     }
     if (reason == LossReason.HISTORY_CHANGED) {
-      LOG.warn("{} is lost: it is not held in the cluster's new history", entry.key);
+      LOG.warn("{} is lost: it is not held in the cluster's new incarnation", entry.key);
     } else if (monitor.isUnreadable) {
       LOG.warn("{} is lost: the cluster refuses to follow it and to read it", entry.key);
     }
@@ -257,7 +257,7 @@ public final class HeldKey {
     }
     if (reason == LossReason.HISTORY_CHANGED) {
       return new LeaseLostException(
-          "the lock is not held in the cluster's new history: " + entry.key, reason);
+          "the lock is not held in the cluster's new incarnation: " + entry.key, reason);
     }
 
     String what = monitor.isUnreadable ? "cannot be read: " : "was deleted: ";

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that the key of a holder was deleted, or is not first in a history to which the client
+ * Detects that the key of a holder was deleted, or is not first in an incarnation to which the client
  * has moved. Any thread.
  */
 final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Polled {
@@ -21,10 +21,10 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   private final LockProtocol.Ticket ticket;
   private final QueueReader reader;
 
-  private final Runnable historyListener = this::historyChanged;
+  private final Runnable incarnationListener = this::incarnationChanged;
 
-  /** The history in which the key was created or last verified. */
-  private volatile long history;
+  /** The incarnation in which the key was created or last verified. */
+  private volatile long incarnation;
 
   /** When the key is lost unless it is verified; null while renewals vouch for it. */
   private volatile @Nullable Long verifyByNanos;
@@ -41,22 +41,22 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
       HeldKey held,
       LockProtocol.Ticket ticket,
       QueueReader reader,
-      long history) {
+      long incarnation) {
     this.core = core;
     this.held = held;
     this.ticket = ticket;
     this.reader = reader;
-    this.history = history;
+    this.incarnation = incarnation;
   }
 
   void start() {
-    core.histories().addListener(historyListener);
-    if (history != core.histories().moves()) {
-      historyChanged();
+    core.incarnations().addListener(incarnationListener);
+    if (incarnation != core.incarnations().moves()) {
+      incarnationChanged();
     }
   }
 
-  private void historyChanged() {
+  private void incarnationChanged() {
     distrust();
     missed();
   }
@@ -64,7 +64,7 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   @Override
   public void gone() {
     LossReason reason =
-        history == core.histories().moves() ? LossReason.REVOKED : LossReason.HISTORY_CHANGED;
+        incarnation == core.incarnations().moves() ? LossReason.REVOKED : LossReason.HISTORY_CHANGED;
     held.end(held.lease().kept().lossReason().orElse(reason));
   }
 
@@ -130,13 +130,13 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   }
 
   /**
-   * Returns the revision at which the key is held in the current history; empty if it is not.
+   * Returns the revision at which the key is held in the current incarnation; empty if it is not.
    *
-   * @param readsQueue whether to look for older keys even if the history seems to be the same
+   * @param readsQueue whether to look for older keys even if the incarnation seems to be the same
    */
   CompletableFuture<OptionalLong> verify(boolean readsQueue) {
-    long asked = core.histories().moves();
-    return (readsQueue || asked != history ? reader.heldAt() : reader.existsAt())
+    long asked = core.incarnations().moves();
+    return (readsQueue || asked != incarnation ? reader.heldAt() : reader.existsAt())
         .thenCompose(
             revision ->
                 accept(asked, revision)
@@ -145,9 +145,9 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   }
 
   private synchronized boolean accept(long asked, OptionalLong revision) {
-    boolean isCurrent = asked == core.histories().moves();
+    boolean isCurrent = asked == core.incarnations().moves();
     if (isCurrent && revision.isPresent()) {
-      history = asked;
+      incarnation = asked;
       verifyByNanos = null;
       mayHaveMissed = false;
     }
@@ -182,6 +182,6 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   void close() {
     isClosed = true;
     ticket.forget();
-    core.histories().removeListener(historyListener);
+    core.incarnations().removeListener(incarnationListener);
   }
 }

@@ -63,8 +63,8 @@ public final class OwnedLease implements OpenSessions.Open {
       ClientContext core, GrantedLease granted, LeaseListener listener) {
     OwnedLease lease = new OwnedLease(core, granted, listener);
     Runnable scan = lease.keys()::scan;
-    core.histories().addListener(scan);
-    var unused = lease.whenLost().thenRun(() -> core.histories().removeListener(scan));
+    core.incarnations().addListener(scan);
+    var unused = lease.whenLost().thenRun(() -> core.incarnations().removeListener(scan));
     return lease;
   }
 

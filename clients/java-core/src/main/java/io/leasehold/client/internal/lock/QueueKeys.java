@@ -44,8 +44,8 @@ public final class QueueKeys {
   @GuardedBy("this")
   private final Set<Bytes> prefixes = new HashSet<>();
 
-  /** The last history in which all stray keys were found. */
-  private volatile long scannedHistory;
+  /** The last incarnation in which all stray keys were found. */
+  private volatile long scannedIncarnation;
 
   /** The scans that are still to come; a timer or a scan is under way unless this is 0. */
   private final AtomicInteger lateScans = new AtomicInteger();
@@ -54,14 +54,14 @@ public final class QueueKeys {
     this.core = core;
     this.lease = lease;
     scans = new FailureLog("to find the locks that a restore or a late request has brought back");
-    scannedHistory = core.histories().moves();
+    scannedIncarnation = core.incarnations().moves();
   }
 
   /**
    * Gives an entry its key. Completes when no earlier use of that key is left in the cluster, and
    * fails with an attempt to remove one.
    */
-  CompletableFuture<?> claim(WaitQueue queue, QueueEntry entry, long history) {
+  CompletableFuture<?> claim(WaitQueue queue, QueueEntry entry, long incarnation) {
     QueueEntry former;
     synchronized (this) {
       if (entry.isLeaving()) {
@@ -71,13 +71,13 @@ public final class QueueKeys {
         prefixes.add(queue.own());
       }
       former = claims.putIfAbsent(entry.key, entry);
-      if (former == null && scannedHistory == history) {
+      if (former == null && scannedIncarnation == incarnation) {
         return CompletableFuture.completedFuture(null);
       }
     }
     return former == null
         ? entry.deleteStray()
-        : former.whenRemoved().thenCompose(removed -> claim(queue, entry, history));
+        : former.whenRemoved().thenCompose(removed -> claim(queue, entry, incarnation));
   }
 
   /** Frees the key of an entry, unless a stray key may have its name. */
@@ -107,14 +107,14 @@ public final class QueueKeys {
   }
 
   /**
-   * Deletes the entries that are attached to the lease in a new history, once they are not in use.
+   * Deletes the entries that are attached to the lease in a new incarnation, once they are not in use.
    */
   void scan() {
     scan(new Retry(core, scans), () -> {});
   }
 
   private void scan(Retry retry, Runnable done) {
-    long history = core.histories().moves();
+    long incarnation = core.incarnations().moves();
     if (lease.isLost()) {
       return;
     }
@@ -140,7 +140,7 @@ public final class QueueKeys {
                     .filter(isJoined -> isJoined || joined.size() == PREFIXES_MAX)
                     .ifPresent(isJoined -> deleteWhenUnused(key, isJoined));
               }
-              scannedHistory = Math.max(scannedHistory, history);
+              scannedIncarnation = Math.max(scannedIncarnation, incarnation);
               done.run();
             });
   }

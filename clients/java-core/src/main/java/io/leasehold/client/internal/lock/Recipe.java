@@ -145,7 +145,7 @@ final class Recipe implements LockProtocol.Ticket {
             // A waiter with a single predecessor must not be notified of all other entries.
             KeyRange range =
                 queue.permits() == 1 ? KeyRange.of(ahead.keys().get(0)) : queue.range();
-            watch(range, request.history(), ahead.revision(), new Predecessors(ahead.keys()));
+            watch(range, request.incarnation(), ahead.revision(), new Predecessors(ahead.keys()));
           } else {
             listener.decided(Outcome.TAKEN);
           }
@@ -156,8 +156,8 @@ final class Recipe implements LockProtocol.Ticket {
     var unused =
         read.whenComplete(
             (answer, failure) -> {
-              if (request.history() != core.histories().moves()) {
-                listener.decided(Outcome.FORMER_HISTORY);
+              if (request.incarnation() != core.incarnations().moves()) {
+                listener.decided(Outcome.FORMER_INCARNATION);
               } else if (failure == null) {
                 next.accept(answer);
               } else if (request.waits()
@@ -175,14 +175,14 @@ final class Recipe implements LockProtocol.Ticket {
     var unused =
         core.after(
             WATCH_AFTER_NANOS,
-            () -> watch(KeyRange.of(request.key()), request.history(), revision, new OwnKey()));
+            () -> watch(KeyRange.of(request.key()), request.incarnation(), revision, new OwnKey()));
     listener.decided(Outcome.DONE);
   }
 
   private synchronized void watch(
-      KeyRange range, long history, long afterRevision, WatchObserver observer) {
+      KeyRange range, long incarnation, long afterRevision, WatchObserver observer) {
     if (watcher == null && !isForgotten) {
-      watcher = core.watches().watch(range, history, afterRevision + 1, observer, Runnable::run);
+      watcher = core.watches().watch(range, incarnation, afterRevision + 1, observer, Runnable::run);
     }
   }
 
@@ -200,7 +200,7 @@ final class Recipe implements LockProtocol.Ticket {
 
   @Override
   public void followAgain(long revision) {
-    watch(KeyRange.of(request.key()), core.histories().moves(), revision, new OwnKey());
+    watch(KeyRange.of(request.key()), core.incarnations().moves(), revision, new OwnKey());
   }
 
   @Override

@@ -28,7 +28,7 @@ public interface LockProtocol {
    * Describes an acquire.
    *
    * @param ttl null if the key's lease exists; otherwise it is granted with the key
-   * @param history the only history in which the request is valid
+   * @param incarnation the only incarnation in which the request is valid
    */
   record Request(
       LockSpec lock,
@@ -36,7 +36,7 @@ public interface LockProtocol {
       Bytes key,
       @Nullable Duration ttl,
       boolean waits,
-      long history) {}
+      long incarnation) {}
 
   /** Receives the result of an acquire. Unless the lock is held, a release must follow. */
   interface Listener {
@@ -85,7 +85,7 @@ public interface LockProtocol {
     /** Returns the key's create revision, which rises if it steps back; 0 while it is unknown. */
     long token();
 
-    /** Tries again to follow a held key, which was read at a revision of the current history. */
+    /** Tries again to follow a held key, which was read at a revision of the current incarnation. */
     void followAgain(long revision);
 
     /** Stops repeating the request and following the key. Removes nothing. */

@@ -13,8 +13,8 @@ public enum Outcome {
   /** The key was deleted in the queue. */
   KEY_LOST,
   LEASE_LOST,
-  /** The client has moved to another history, where the key's place and token mean nothing. */
-  FORMER_HISTORY,
+  /** The client has moved to another incarnation, where the key's place and token mean nothing. */
+  FORMER_INCARNATION,
   /** The cluster lacks the lock service, or only the recipe can take this request. */
   UNSUPPORTED,
   /** No member has responded within the request timeout. */

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests a client of servers that have no history ID, so that only their cluster IDs differ. */
+/** Tests a client of servers that have no incarnation ID, so that only their cluster IDs differ. */
 @Timeout(60)
 final class ClusterIdTest {
   private static final Bytes KEY = Bytes.of("k");

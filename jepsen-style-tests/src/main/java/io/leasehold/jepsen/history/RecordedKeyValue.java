@@ -1,9 +1,0 @@
-package io.leasehold.jepsen.history;
-
-/**
- * Records a key-value as the cluster returned it.
- *
- * @param leaseId the lease it is attached to, 0 for none
- */
-public record RecordedKeyValue(
-    String key, String value, long createRevision, long modRevision, long version, long leaseId) {}
