@@ -51,10 +51,11 @@ class Settings {
     this.timeout = options.timeout ?? 10;
     if (!(this.timeout > 0)) throw new RangeError(`timeout must be more than 0 seconds: ${this.timeout}`);
     this.#files = { ca: text("cacert").trim(), cert: text("cert").trim(), key: text("key").trim() };
-    const list = String(endpoints ?? process.env["LEASE_CLIENT_ENDPOINTS"] ?? "").trim();
+    const variable = process.env["LEASE_CLIENT_ENDPOINTS"]?.trim() || process.env["LEASEHOLD_ENDPOINTS"];
+    const list = String(endpoints ?? variable ?? "").trim();
     const words = list.replace(ARRAY, "$1").match(/[^\s,;"']+/g) ?? [];
     const schemes = words.map((word) => this.#addEndpoint(word));
-    if (!words.length) throw new TypeError("no endpoints: pass them to connect, or set LEASE_CLIENT_ENDPOINTS");
+    if (!words.length) throw new TypeError("no endpoints: pass them to connect, or set LEASE_CLIENT_ENDPOINTS or LEASEHOLD_ENDPOINTS");
     this.#hasTls = schemes.includes("https") || Object.values(this.#files).some(Boolean);
     if (this.#hasTls && schemes.includes("http")) {
       throw new TypeError("an endpoint begins with http://, but another one or a certificate file asks for TLS");

@@ -22,6 +22,15 @@ function withClient(title, body) {
   });
 }
 
+test("the endpoints of all clients come last", (t) => {
+  const { env } = process;
+  t.after(() => (process.env = env));
+  for (const own of ["", "own:1"]) {
+    process.env = { LEASE_CLIENT_ENDPOINTS: own, LEASEHOLD_ENDPOINTS: "all:1" };
+    assert.equal(new Settings(undefined, {}).endpoints[0].text, own || "all:1");
+  }
+});
+
 test("endpoints are read as people write them, and mistakes are named", async () => {
   const { endpoints } = new Settings(' "HTTP://n1:1/, n2 [::1]:3"\r\n', {});
   assert.deepEqual(

@@ -66,7 +66,7 @@ class Settings:
         if not self.timeout > 0:
             raise ValueError(f"timeout must be more than 0 seconds: {self.timeout}")
         if endpoints is None:
-            endpoints = os.environ.get("LEASE_CLIENT_ENDPOINTS", "")
+            endpoints = os.getenv("LEASE_CLIENT_ENDPOINTS", "").strip() or os.getenv("LEASEHOLD_ENDPOINTS", "")
         self.endpoints, schemes = parse_endpoints(endpoints if isinstance(endpoints, str) else ",".join(endpoints))
         self._has_tls = "https" in schemes or any(self._files)
         if self._has_tls and "http" in schemes:
@@ -108,5 +108,5 @@ def parse_endpoints(text: str) -> tuple[list[Endpoint], set[str]]:
         schemes.add((match[1] or "").lower())
         endpoints.append(Endpoint(match[2] or match[3], port))
     if not endpoints:
-        raise ValueError("no endpoints: pass them to connect, or set LEASE_CLIENT_ENDPOINTS")
+        raise ValueError("no endpoints: pass them to connect, or set LEASE_CLIENT_ENDPOINTS or LEASEHOLD_ENDPOINTS")
     return endpoints, schemes

@@ -4,6 +4,7 @@ import asyncio
 import json
 import random
 import unittest
+from unittest import mock
 
 import leasehold
 from leasehold._http import FAILURES, Response
@@ -61,3 +62,10 @@ class SettingsTest(unittest.TestCase):
         ]:
             with self.subTest(text), self.assertRaisesRegex((ValueError, TypeError), text):
                 leasehold.connect(endpoints, **options)
+
+
+class VariablesTest(unittest.TestCase):
+    def test_the_endpoints_of_all_clients_come_last(self):
+        for own, expected in ("", "all:1"), ("own:1", "own:1"):
+            with mock.patch.dict("os.environ", LEASE_CLIENT_ENDPOINTS=own, LEASEHOLD_ENDPOINTS="all:1"):
+                self.assertEqual(Settings(None, {}).endpoints, Settings(expected, {}).endpoints)

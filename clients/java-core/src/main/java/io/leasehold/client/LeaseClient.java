@@ -53,7 +53,7 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Returns a builder configured from the environment: {@code LEASE_CLIENT_ENDPOINTS}, separated by
+   * Returns a builder configured from the environment: {@code LEASE_CLIENT_ENDPOINTS} or else {@code LEASEHOLD_ENDPOINTS}, separated by
    * commas, and optionally {@code LEASE_CLIENT_NAME} and {@code LEASE_CLIENT_NAMESPACE}; for TLS
    * {@code LEASE_CLIENT_CACERT}, {@code LEASE_CLIENT_CERT} and {@code LEASE_CLIENT_KEY}, which name
    * files as {@link Builder#tls(Path, Path, Path)} takes them; to log in {@code LEASE_CLIENT_USER}
@@ -68,9 +68,9 @@ public final class LeaseClient implements AutoCloseable {
 
   /** As {@link #fromEnvironment()}, with these variables instead of those of the process. */
   public static Builder fromEnvironment(Map<String, String> environment) {
-    String endpoints = environment.getOrDefault(ENDPOINTS, "");
+    String endpoints = environment.getOrDefault(ENDPOINTS, ""); if (endpoints.isBlank()) { endpoints = environment.getOrDefault("LEASEHOLD_ENDPOINTS", ""); }
     if (endpoints.isBlank()) {
-      throw new IllegalArgumentException(ENDPOINTS + " is not set in the environment");
+      throw new IllegalArgumentException(ENDPOINTS + " is not set in the environment, nor is LEASEHOLD_ENDPOINTS");
     }
     Builder builder =
         builder(endpoints)

@@ -89,7 +89,8 @@ final class LeaseClientTest {
     assertThatThrownBy(() -> LeaseClient.fromEnvironment(Map.of()))
         .hasMessageContaining("LEASE_CLIENT_ENDPOINTS");
     Map<String, String> environment =
-        Map.of("LEASE_CLIENT_ENDPOINTS", "127.0.0.1:1,127.0.0.1:2", "LEASE_CLIENT_NAME", "orders");
+        Map.of("LEASE_CLIENT_ENDPOINTS", "127.0.0.1:1,127.0.0.1:2", "LEASE_CLIENT_NAME", "orders", "LEASEHOLD_ENDPOINTS", "127.0.0.1:3");
+try (LeaseClient client = LeaseClient.fromEnvironment(Map.of("LEASEHOLD_ENDPOINTS", "127.0.0.1:3")).build()) { assertThat(client.cluster().reports()).hasSize(1); }
     try (LeaseClient client = LeaseClient.fromEnvironment(environment).build()) {
       assertThat(client.name()).isEqualTo("orders");
       assertThat(client.cluster().reports()).hasSize(2);
