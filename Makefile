@@ -13,6 +13,7 @@ SERVERS ?= LEASEHOLD,ETCD
 NODES ?= 3
 HOURS ?= 1
 ARGS ?=
+SHA256 = $(if $(shell command -v sha256sum),sha256sum,shasum -a 256)
 PYTHON = . ../examples/python
 
 ##@ Start here
@@ -47,7 +48,9 @@ bench: bench-build ## Run benchmarks, ARGS="renew-leader grant-256 --target etcd
 
 .PHONY: dist
 dist: ## Build a release in dist/target, with checksums, an SBOM and a Maven repository.
-	$(MVN) -P dist package -DskipTests
+	rm -rf dist/target
+	$(MVN) -P dist deploy -DskipTests -Dmaven.install.skip "-DaltDeploymentRepository=staged::file://$(CURDIR)/dist/target/maven"
+	cd dist/target && $(SHA256) leasehold[-_]* sbom.* $$(find maven -name '*.jar' -o -name '*.pom' | sort) >SHA256SUMS
 
 ##@ Other tasks
 
@@ -139,6 +142,12 @@ bench-locks: bench-build ## Benchmark locks with jetcd and with our client; ARGS
 .PHONY: bench-build
 bench-build: ## Build the load generator and the members it starts.
 	$(MVN) -q -pl tests/bench -am package -DskipTests
+
+.PHONY: figures
+figures: bench-build ## Measure this build, the former release and etcd, and write the table of performance.md.
+	./tools/former-release
+	npm install --no-audit --no-fund --prefix tests/bench/target etcd3@1.1.2
+	./tests/bench/bench figures
 
 .PHONY: bench-compare
 bench-compare: bench-build ## Benchmark Leasehold and Debian's etcd alternately, ARGS="renew-leader --rounds 3".

@@ -31,7 +31,7 @@ public enum BenchTarget {
   }
 
   /** Throws when it is not installed. */
-  void check() {
+  public void check() {
     if (this == FORMER && !Files.isDirectory(Distribution.FORMER)) {
       throw new BenchException("no earlier release is built; run tools/former-release COMMIT");
     }

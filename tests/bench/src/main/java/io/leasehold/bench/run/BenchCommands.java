@@ -18,8 +18,10 @@ import io.leasehold.bench.report.Table;
 import io.leasehold.bench.scenario.BenchProgress;
 import io.leasehold.bench.scenario.Scenario;
 import io.leasehold.bench.scenario.Scenarios;
+import io.leasehold.harness.Distribution;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -140,6 +142,14 @@ public final class BenchCommands {
     try (StubServerProcess stub = StubServerProcess.start()) {
       return measure(options, CEILING, stub::cluster, ResultTable::of);
     }
+  }
+
+  @Command(description = "measure all rows of performance.md, and write them there")
+  int figures() throws InterruptedException, IOException {
+    Path page = Distribution.ROOT.resolve("docs/reference/performance.md");
+    List<String> slower = new PublishedTable(progress, out).write(TableSection.ALL, page);
+    slower.forEach(row -> out.println("worse than the former release: " + row));
+    return slower.isEmpty() ? 0 : 1;
   }
 
   @Command(name = StubServerProcess.COMMAND, hidden = true)

@@ -2,6 +2,7 @@ package io.leasehold.bench.run;
 
 import io.leasehold.bench.cluster.BenchCluster;
 import io.leasehold.bench.cluster.BenchException;
+import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.cluster.BenchTarget;
 import io.leasehold.bench.measure.ProcessInfo;
 import io.leasehold.bench.report.Measurement;
@@ -150,6 +151,21 @@ final class Runner implements AutoCloseable {
       cluster = current;
     }
     return current;
+  }
+
+  /** Stops the members' processes, so that they take no CPU time from another cluster. */
+  void pause() {
+    if (cluster != null) {
+      cluster.members().forEach(BenchMember::freeze);
+    }
+  }
+
+  /** Continues them, and waits until they serve. */
+  void resume() {
+    if (cluster != null) {
+      cluster.members().forEach(BenchMember::thaw);
+      cluster.awaitReady();
+    }
   }
 
   /** How many scenarios failed so far. */

@@ -178,8 +178,10 @@ final class FailoverScenarios {
 
     List<Figure> figures() {
       List<Figure> figures = new ArrayList<>();
+      figures.add(Figure.lower("renewalGap.minMillis", renewalGaps.millis(0)));
       figures.add(Figure.lower("renewalGap.medianMillis", renewalGaps.millis(50)));
       figures.add(Figure.lower("renewalGap.maxMillis", renewalGaps.maxMillis()));
+      figures.add(Figure.lower("grantGap.minMillis", grantGaps.millis(0)));
       figures.add(Figure.lower("grantGap.medianMillis", grantGaps.millis(50)));
       figures.add(Figure.lower("grantGap.maxMillis", grantGaps.maxMillis()));
       figures.add(Figure.fact("changes", renewalGaps.count()));

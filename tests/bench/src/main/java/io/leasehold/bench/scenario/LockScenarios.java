@@ -72,14 +72,15 @@ final class LockScenarios {
         "the best calls of each server, locks with their own leases, "
             + inFlight
             + " in flight from one client",
-        bench -> {
-          Calls calls = bestCalls(bench);
-          ReconnectingLink link = bench.links(Route.LEADER, 1).get(0);
-          return bench.measure(
-              locks(bench, inFlight).stream()
-                  .map(lock -> calls.lane(link, lock, LockLane.OWN_LEASE))
-                  .toList());
-        });
+        bench -> bench.measure(withOwnLeases(bench, inFlight)));
+  }
+
+  static List<LockLane> withOwnLeases(Bench bench, int inFlight) throws InterruptedException {
+    Calls calls = bestCalls(bench);
+    ReconnectingLink link = bench.links(Route.LEADER, 1).get(0);
+    return locks(bench, inFlight).stream()
+        .map(lock -> calls.lane(link, lock, LockLane.OWN_LEASE))
+        .toList();
   }
 
   private static Scenario semaphore(int waiters) {

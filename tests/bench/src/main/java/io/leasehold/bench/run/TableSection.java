@@ -1,0 +1,111 @@
+package io.leasehold.bench.run;
+
+import io.leasehold.bench.scenario.PublishedScenarios;
+import io.leasehold.bench.scenario.Scenario;
+import io.leasehold.bench.scenario.Scenarios;
+import java.util.List;
+
+/**
+ * Describes rows of the published table that are measured on the same clusters.
+ *
+ * @param options as for {@code bench run}
+ * @param warmUpSeconds of unmeasured rounds on each cluster
+ */
+record TableSection(String title, String options, int warmUpSeconds, List<TableSection.Row> rows) {
+  /** A row, whose cells show all values of the named figures. */
+  record Row(String label, Scenario scenario, List<String> figures) {}
+
+  private static final String SHORT = "--warm-up 1 --seconds 2";
+
+  static final List<TableSection> ALL =
+      List.of(
+          new TableSection(
+              "Locks a second",
+              SHORT,
+              60,
+              List.of(
+                  rate("own lease, one client ¹", "acquire-1"),
+                  rate("own lease, 256 in flight ¹", "acquire-256"),
+                  rate("64 sessions on one lock ¹", "acquire-contended"),
+                  rate("etcd's lock service, one client", "lock-1"),
+                  rate("etcd's lock service, 64 locks", "lock-64"),
+                  rate("etcd's lock service, 64 clients on one lock", "lock-contended"),
+                  rate("etcd's recipe, 64 locks", "recipe-64"),
+                  rate("etcd's recipe, 64 clients on one lock", "recipe-contended"),
+                  row("Python, 256 in flight ²", PublishedScenarios.PYTHON, "perSecond"),
+                  row("Node, 256 in flight ²", PublishedScenarios.NODE, "perSecond"))),
+          new TableSection(
+              "Locks a second in the first ten seconds",
+              "--seconds 10",
+              0,
+              List.of(row("own lease, 256 in flight ¹", PublishedScenarios.COLD, "perSecond"))),
+          new TableSection(
+              "Requests a second",
+              SHORT + " --leases 2000",
+              60,
+              List.of(
+                  rate("renewals at the leader", "renew-leader"),
+                  rate("renewals through a follower", "renew-follower"),
+                  rate("puts, one at a time", "put-1"),
+                  rate("puts, 64 in flight", "put-64"),
+                  rate("linearizable reads", "range-linearizable"),
+                  rate("puts with 1,000 watchers", "watch-fan-out-1000"),
+                  rate("grants, one at a time", "grant-1"),
+                  rate("grants, 256 in flight", "grant-256"))),
+          new TableSection(
+              "Requests a second over mutual TLS",
+              SHORT + " --leases 2000 --tls",
+              15,
+              List.of(rate("renewals at the leader", "renew-leader"))),
+          new TableSection(
+              "Expiry of 3,000 leases in 3 s, ms",
+              "--warm-up 0 --seconds 3 --leases 3000",
+              0,
+              List.of(
+                  row(
+                      "delay, 99th percentile",
+                      Scenarios.named("expiry-lateness"),
+                      "lateness.p99Millis"))),
+          // This scenario kills five leaders in one round.
+          new TableSection(
+              "After `kill -9` of the leader, ms",
+              "--rounds 1 --warm-up 10",
+              0,
+              List.of(
+                  gap("until renewals resume", "renewalGap"),
+                  gap("until grants resume", "grantGap"))),
+          new TableSection(
+              "New members at rest",
+              "--first-warm-up 20 --warm-up 2 --seconds 2",
+              0,
+              List.of(
+                  row(
+                      "CPU time of all three, ms a second",
+                      PublishedScenarios.AT_REST,
+                      "cpuMillisPerSecond"),
+                  row(
+                      "resident memory of the leader, MB",
+                      PublishedScenarios.AT_REST,
+                      "residentMegabytes"))));
+
+  List<Scenario> scenarios() {
+    return rows.stream().map(Row::scenario).distinct().toList();
+  }
+
+  private static Row row(String label, Scenario scenario, String... figures) {
+    return new Row(label, scenario, List.of(figures));
+  }
+
+  private static Row rate(String label, String scenario) {
+    return row(label, Scenarios.named(scenario), "perSecond");
+  }
+
+  private static Row gap(String label, String gap) {
+    return row(
+        label,
+        Scenarios.named("failover-kill"),
+        gap + ".minMillis",
+        gap + ".medianMillis",
+        gap + ".maxMillis");
+  }
+}
