@@ -57,6 +57,9 @@ public final class ShippedDocs {
       files.forEach(file -> shipped.put(file, out.resolve(docs.relativize(file))));
     }
     shipped.put(root.resolve("README.md"), out.resolve("overview.md"));
+    for (String page : List.of("CHANGELOG.md", "SECURITY.md")) {
+      shipped.put(root.resolve(page), out.resolve("release").resolve(page));
+    }
     for (Path file : shipped.keySet()) {
       if (Files.isRegularFile(file)) {
         copy(file, shipped.get(file));

@@ -48,7 +48,7 @@ final class DeploymentFilesTest {
 
   @Test
   void operationsGuideCoversEveryAlert() throws IOException {
-    String operations = SourceTree.text("docs/run/operations.md");
+    String operations = SourceTree.text("docs/run/alerts.md");
     assertThat(alerts())
         .hasSizeGreaterThan(10)
         .allSatisfy(alert -> assertThat(operations).contains("`" + alert + "`"));

@@ -16,7 +16,7 @@ final class Packages {
   static final String ARCHITECTURE =
       System.getProperty("os.arch").equals("aarch64") ? "arm64" : "amd64";
 
-  private static final Path DIRECTORY = SourceTree.path("dist/target");
+  static final Path DIRECTORY = SourceTree.path("dist/target");
 
   private Packages() {}
 
@@ -49,12 +49,10 @@ final class Packages {
     OptionalPrograms.assume(Files.exists(file), "no " + file + "; build it with make dist");
   }
 
-  /** Returns the lines of the code in deployment.md or operations.md that contains a text. */
+  /** Returns the lines of the code in deployment.md or backup.md that contains a text. */
   static List<String> code(String text) {
     String pages =
-        SourceTree.text("docs/run/deployment.md")
-            + "\n"
-            + SourceTree.text("docs/run/operations.md");
+        SourceTree.text("docs/run/deployment.md") + "\n" + SourceTree.text("docs/run/backup.md");
     // Such code has no empty lines.
     for (String part : pages.split("\n\n", -1)) {
       boolean isCode = part.startsWith("    ") || part.startsWith("```");

@@ -1,0 +1,109 @@
+package io.leasehold.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.harness.ChildProcess;
+import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.sockets.FreePorts;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that projects outside the checkout take a lock with the files of {@code make dist} alone.
+ */
+@Tag("long")
+@Timeout(600)
+final class ReleaseIT {
+  @TempDir static Path directory;
+  @AutoClose private static ChildProcess member;
+  private static String endpoint = "";
+
+  @BeforeAll
+  static void unpackAndStart() {
+    Path archive = Packages.archive(Packages.ARCHITECTURE);
+    Packages.assume(archive);
+    sh(
+        "(cd \"$0\" && cut -c67- SHA256SUMS | tar -c -T - SHA256SUMS) | tar -x && sha256sum -c SHA256SUMS",
+        Packages.DIRECTORY);
+    sh(
+        "cp -r \"$0\"/. . && mv project.xml pom.xml",
+        SourceTree.path("tests/deploy/src/test/resources/consumer"));
+    sh("tar -xf $0", archive.getFileName());
+    int port = FreePorts.run(2);
+    endpoint = "127.0.0.1:" + port;
+    // Without a cache directory, no training outlives the test.
+    member =
+        ChildProcess.start(
+            Map.of("XDG_CACHE_HOME", "/dev/null"),
+            List.of(
+                directory + "/leasehold-" + Packages.VERSION + "/leasehold-server",
+                "--data-dir=" + directory + "/data",
+                "--listen-client-urls=http://" + endpoint,
+                "--listen-peer-urls=http://127.0.0.1:" + (port + 1),
+                "--listen-metrics-urls="));
+    member.awaitOutput(" ready ");
+  }
+
+  private static String sh(String script, Object argument) {
+    Map<String, String> variables =
+        Map.of(
+            "LEASEHOLD_ENDPOINTS",
+            endpoint,
+            "RELEASE",
+            Packages.VERSION,
+            "JAVA_HOME",
+            System.getProperty("java.home"));
+    return HostPrograms.run(directory, variables, List.of("sh", "-c", script, argument.toString()));
+  }
+
+  private static void assertLocks(String tool, String script, String argument) {
+    OptionalPrograms.assume(HostPrograms.works(tool, "--version"), tool + " is not installed");
+    assertThat(sh(script, argument)).containsPattern("token \\d+");
+  }
+
+  @Test
+  void maven() {
+    assertLocks(
+        "mvn",
+        "mvn -B -q -Dmaven.repo.local=m2 test-compile $0 -Dexec.mainClass=Lock",
+        "org.codehaus.mojo:exec-maven-plugin:3.6.2:java");
+  }
+
+  @Test
+  void gradle() {
+    assertLocks("gradle", "gradle --no-daemon -g gradle-home $0", "run");
+  }
+
+  @Test
+  void python() {
+    assertLocks(
+        "pip3",
+        "pip3 install --no-index --target site *.whl && PYTHONPATH=site python3 -c \"$0\"",
+"""
+import leasehold
+with leasehold.connect() as client, client.lock("nightly") as hold:
+    print("token", hold.require())
+""");
+  }
+
+  @Test
+  void node() {
+    assertLocks(
+        "npm",
+        "npm install --offline --prefix . leasehold-$RELEASE.tgz && node --input-type=module -e \"$0\"",
+"""
+import { connect } from "leasehold";
+const client = await connect();
+await client.withLock("nightly", {}, (hold) => console.log(`token ${hold.require()}`));
+await client.close();
+""");
+  }
+}

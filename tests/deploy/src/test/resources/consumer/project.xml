@@ -1,0 +1,29 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>example</groupId>
+  <artifactId>consumer</artifactId>
+  <version>1</version>
+  <properties>
+    <maven.compiler.source>17</maven.compiler.source>
+    <maven.compiler.target>17</maven.compiler.target>
+  </properties>
+  <repositories>
+    <repository>
+      <id>release</id>
+      <url>file://${project.basedir}/maven</url>
+    </repository>
+  </repositories>
+  <dependencies>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-client</artifactId>
+      <version>${env.RELEASE}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-testkit</artifactId>
+      <version>${env.RELEASE}</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
