@@ -6,7 +6,7 @@ services:
       LEASEHOLD_INITIAL_CLUSTER_TOKEN: compose
       # A published port does not arrive on the container's loopback.
       LEASEHOLD_OPEN_CONSOLE: "true"
-      # Set to true for one start of a member that has lost its volume; see docs/run/operations.md.
+      # Set to true for one start of a member that has lost its volume; see docs/run/members.md.
       LEASEHOLD_REPLACE_MEMBER: ${LEASEHOLD_REPLACE_MEMBER:-false}
     restart: unless-stopped
     # Longer than a member's timeout for transferring leadership.

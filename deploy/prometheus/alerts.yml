@@ -1,5 +1,5 @@
 # "critical" alerts should page an operator; "warning" alerts should only notify. docs/reference/metrics.md describes the
-# metrics, and docs/run/operations.md the response to each alert. Tests: promtool test rules alerts.test.yml
+# metrics, and docs/run/alerts.md the response to each alert. Tests: promtool test rules alerts.test.yml
 groups:
   - name: leasehold-cluster
     rules:

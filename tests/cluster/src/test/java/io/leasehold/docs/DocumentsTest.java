@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the classes and methods that the documents name exist. */
@@ -67,5 +68,19 @@ final class DocumentsTest {
     String readme = Files.readString(ROOT.resolve("README.md"));
     assertThat(IntStream.rangeClosed(1, 10).mapToObj(n -> "| S" + n + " |"))
         .allMatch(readme::contains);
+  }
+
+  @Test
+  void everyCallOfOurOwnIsListedAmongTheDifferencesFromEtcd() throws IOException {
+    String page = Files.readString(ROOT.resolve("docs/reference/divergence.md"));
+    String additions = page.substring(page.indexOf("## Additions"));
+    try (Stream<Path> files = Files.list(ROOT.resolve("libs/api/src/main/proto/leasehold/v1"))) {
+      for (Path file : files.toList()) {
+        Matcher call = Pattern.compile("rpc (\\w+)\\(").matcher(Files.readString(file));
+        while (call.find()) {
+          assertThat(additions).containsPattern("[`.]" + call.group(1) + "`");
+        }
+      }
+    }
   }
 }
