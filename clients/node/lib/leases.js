@@ -81,7 +81,10 @@ class Lease {
    * @param {number} ttl
    */
   granted(ttl, incarnation = "") {
-    if (this.#group && (clock() - this.#sent > this.ttl / 3 || (this.incarnation && this.incarnation !== incarnation))) {
+    if (
+      this.#group &&
+      (clock() - this.#sent > this.ttl / 3 || (this.incarnation && this.incarnation !== incarnation))
+    ) {
       this.#group.due = Math.min(this.#group.due, clock() + 0.1);
       this.#group.changed.notify();
     }

@@ -175,7 +175,8 @@ class Members {
     // The client's own cluster may live on at other addresses.
     await Promise.all(this.#seeking.values());
     if (this.spares.length) return;
-    if (this.incarnation) warn(`the client moves from incarnation ${this.incarnation} to ${chosen.incarnation}, and checks its locks`);
+    if (this.incarnation)
+      warn(`the client moves from incarnation ${this.incarnation} to ${chosen.incarnation}, and checks its locks`);
     [this.incarnation, this.advertised] = [chosen.incarnation, []];
     this.#index = this.#indexOf(chosen.member);
     this.onMove();
@@ -227,7 +228,8 @@ class Members {
       // A member describes its incarnation when it refuses a request that expects none.
       const [, headers] = await pool.call(member, "/v3/maintenance/status", { [INCARNATION]: "none" }, {}, seconds);
       const incarnation = String(headers[INCARNATION] ?? "-0");
-      if (incarnation.endsWith("-0")) throw new Error("has no leader yet, or not all members run Leasehold 0.3 or newer");
+      if (incarnation.endsWith("-0"))
+        throw new Error("has no leader yet, or not all members run Leasehold 0.3 or newer");
       const hasLeader = headers["grpc-metadata-leasehold-has-leader"] === "true";
       if (!hasLeader) this.#problems.set(member.text, "has no leader");
       const predecessors = String(headers["grpc-metadata-leasehold-predecessors"] ?? "").split(",");

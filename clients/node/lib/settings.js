@@ -55,7 +55,8 @@ class Settings {
     const list = String(endpoints ?? variable ?? "").trim();
     const words = list.replace(ARRAY, "$1").match(/[^\s,;"']+/g) ?? [];
     const schemes = words.map((word) => this.#addEndpoint(word));
-    if (!words.length) throw new TypeError("no endpoints: pass them to connect, or set LEASE_CLIENT_ENDPOINTS or LEASEHOLD_ENDPOINTS");
+    if (!words.length)
+      throw new TypeError("no endpoints: pass them to connect, or set LEASE_CLIENT_ENDPOINTS or LEASEHOLD_ENDPOINTS");
     this.#hasTls = schemes.includes("https") || Object.values(this.#files).some(Boolean);
     if (this.#hasTls && schemes.includes("http")) {
       throw new TypeError("an endpoint begins with http://, but another one or a certificate file asks for TLS");

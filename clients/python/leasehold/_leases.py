@@ -148,7 +148,9 @@ class Leases:
             was_granted = {lease: lease.is_granted for lease in leases if not lease.loss}
             request = {"lease_ids": [str(lease.id) for lease in was_granted]}
             member, incarnation, sent = cluster.members.current, cluster.members.incarnation, clock()
-            answer = await cluster.send(cluster.renewals, member, incarnation, "/leasehold/v1/renewals", request, seconds)
+            answer = await cluster.send(
+                cluster.renewals, member, incarnation, "/leasehold/v1/renewals", request, seconds
+            )
         missing, undecided = (set(map(int, answer.get(name, []))) for name in ("not_found", "undecided"))
         for lease in was_granted:
             if lease.id in missing and was_granted[lease]:

@@ -121,7 +121,12 @@ class Members:
     async def leave_spares(self) -> None:
         """Return to the configured members if one of them works again."""
         for member, report in (await self._ask_configured()).items():
-            if self.spares and report.has_leader and report.incarnation == self.incarnation and member in self._configured:
+            if (
+                self.spares
+                and report.has_leader
+                and report.incarnation == self.incarnation
+                and member in self._configured
+            ):
                 self.spares, self._index = [], self._configured.index(member)
 
     async def _ask_configured(self) -> dict[Member, _Report]:
@@ -144,7 +149,9 @@ class Members:
             await asyncio.wait(list(self._seeking.values()))
         if chosen and chosen != self.incarnation and not self.spares:
             if self.incarnation:
-                log.warning("the client moves from incarnation %s to %s, and checks its locks", self.incarnation, chosen)
+                log.warning(
+                    "the client moves from incarnation %s to %s, and checks its locks", self.incarnation, chosen
+                )
             if any(report.incarnation != chosen for report in reports.values()):
                 log.warning("the client uses incarnation %s, but %s", chosen, found)
             self.incarnation, self.advertised = chosen, []
@@ -166,7 +173,9 @@ class Members:
             # A single address may be a load balancer, whose next connection reaches another member.
             is_certain = is_unanimous and len(reports) > 1
         else:
-            is_certain = all(other == choice or (choice in led and led[choice].succeeds(other)) for other in incarnations)
+            is_certain = all(
+                other == choice or (choice in led and led[choice].succeeds(other)) for other in incarnations
+            )
         return choice if is_certain or clock() - self._candidate[1] >= _LEADERLESS_SECONDS else ""
 
     async def _resolve(self, endpoint: Endpoint) -> None:
@@ -194,4 +203,6 @@ class Members:
         has_leader = headers.get("grpc-metadata-leasehold-has-leader") == "true"
         if not has_leader:
             self._problems[str(member)] = "has no leader"
-        return _Report(headers[INCARNATION], has_leader, headers.get("grpc-metadata-leasehold-predecessors", "").split(","))
+        return _Report(
+            headers[INCARNATION], has_leader, headers.get("grpc-metadata-leasehold-predecessors", "").split(",")
+        )

@@ -29,8 +29,8 @@ import java.util.TreeMap;
  *     response waits for its own proof
  * @param replace whether this member's former data is permanently lost and a new identity may
  *     replace it
- * @param autoReplace whether a member without data replaces its former identity unasked, and bootstraps
- *     a cluster only if all listed members are empty
+ * @param autoReplace whether a member without data replaces its former identity unasked, and
+ *     bootstraps a cluster only if all listed members are empty
  */
 public record RaftMemberConfig(
     String name,

@@ -101,7 +101,8 @@ class ReleasedDataTest {
     for (String name : NAMES) {
       try (RocksStateStore store = RocksStateStore.open(root.resolve(name).resolve("state"))) {
         LeaseStateMachine machine =
-            new LeaseStateMachine(store.records(), store.keys(), LessorListener.NONE, KeyListener.NONE);
+            new LeaseStateMachine(
+                store.records(), store.keys(), LessorListener.NONE, KeyListener.NONE);
         machine.reload();
         assertThat(Long.toHexString(machine.stateHash()))
             .as(name)

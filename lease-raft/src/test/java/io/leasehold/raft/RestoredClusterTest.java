@@ -99,7 +99,8 @@ class RestoredClusterTest {
       for (String name : cluster.names()) {
         assertThat(cluster.member(name).clusterId()).isNotEqualTo(clusterId);
         assertThat(cluster.replica(name).state().incarnation().id()).isNotIn(0L, incarnation);
-        assertThat(cluster.replica(name).state().incarnation().predecessors()).containsExactly(incarnation);
+        assertThat(cluster.replica(name).state().incarnation().predecessors())
+            .containsExactly(incarnation);
         try (StateCopy again = cluster.replica(name).maintenance().copyState()) {
           assertThat(again.summary().servedClusterId()).isEqualTo(cluster.member(name).clusterId());
         }

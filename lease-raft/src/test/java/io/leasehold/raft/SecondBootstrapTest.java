@@ -22,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests clusters that have the same settings and different incarnations, and wrong first settings. */
+/**
+ * Tests clusters that have the same settings and different incarnations, and wrong first settings.
+ */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
 class SecondBootstrapTest {

@@ -2,9 +2,9 @@ package io.leasehold.server;
 
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.leasehold.tls.port.ClientCertificate;
 import io.leasehold.server.auth.CertificateUsers;
 import io.leasehold.server.config.CertificateName;
+import io.leasehold.tls.port.ClientCertificate;
 import java.security.cert.CertificateParsingException;
 import java.util.Collection;
 import java.util.List;

@@ -3,21 +3,15 @@ package io.leasehold.server;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.leasehold.core.event.EntryEvents;
-import io.leasehold.core.state.LockTable;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.admin.EtcdGauges;
 import io.leasehold.server.admin.MemberGauges;
-import io.leasehold.server.auth.Caller;
 import io.leasehold.server.backup.BackupSender;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.IncarnationInterceptor;
-import io.leasehold.server.call.OpenStreams;
-import io.leasehold.server.call.ProgressGuard;
 import io.leasehold.server.call.RequireLeader;
-import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.cluster.ClusterService;
 import io.leasehold.server.cluster.LeadershipService;
@@ -28,65 +22,33 @@ import io.leasehold.server.config.HttpUrl;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.contact.ClientProbers;
 import io.leasehold.server.contact.LastRenewals;
-import io.leasehold.server.forward.ForwardClient;
 import io.leasehold.server.forward.LeaseLister;
-import io.leasehold.server.history.AutoCompactor;
-import io.leasehold.server.history.HistoryGrowth;
-import io.leasehold.server.insight.InsightService;
 import io.leasehold.server.insight.MemberInsightService;
-import io.leasehold.server.insight.doctor.DiagnosticsCollector;
-import io.leasehold.server.insight.doctor.MemberDiagnostics;
-import io.leasehold.server.insight.doctor.OverviewCollector;
-import io.leasehold.server.insight.events.EventStreams;
-import io.leasehold.server.insight.holders.HolderQueries;
-import io.leasehold.server.insight.peers.PeerFanOut;
 import io.leasehold.server.keys.KeyReads;
-import io.leasehold.server.keys.KeyRequestCheck;
-import io.leasehold.server.keys.KvReader;
-import io.leasehold.server.keys.KvService;
 import io.leasehold.server.lease.BypassedInterceptors;
 import io.leasehold.server.lease.HolderInterceptor;
 import io.leasehold.server.lease.KeepAliveFrames;
 import io.leasehold.server.lease.LeaseService;
 import io.leasehold.server.lease.RenewalContext;
 import io.leasehold.server.lease.RenewalsService;
-import io.leasehold.server.lock.ClientKeyAccess;
-import io.leasehold.server.lock.ElectionService;
 import io.leasehold.server.lock.HandOverNotifier;
-import io.leasehold.server.lock.KeyAccess;
-import io.leasehold.server.lock.LockClaims;
-import io.leasehold.server.lock.LockContext;
-import io.leasehold.server.lock.LockProposer;
-import io.leasehold.server.lock.EtcdLockService;
-import io.leasehold.server.lock.LocksService;
 import io.leasehold.server.metrics.CallMetrics;
-import io.leasehold.server.metrics.KeyMetrics;
-import io.leasehold.server.metrics.LeaseEndMetrics;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.port.ClientPort;
 import io.leasehold.server.port.TrafficCounter;
-import io.leasehold.server.quota.AbsentMemberAlarms;
-import io.leasehold.server.quota.SpaceQuota;
-import io.leasehold.server.route.LocalLeader;
-import io.leasehold.server.route.PendingCommands;
 import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.route.StartupCatchUp;
-import io.leasehold.server.watch.WatchContext;
-import io.leasehold.server.watch.WatchHub;
-import io.leasehold.server.watch.WatchService;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Assembles the gRPC services that clients call from their parts, and starts and stops these in order.
+ * Assembles the gRPC services that clients call from their parts, and starts and stops these in
+ * order.
  *
  * <p>Created, started and closed on one thread.
  */
 final class ClientServices implements ClientPort.Services {
-  
 
   private final ServerConfig config;
   private final Environment environment;
@@ -127,7 +89,11 @@ final class ClientServices implements ClientPort.Services {
     this.replica = engine.replica();
     this.threads = threads;
     this.loops = loops;
-    this.metrics = metrics; ServiceContext member = new ServiceContext(config, environment, engine, threads, loops, registry); this.routing = new RoutingParts(member, metrics); this.keyReads =
+    this.metrics = metrics;
+    ServiceContext member =
+        new ServiceContext(config, environment, engine, threads, loops, registry);
+    this.routing = new RoutingParts(member, metrics);
+    this.keyReads =
         new KeyReads(
             replica.state()::openKeys,
             Math.max(2, Runtime.getRuntime().availableProcessors()),
@@ -143,7 +109,8 @@ final class ClientServices implements ClientPort.Services {
             routing.headers,
             loops,
             registry);
-    this.keys = new KeyParts(member, routing, keyReads, auth); this.backups =
+    this.keys = new KeyParts(member, routing, keyReads, auth);
+    this.backups =
         new BackupSender(
             replica.maintenance(),
             routing.router,
@@ -173,8 +140,13 @@ final class ClientServices implements ClientPort.Services {
             new IncarnationInterceptor(engine.clusterId(), replica.log(), replica.state()),
             routing.progress,
             new CallMetrics(registry, environment.clock()));
-    this.insight = new InsightParts(member, routing, keyReads, auth.access(), lastRenewals, peerInsight); this.gauges = new MemberGauges(registry, replica, routing.router, routing.openStreams, keys.watchHub, keys.lockClaims);
-    EtcdGauges.register(registry, replica, routing.pending, keys.quota, member.id(), this::isLearner);
+    this.insight =
+        new InsightParts(member, routing, keyReads, auth.access(), lastRenewals, peerInsight);
+    this.gauges =
+        new MemberGauges(
+            registry, replica, routing.router, routing.openStreams, keys.watchHub, keys.lockClaims);
+    EtcdGauges.register(
+        registry, replica, routing.pending, keys.quota, member.id(), this::isLearner);
   }
 
   /** Returns all gRPC services; the JSON gateway calls the same. */
@@ -200,7 +172,8 @@ final class ClientServices implements ClientPort.Services {
             threads.bulkReads,
             keyReads,
             keys.quota),
-        new RenewalsService(renewals, loops), insight.service);
+        new RenewalsService(renewals, loops),
+        insight.service);
   }
 
   private List<BindableService> clusterServices() {
@@ -210,7 +183,10 @@ final class ClientServices implements ClientPort.Services {
         new MemberService(config.name(), replica, engine.members(), keyReads::execute),
         new LeadershipService(replica.log(), transfers, engine::channel, routing.headers),
         new ClusterService(
-            engine.members(), routing.router, routing.headers, ownPeerUrl != null && ownPeerUrl.isTls()),
+            engine.members(),
+            routing.router,
+            routing.headers,
+            ownPeerUrl != null && ownPeerUrl.isTls()),
         new MaintenanceService(
             replica,
             routing.router,
@@ -282,14 +258,23 @@ final class ClientServices implements ClientPort.Services {
    */
   void start(Runnable servingChanged) {
     HandOverNotifier handOvers =
-        new HandOverNotifier(replica, keys.lockClaims, routing.router, environment.wallClock(), threads.router);
-    keys.subscribe(() -> { insight.skipped(); handOvers.stateChanged(); }); insight.start(handOvers::stateChanged); routing.router.start();
+        new HandOverNotifier(
+            replica, keys.lockClaims, routing.router, environment.wallClock(), threads.router);
+    keys.subscribe(
+        () -> {
+          insight.skipped();
+          handOvers.stateChanged();
+        });
+    insight.start(handOvers::stateChanged);
+    routing.router.start();
     handOvers.start();
     routing.catchUp.start();
     routing.progress.start(threads.router, config.electionTimeoutMillis(), servingChanged);
-    keys.start(); auth.start(threads.spaceQuota); }
+    keys.start();
+    auth.start(threads.spaceQuota);
+  }
 
-void leadershipChanged(Leadership leadership) {
+  void leadershipChanged(Leadership leadership) {
     metrics.etcd().leadershipChanged(leadership);
     routing.forwardClient.leadershipChanged(leadership);
     routing.openStreams.leadershipChanged(leadership);

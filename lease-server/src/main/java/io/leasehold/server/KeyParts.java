@@ -1,107 +1,92 @@
 package io.leasehold.server;
-import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.time.NanoClock;
 
 import io.grpc.BindableService;
-import io.grpc.ServerInterceptor;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.leasehold.core.event.EntryEvents;
+import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.state.LockTable;
-import io.leasehold.raft.Environment;
-import io.leasehold.raft.Leadership;
+import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Replica;
-import io.leasehold.server.admin.EtcdGauges;
-import io.leasehold.server.admin.MemberGauges;
 import io.leasehold.server.auth.Caller;
-import io.leasehold.server.backup.BackupSender;
-import io.leasehold.server.call.EtcdError;
-import io.leasehold.server.call.IncarnationInterceptor;
-import io.leasehold.server.call.OpenStreams;
-import io.leasehold.server.call.ProgressGuard;
-import io.leasehold.server.call.RequireLeader;
-import io.leasehold.server.call.ResponseHeaders;
-import io.leasehold.server.call.ServerEventLoops;
-import io.leasehold.server.cluster.ClusterService;
-import io.leasehold.server.cluster.LeadershipService;
-import io.leasehold.server.cluster.MaintenanceService;
-import io.leasehold.server.cluster.MemberService;
-import io.leasehold.server.cluster.MoveLeaderHandler;
-import io.leasehold.server.config.HttpUrl;
 import io.leasehold.server.config.ServerConfig;
-import io.leasehold.server.contact.ClientProbers;
-import io.leasehold.server.contact.LastRenewals;
-import io.leasehold.server.forward.ForwardClient;
-import io.leasehold.server.forward.LeaseLister;
 import io.leasehold.server.history.AutoCompactor;
 import io.leasehold.server.history.HistoryGrowth;
-import io.leasehold.server.insight.InsightService;
-import io.leasehold.server.insight.MemberInsightService;
-import io.leasehold.server.insight.doctor.DiagnosticsCollector;
-import io.leasehold.server.insight.doctor.MemberDiagnostics;
-import io.leasehold.server.insight.doctor.OverviewCollector;
-import io.leasehold.server.insight.events.EventStreams;
-import io.leasehold.server.insight.holders.HolderQueries;
-import io.leasehold.server.insight.peers.PeerFanOut;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.keys.KeyRequestCheck;
 import io.leasehold.server.keys.KvReader;
 import io.leasehold.server.keys.KvService;
-import io.leasehold.server.lease.BypassedInterceptors;
-import io.leasehold.server.lease.HolderInterceptor;
-import io.leasehold.server.lease.KeepAliveFrames;
-import io.leasehold.server.lease.LeaseService;
-import io.leasehold.server.lease.RenewalContext;
-import io.leasehold.server.lease.RenewalsService;
 import io.leasehold.server.lock.ClientKeyAccess;
 import io.leasehold.server.lock.ElectionService;
-import io.leasehold.server.lock.HandOverNotifier;
+import io.leasehold.server.lock.EtcdLockService;
 import io.leasehold.server.lock.KeyAccess;
 import io.leasehold.server.lock.LockClaims;
 import io.leasehold.server.lock.LockContext;
 import io.leasehold.server.lock.LockProposer;
-import io.leasehold.server.lock.EtcdLockService;
 import io.leasehold.server.lock.LocksService;
-import io.leasehold.server.metrics.CallMetrics;
 import io.leasehold.server.metrics.KeyMetrics;
-import io.leasehold.server.metrics.LeaseEndMetrics;
-import io.leasehold.server.metrics.ServerMetrics;
-import io.leasehold.server.port.ClientPort;
-import io.leasehold.server.port.TrafficCounter;
 import io.leasehold.server.quota.AbsentMemberAlarms;
 import io.leasehold.server.quota.SpaceQuota;
-import io.leasehold.server.route.LocalLeader;
-import io.leasehold.server.route.PendingCommands;
-import io.leasehold.server.route.RequestRouter;
-import io.leasehold.server.route.StartupCatchUp;
 import io.leasehold.server.watch.WatchContext;
 import io.leasehold.server.watch.WatchHub;
 import io.leasehold.server.watch.WatchService;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
-/** Assembles the services for keys, watches and locks, and the work that bounds their space. One thread. */
+/**
+ * Assembles the services for keys, watches and locks, and the work that bounds their space. One
+ * thread.
+ */
 final class KeyParts {
-/** Recent changes kept in memory for watchers that lag: some hundred thousand small ones. */
-private static final long WATCH_RECENT_BYTES_MAX = Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
+  /** Recent changes kept in memory for watchers that lag: some hundred thousand small ones. */
+  private static final long WATCH_RECENT_BYTES_MAX =
+      Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
 
-final WatchHub watchHub; final LockClaims lockClaims; final SpaceQuota quota;
+  final WatchHub watchHub;
+  final LockClaims lockClaims;
+  final SpaceQuota quota;
 
-private final ServiceContext member; private final ServerConfig config; private final Replica replica; private final ServerThreads threads; private final RoutingParts routing; private final KeyReads keyReads; private final MemberAuth auth; private final KeyMetrics keyMetrics; private final HistoryGrowth historyGrowth = new HistoryGrowth();
+  private final ServiceContext member;
+  private final ServerConfig config;
+  private final Replica replica;
+  private final ServerThreads threads;
+  private final RoutingParts routing;
+  private final KeyReads keyReads;
+  private final MemberAuth auth;
+  private final KeyMetrics keyMetrics;
+  private final HistoryGrowth historyGrowth = new HistoryGrowth();
 
-KeyParts(ServiceContext member, RoutingParts routing, KeyReads keyReads, MemberAuth auth) {
-this.member = member; this.config = member.config(); this.replica = member.replica(); this.threads = member.threads(); this.routing = routing; this.keyReads = keyReads; this.auth = auth;
-keyMetrics = new KeyMetrics(member.registry(), member.environment().clock());
-watchHub = new WatchHub(WATCH_RECENT_BYTES_MAX, replica.state()::revision, replica.state()::openKeys, threads.watchDispatch, threads.watchReads);
-LockTable locks = replica.state().locks(); lockClaims = new LockClaims(locks.queues(), locks::wasReleased, locks::attemptOf);
-quota = new SpaceQuota(member.id(), config.quotaBytes(), !config.historyRetention().isOff(), replica.state(), replica.maintenance(), routing.router, threads.spaceQuota); }
+  KeyParts(ServiceContext member, RoutingParts routing, KeyReads keyReads, MemberAuth auth) {
+    this.member = member;
+    this.config = member.config();
+    this.replica = member.replica();
+    this.threads = member.threads();
+    this.routing = routing;
+    this.keyReads = keyReads;
+    this.auth = auth;
+    keyMetrics = new KeyMetrics(member.registry(), member.environment().clock());
+    watchHub =
+        new WatchHub(
+            WATCH_RECENT_BYTES_MAX,
+            replica.state()::revision,
+            replica.state()::openKeys,
+            threads.watchDispatch,
+            threads.watchReads);
+    LockTable locks = replica.state().locks();
+    lockClaims = new LockClaims(locks.queues(), locks::wasReleased, locks::attemptOf);
+    quota =
+        new SpaceQuota(
+            member.id(),
+            config.quotaBytes(),
+            !config.historyRetention().isOff(),
+            replica.state(),
+            replica.maintenance(),
+            routing.router,
+            threads.spaceQuota);
+  }
 
   List<BindableService> services() {
     Function<Caller, KeyAccess> keysOf =
         caller ->
-            new ClientKeyAccess(routing.router, keyReads, watchHub, auth.access(), lockClaims, caller);
+            new ClientKeyAccess(
+                routing.router, keyReads, watchHub, auth.access(), lockClaims, caller);
     LockProposer proposer =
         new LockProposer(
             routing.router,
@@ -123,7 +108,13 @@ quota = new SpaceQuota(member.id(), config.quotaBytes(), !config.historyRetentio
             threads.largeRanges),
         new WatchService(
             new WatchContext(
-                auth.watches(), watchHub, routing.router, routing.catchUp, routing.headers, routing.openStreams, threads.router),
+                auth.watches(),
+                watchHub,
+                routing.router,
+                routing.catchUp,
+                routing.headers,
+                routing.openStreams,
+                threads.router),
             member.loops(),
             member.environment().random(),
             config.watchProgressMillis()),
@@ -142,16 +133,35 @@ quota = new SpaceQuota(member.id(), config.quotaBytes(), !config.historyRetentio
         new ElectionService(keysOf, routing.headers, routing.openStreams));
   }
 
-/** Subscribes to the changes of keys, and runs an action whenever a snapshot replaces them. */
-void subscribe(Runnable replaced) {
-List<KeyListener> listeners = List.of(lockClaims, keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener());
-replica.state().onKeyChange(new KeyListeners(listeners, replaced));
-// Covers revisions applied between the creation of the hub and its first change.
-watchHub.reset(replica.state().revision()); }
+  /** Subscribes to the changes of keys, and runs an action whenever a snapshot replaces them. */
+  void subscribe(Runnable replaced) {
+    List<KeyListener> listeners =
+        List.of(lockClaims, keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener());
+    replica.state().onKeyChange(new KeyListeners(listeners, replaced));
+    // Covers revisions applied between the creation of the hub and its first change.
+    watchHub.reset(replica.state().revision());
+  }
 
-/** Starts the periodic work. */
-void start() { NanoClock clock = member.environment().clock(); routing.catchUp.whenOver(quota::caughtUp); quota.start();
-new MemoryReleaser(watchHub, replica.maintenance()).start(threads.spaceQuota);
-new AutoCompactor(config.name(), config.historyRetention(), replica, routing.router, quota, historyGrowth, clock, threads.maintenance).start(threads.spaceQuota);
-if (!config.historyRetention().isOff()) { new AbsentMemberAlarms(member.engine()::memberId, replica.log(), replica.state(), routing.router, clock).start(threads.spaceQuota); } }
+  /** Starts the periodic work. */
+  void start() {
+    NanoClock clock = member.environment().clock();
+    routing.catchUp.whenOver(quota::caughtUp);
+    quota.start();
+    new MemoryReleaser(watchHub, replica.maintenance()).start(threads.spaceQuota);
+    new AutoCompactor(
+            config.name(),
+            config.historyRetention(),
+            replica,
+            routing.router,
+            quota,
+            historyGrowth,
+            clock,
+            threads.maintenance)
+        .start(threads.spaceQuota);
+    if (!config.historyRetention().isOff()) {
+      new AbsentMemberAlarms(
+              member.engine()::memberId, replica.log(), replica.state(), routing.router, clock)
+          .start(threads.spaceQuota);
+    }
+  }
 }

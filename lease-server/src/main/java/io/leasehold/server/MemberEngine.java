@@ -2,11 +2,11 @@ package io.leasehold.server;
 
 import io.grpc.BindableService;
 import io.grpc.Channel;
-import io.leasehold.tls.port.TlsPort;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.server.config.ServerConfig;
+import io.leasehold.tls.port.TlsPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package io.leasehold.server;
 
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.tls.port.TlsPort;
 import io.leasehold.server.config.HttpUrl;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.tls.TlsException;
 import io.leasehold.tls.TlsSettings;
+import io.leasehold.tls.port.TlsPort;
 import io.leasehold.tls.time.SystemInstantSource;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package io.leasehold.server;
 
-import io.leasehold.tls.port.TlsPort;
 import io.leasehold.raft.directory.NativeLibraries;
 import io.leasehold.raft.time.SystemWallClock;
 import io.leasehold.server.auth.KeyFileException;
@@ -8,6 +7,7 @@ import io.leasehold.server.auth.Tokens;
 import io.leasehold.server.config.HttpUrl;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.tls.TlsSettings;
+import io.leasehold.tls.port.TlsPort;
 import io.leasehold.tls.time.SystemInstantSource;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -5,9 +5,9 @@ import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.KeyClusters;
 import io.leasehold.client.internal.grpc.Transport;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
+import io.leasehold.net.Address;
 import io.leasehold.tls.ClientTls;
 import io.leasehold.tls.TlsException;
-import io.leasehold.net.Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,11 +53,11 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Returns a builder configured from the environment: {@code LEASE_CLIENT_ENDPOINTS} or else {@code LEASEHOLD_ENDPOINTS}, separated by
-   * commas, and optionally {@code LEASE_CLIENT_NAME} and {@code LEASE_CLIENT_NAMESPACE}; for TLS
-   * {@code LEASE_CLIENT_CACERT}, {@code LEASE_CLIENT_CERT} and {@code LEASE_CLIENT_KEY}, which name
-   * files as {@link Builder#tls(Path, Path, Path)} takes them; to log in {@code LEASE_CLIENT_USER}
-   * and {@code LEASE_CLIENT_PASSWORD}.
+   * Returns a builder configured from the environment: {@code LEASE_CLIENT_ENDPOINTS} or else
+   * {@code LEASEHOLD_ENDPOINTS}, separated by commas, and optionally {@code LEASE_CLIENT_NAME} and
+   * {@code LEASE_CLIENT_NAMESPACE}; for TLS {@code LEASE_CLIENT_CACERT}, {@code LEASE_CLIENT_CERT}
+   * and {@code LEASE_CLIENT_KEY}, which name files as {@link Builder#tls(Path, Path, Path)} takes
+   * them; to log in {@code LEASE_CLIENT_USER} and {@code LEASE_CLIENT_PASSWORD}.
    *
    * @throws IllegalArgumentException if no endpoints are set, or one is invalid, or a file cannot
    *     be used
@@ -68,9 +68,13 @@ public final class LeaseClient implements AutoCloseable {
 
   /** As {@link #fromEnvironment()}, with these variables instead of those of the process. */
   public static Builder fromEnvironment(Map<String, String> environment) {
-    String endpoints = environment.getOrDefault(ENDPOINTS, ""); if (endpoints.isBlank()) { endpoints = environment.getOrDefault("LEASEHOLD_ENDPOINTS", ""); }
+    String endpoints = environment.getOrDefault(ENDPOINTS, "");
     if (endpoints.isBlank()) {
-      throw new IllegalArgumentException(ENDPOINTS + " is not set in the environment, nor is LEASEHOLD_ENDPOINTS");
+      endpoints = environment.getOrDefault("LEASEHOLD_ENDPOINTS", "");
+    }
+    if (endpoints.isBlank()) {
+      throw new IllegalArgumentException(
+          ENDPOINTS + " is not set in the environment, nor is LEASEHOLD_ENDPOINTS");
     }
     Builder builder =
         builder(endpoints)

@@ -158,7 +158,8 @@ public final class Registration implements AutoCloseable {
   }
 
   private synchronized void known(long leaseId, long incarnation, long revision) {
-    if (incarnation > knownIncarnation || (incarnation == knownIncarnation && revision > knownRevision)) {
+    if (incarnation > knownIncarnation
+        || (incarnation == knownIncarnation && revision > knownRevision)) {
       knownIncarnation = incarnation;
       knownRevision = revision;
       registeredLease = leaseId;

@@ -89,8 +89,17 @@ final class LeaseClientTest {
     assertThatThrownBy(() -> LeaseClient.fromEnvironment(Map.of()))
         .hasMessageContaining("LEASE_CLIENT_ENDPOINTS");
     Map<String, String> environment =
-        Map.of("LEASE_CLIENT_ENDPOINTS", "127.0.0.1:1,127.0.0.1:2", "LEASE_CLIENT_NAME", "orders", "LEASEHOLD_ENDPOINTS", "127.0.0.1:3");
-try (LeaseClient client = LeaseClient.fromEnvironment(Map.of("LEASEHOLD_ENDPOINTS", "127.0.0.1:3")).build()) { assertThat(client.cluster().reports()).hasSize(1); }
+        Map.of(
+            "LEASE_CLIENT_ENDPOINTS",
+            "127.0.0.1:1,127.0.0.1:2",
+            "LEASE_CLIENT_NAME",
+            "orders",
+            "LEASEHOLD_ENDPOINTS",
+            "127.0.0.1:3");
+    try (LeaseClient client =
+        LeaseClient.fromEnvironment(Map.of("LEASEHOLD_ENDPOINTS", "127.0.0.1:3")).build()) {
+      assertThat(client.cluster().reports()).hasSize(1);
+    }
     try (LeaseClient client = LeaseClient.fromEnvironment(environment).build()) {
       assertThat(client.name()).isEqualTo("orders");
       assertThat(client.cluster().reports()).hasSize(2);
@@ -278,7 +287,10 @@ try (LeaseClient client = LeaseClient.fromEnvironment(Map.of("LEASEHOLD_ENDPOINT
     assertThat(Bytes.copyOf(high)).isGreaterThan(Bytes.of("zzz").plus(Bytes.empty()).from(3));
   }
 
-@Test void aClientLeavesTheApplicationsNettyItsNativeTransport() {
-LeaseClient.builder("127.0.0.1:1").build().close();
-assertThat(System.getProperties().stringPropertyNames()).noneMatch(name -> name.endsWith("noNative"));}
+  @Test
+  void aClientLeavesTheApplicationsNettyItsNativeTransport() {
+    LeaseClient.builder("127.0.0.1:1").build().close();
+    assertThat(System.getProperties().stringPropertyNames())
+        .noneMatch(name -> name.endsWith("noNative"));
+  }
 }

@@ -153,7 +153,9 @@ final class ClusterDirectory {
     return members * 2 > size();
   }
 
-  /** Whether a member that starts for the first time must join instead of bootstrapping the cluster. */
+  /**
+   * Whether a member that starts for the first time must join instead of bootstrapping the cluster.
+   */
   boolean isJoinedByNewMembers() {
     return isResized && countWith("started") > 0;
   }

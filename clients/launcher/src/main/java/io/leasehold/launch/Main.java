@@ -11,8 +11,8 @@ public final class Main {
 
   public static void main(String[] args) {
     // Unpacking Netty's native code would delay each command.
-System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
-Script script = new Script(System.getProperties(), System.getenv(), System.out, System.err);
+    System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
+    Script script = new Script(System.getProperties(), System.getenv(), System.out, System.err);
     Supplier<ClusterApi> api =
         () -> ServiceLoader.load(ClusterApi.class).findFirst().orElseThrow(Script::notBuilt);
     // Channels' threads need not be waited for.

@@ -193,6 +193,10 @@ public final class Leasectl {
         settings.put(flag.name(), value);
       }
     }
-    String endpoints = environment.getOrDefault("LEASEHOLD_ENDPOINTS", ""); if (!endpoints.isBlank()) { settings.putIfAbsent("endpoints", endpoints); } return settings;
+    String endpoints = environment.getOrDefault("LEASEHOLD_ENDPOINTS", "");
+    if (!endpoints.isBlank()) {
+      settings.putIfAbsent("endpoints", endpoints);
+    }
+    return settings;
   }
 }

@@ -183,11 +183,17 @@ final class LeasectlTest {
 
   @Test
   void theEndpointsOfAllClientsComeLast() throws Exception {
-String ours = member.endpoint();
-for (var variables : List.of(Map.of("LEASEHOLD_ENDPOINTS", ours), Map.of("LEASEHOLD_ENDPOINTS", "127.0.0.1:1", "ETCDCTL_ENDPOINTS", ours))) {
-assertThat(runIn(variables, "", "lease", "list").out()).startsWith("found 1 leases"); } }
+    String ours = member.endpoint();
+    for (var variables :
+        List.of(
+            Map.of("LEASEHOLD_ENDPOINTS", ours),
+            Map.of("LEASEHOLD_ENDPOINTS", "127.0.0.1:1", "ETCDCTL_ENDPOINTS", ours))) {
+      assertThat(runIn(variables, "", "lease", "list").out()).startsWith("found 1 leases");
+    }
+  }
 
-@Test void flagsOfAllCommandsMayComeBeforeTheCommand() throws Exception {
+  @Test
+  void flagsOfAllCommandsMayComeBeforeTheCommand() throws Exception {
     assertThat(run("-w json --command-timeout 3s lease list").out())
         .startsWith("{\"cluster_id\":1,");
     assertThat(run("lease --command-timeout 3s list -w JSON").out())

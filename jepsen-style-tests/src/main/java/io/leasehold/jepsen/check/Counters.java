@@ -4,9 +4,9 @@ import io.leasehold.jepsen.trace.Answer;
 import io.leasehold.jepsen.trace.Entry.Counter;
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
 import io.leasehold.jepsen.trace.Entry.WatchAnswer;
-import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.Op;
 import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,8 +28,7 @@ public final class Counters {
   public static Map<String, Double> of(Evidence evidence) {
     Trace trace = evidence.trace();
     Map<String, Double> counters = new TreeMap<>();
-    long lastFaultNanos =
-        trace.faults().stream().mapToLong(FaultWindow::fromNanos).max().orElse(0);
+    long lastFaultNanos = trace.faults().stream().mapToLong(FaultWindow::fromNanos).max().orElse(0);
     for (Op op : trace.ops()) {
       add(counters, "ops", 1);
       add(counters, "ops " + op.result().name().toLowerCase(Locale.ROOT), 1);

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the violations and figures that one checker finds in the trace of a fault run.
- * Confined to one call of it.
+ * Collects the violations and figures that one checker finds in the trace of a fault run. Confined
+ * to one call of it.
  */
 final class Findings {
   /** Further violations of the same property do not help the reader. */

@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Checks what the Java client told its users over all traces of a run: a lock has one holder at
- * a time, and each holder has a larger token than all before it.
+ * Checks what the Java client told its users over all traces of a run: a lock has one holder at a
+ * time, and each holder has a larger token than all before it.
  */
 public final class Holds {
   private Holds() {}

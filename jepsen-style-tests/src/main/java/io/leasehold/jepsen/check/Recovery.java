@@ -1,9 +1,9 @@
 package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
-import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.Op;
 import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

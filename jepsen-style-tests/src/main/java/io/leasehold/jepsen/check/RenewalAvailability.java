@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
-import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

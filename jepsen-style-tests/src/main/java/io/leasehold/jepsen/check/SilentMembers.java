@@ -21,8 +21,7 @@ public final class SilentMembers {
 
   private SilentMembers() {}
 
-  public static Verdict judge(
-      List<UnexpectedExit> ends, Trace trace, RunParameters parameters) {
+  public static Verdict judge(List<UnexpectedExit> ends, Trace trace, RunParameters parameters) {
     Findings findings = new Findings(Property.NO_HANGS);
     long stopped = 0;
     for (FaultWindow fault : trace.faults()) {

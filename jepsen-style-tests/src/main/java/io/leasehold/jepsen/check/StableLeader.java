@@ -37,8 +37,7 @@ final class StableLeader implements Checker {
     long sinceNanos = led.atNanos() - parameters.recoveryNanosMax();
     // The start of the cluster counts as a recovery.
     return sinceNanos < 0
-        || trace.stalledNanos(led.atNanos() - parameters.observationNanosMax(), next.atNanos())
-            > 0
+        || trace.stalledNanos(led.atNanos() - parameters.observationNanosMax(), next.atNanos()) > 0
         || trace.faults().stream()
             .filter(fault -> fault.overlaps(sinceNanos, next.atNanos()))
             .anyMatch(

@@ -6,10 +6,10 @@ import io.leasehold.jepsen.trace.Entry.WatchAnswer;
 import io.leasehold.jepsen.trace.Entry.WatchClosed;
 import io.leasehold.jepsen.trace.Entry.WatchOpened;
 import io.leasehold.jepsen.trace.Event;
-import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.Op;
 import io.leasehold.jepsen.trace.RecordedKeyValue;
 import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -70,8 +70,7 @@ final class Watches implements Checker {
       this.log = evidence.log();
       this.trace = evidence.trace();
       this.parameters = parameters;
-      this.lastFaultNanos =
-          trace.faults().stream().mapToLong(FaultWindow::toNanos).max().orElse(0);
+      this.lastFaultNanos = trace.faults().stream().mapToLong(FaultWindow::toNanos).max().orElse(0);
       long highest = 0;
       for (Op op : trace.ops()) {
         if (op.mayHaveHappened() && op.request() instanceof Request.Compact compact) {

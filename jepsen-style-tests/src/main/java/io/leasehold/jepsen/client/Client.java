@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sends the requests of one Jepsen client process, one at a time and without retries, and returns
- * each outcome for the trace. After an unknown outcome it continues under a new process number,
- * as if it had crashed. Not thread-safe.
+ * each outcome for the trace. After an unknown outcome it continues under a new process number, as
+ * if it had crashed. Not thread-safe.
  */
 public final class Client {
   private final Connections connections;

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Begins each incarnation of a run: by bootstrapping a cluster, by a restore, or by a recovery. The incarnation
- * before it has been checked by then, and its members still run.
+ * Begins each incarnation of a run: by bootstrapping a cluster, by a restore, or by a recovery. The
+ * incarnation before it has been checked by then, and its members still run.
  */
 final class Bootstraps {
   static final List<Integer> SIZES = List.of(1, 1, 3, 3, 5);

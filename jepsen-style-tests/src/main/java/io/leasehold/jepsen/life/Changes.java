@@ -15,9 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Changes the members of a cluster as docs/run/operations.md says, often while faults interfere.
- */
+/** Changes the members of a cluster as docs/run/members.md says, often while faults interfere. */
 final class Changes {
   static final int MEMBERS_MAX = 5;
 

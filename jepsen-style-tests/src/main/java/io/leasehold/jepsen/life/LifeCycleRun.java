@@ -5,11 +5,11 @@ import io.leasehold.jepsen.check.MemberLogs;
 import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
-import io.leasehold.jepsen.trace.Entry.FaultWindow;
-import io.leasehold.jepsen.trace.Trace;
-import io.leasehold.jepsen.trace.Reach;
 import io.leasehold.jepsen.nemesis.Effect;
 import io.leasehold.jepsen.nemesis.FaultKind;
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Reach;
+import io.leasehold.jepsen.trace.Trace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -195,7 +195,9 @@ final class LifeCycleRun {
     nextIncarnation = bootstraps::restore;
   }
 
-  /** Runs the sequence, and returns all verdicts. It ends at the first incarnation with a violation. */
+  /**
+   * Runs the sequence, and returns all verdicts. It ends at the first incarnation with a violation.
+   */
   List<Verdict> execute() throws IOException {
     try (fleet;
         sessions) {
@@ -221,9 +223,7 @@ final class LifeCycleRun {
     }
     verdicts.addAll(sessions.judge());
     Trace excuses =
-        faults.hasFailedSyncs
-            ? Trace.of(new FaultWindow("FAILING_DISK", "", 0, 0))
-            : Trace.of();
+        faults.hasFailedSyncs ? Trace.of(new FaultWindow("FAILING_DISK", "", 0, 0)) : Trace.of();
     verdicts.add(MemberLogs.judge(directory, excuses));
     return verdicts;
   }

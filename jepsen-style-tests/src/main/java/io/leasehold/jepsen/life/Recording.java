@@ -14,10 +14,10 @@ import io.leasehold.jepsen.cluster.RelayNetwork;
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
 import io.leasehold.jepsen.trace.Entry.MemberState;
 import io.leasehold.jepsen.trace.Entry.Phase;
-import io.leasehold.jepsen.trace.TraceReader;
 import io.leasehold.jepsen.trace.Op;
 import io.leasehold.jepsen.trace.RecordedKeyRange;
 import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.TraceReader;
 import io.leasehold.jepsen.workload.CanonicalWatches;
 import io.leasehold.jepsen.workload.LifeCycleLoad;
 import io.leasehold.jepsen.workload.Observation;
@@ -35,7 +35,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Records one incarnation of a run with the clients of the fault runs, and applies their checkers. */
+/**
+ * Records one incarnation of a run with the clients of the fault runs, and applies their checkers.
+ */
 final class Recording implements AutoCloseable {
   /** The one kind of fault window. It delays messages, and may leave no majority. */
   private static final String OUTAGE = "PARTITION_OR_OUTAGE";

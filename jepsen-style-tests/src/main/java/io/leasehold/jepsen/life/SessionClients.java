@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Runs Java clients that live through all incarnations of a run. Each has a session that takes locks
- * on a thread of its own, and a cache of the key that the operator writes.
+ * Runs Java clients that live through all incarnations of a run. Each has a session that takes
+ * locks on a thread of its own, and a cache of the key that the operator writes.
  */
 final class SessionClients implements AutoCloseable {
   private static final int CLIENTS = 3;

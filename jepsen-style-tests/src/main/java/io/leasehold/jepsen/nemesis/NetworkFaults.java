@@ -105,7 +105,10 @@ final class NetworkFaults {
     Conditions.letPass(fault.length);
   }
 
-  /** Lets the name of a member lead to the added member of a second cluster, then to an initial member. */
+  /**
+   * Lets the name of a member lead to the added member of a second cluster, then to an initial
+   * member.
+   */
   static void meetNeighbours(Fault fault) {
     Neighbours neighbours = new Neighbours();
     fault.onHeal(neighbours::close);

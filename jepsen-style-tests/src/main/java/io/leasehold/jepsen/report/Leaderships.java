@@ -4,9 +4,9 @@ import static io.leasehold.jepsen.report.Picture.seconds;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.leasehold.jepsen.report.Picture.Bar;
 import io.leasehold.jepsen.trace.Entry.MemberState;
 import io.leasehold.jepsen.trace.Trace;
-import io.leasehold.jepsen.report.Picture.Bar;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

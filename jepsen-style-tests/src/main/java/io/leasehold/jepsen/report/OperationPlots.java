@@ -5,13 +5,13 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
 
-import io.leasehold.jepsen.trace.Entry;
-import io.leasehold.jepsen.trace.Trace;
-import io.leasehold.jepsen.trace.Op;
-import io.leasehold.jepsen.trace.Op.Result;
 import io.leasehold.jepsen.report.Picture.Dot;
 import io.leasehold.jepsen.report.Picture.Line;
 import io.leasehold.jepsen.report.Picture.Plot;
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Op.Result;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

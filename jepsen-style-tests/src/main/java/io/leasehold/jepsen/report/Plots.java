@@ -2,14 +2,14 @@ package io.leasehold.jepsen.report;
 
 import static io.leasehold.jepsen.report.Picture.seconds;
 
+import io.leasehold.jepsen.report.Picture.Plot;
+import io.leasehold.jepsen.report.Proofs.Numbered;
 import io.leasehold.jepsen.trace.Entry;
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
 import io.leasehold.jepsen.trace.Entry.Phase;
 import io.leasehold.jepsen.trace.Entry.Stall;
-import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.Json;
-import io.leasehold.jepsen.report.Picture.Plot;
-import io.leasehold.jepsen.report.Proofs.Numbered;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

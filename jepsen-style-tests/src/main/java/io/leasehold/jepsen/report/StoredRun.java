@@ -3,9 +3,9 @@ package io.leasehold.jepsen.report;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.check.Verdicts;
+import io.leasehold.jepsen.trace.Json;
 import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.TraceReader;
-import io.leasehold.jepsen.trace.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the plan, trace and verdict that a finished fault run left in its directory. Public for
- * the templates.
+ * Holds the plan, trace and verdict that a finished fault run left in its directory. Public for the
+ * templates.
  *
  * @param name of the directory
  * @param plan empty if there is none

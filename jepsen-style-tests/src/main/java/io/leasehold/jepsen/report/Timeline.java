@@ -2,14 +2,14 @@ package io.leasehold.jepsen.report;
 
 import static io.leasehold.jepsen.report.Picture.seconds;
 
+import io.leasehold.jepsen.report.Picture.Bar;
+import io.leasehold.jepsen.report.Picture.Plot;
 import io.leasehold.jepsen.trace.Answer;
 import io.leasehold.jepsen.trace.Entry;
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
-import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.Op;
 import io.leasehold.jepsen.trace.Op.Result;
-import io.leasehold.jepsen.report.Picture.Bar;
-import io.leasehold.jepsen.report.Picture.Plot;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Appends the entries of a fault run's trace to its file, as lines of JSON. Each line is handed
- * to the operating system before the call returns, so that a killed run loses at most the line that
- * it was writing. Thread-safe.
+ * Appends the entries of a fault run's trace to its file, as lines of JSON. Each line is handed to
+ * the operating system before the call returns, so that a killed run loses at most the line that it
+ * was writing. Thread-safe.
  */
 public final class TraceWriter implements AutoCloseable {
   private final OutputStream file;

@@ -59,7 +59,8 @@ public final class LifeCycleLoad {
           i,
           writing(
               client -> {
-                LockFenced.turn(client, keeper, store, "lock/" + incarnation, Request.Mode.EXCLUSIVE);
+                LockFenced.turn(
+                    client, keeper, store, "lock/" + incarnation, Request.Mode.EXCLUSIVE);
                 client.sleepAbout(6 * REST_MILLIS);
               }));
       context.startClient("tenant-" + i, i, writing(client -> useLease(client, keeper)));

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Records one trace of any kind of run: the clients' calls, the members' states, and the stalls
- * of this program.
+ * Records one trace of any kind of run: the clients' calls, the members' states, and the stalls of
+ * this program.
  */
 public final class Observation implements AutoCloseable {
   public final Recorder recorder;

@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Starts and stops a workload's clients, and records their operations in the trace. Also runs
- * lease keepers, and tracks the leases that must outlive the run. Thread-safe, except that a single
+ * Starts and stops a workload's clients, and records their operations in the trace. Also runs lease
+ * keepers, and tracks the leases that must outlive the run. Thread-safe, except that a single
  * thread starts and closes it.
  */
 public final class WorkloadContext implements AutoCloseable {

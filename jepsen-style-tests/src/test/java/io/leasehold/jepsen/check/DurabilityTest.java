@@ -160,9 +160,7 @@ class DurabilityTest {
   }
 
   private static TraceBuilder written() {
-    return new TraceBuilder()
-        .put("k", "v", 0, 2, 20, 30)
-        .with(new Phase(Phase.FINAL, nanos(1000)));
+    return new TraceBuilder().put("k", "v", 0, 2, 20, 30).with(new Phase(Phase.FINAL, nanos(1000)));
   }
 
   private static TraceBuilder deleting(Request unknown) {

@@ -121,10 +121,7 @@ class LatenessTest {
     if (cutEndMillis >= 0) {
       trace.fault("PARTITION_LEADER", "n1", 500, cutEndMillis);
     }
-    return trace
-        .renewalUnknown(1, 1700, 2100)
-        .renewed(1, 4, 2300, 2310)
-        .left(1, 1, 4, 8900, 8910);
+    return trace.renewalUnknown(1, 1700, 2100).renewed(1, 4, 2300, 2310).left(1, 1, 4, 8900, 8910);
   }
 
   @Test

@@ -16,8 +16,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates a correct cluster's trace from a seed. Each request takes effect at a distinct
- * instant within its interval, and many intervals overlap.
+ * Generates a correct cluster's trace from a seed. Each request takes effect at a distinct instant
+ * within its interval, and many intervals overlap.
  */
 final class LegalRun {
   private static final int KEYS = 4;

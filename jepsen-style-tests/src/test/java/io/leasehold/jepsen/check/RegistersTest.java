@@ -3,10 +3,10 @@ package io.leasehold.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.trace.Answer;
-import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.RecordedKeyRange;
 import io.leasehold.jepsen.trace.RecordedKeyValue;
 import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -36,8 +36,7 @@ class RegistersTest {
 
   @Test
   void deleteResetsTheRegister() {
-    TraceBuilder deleted =
-        new TraceBuilder().put("a", "1", 0, 2, 20, 30).deleted("a", 3, 40, 50);
+    TraceBuilder deleted = new TraceBuilder().put("a", "1", 0, 2, 20, 30).deleted("a", 3, 40, 50);
     deleted.read("a", 3, 60, 70).isFine(checker);
     deleted.read("a", 3, 80, 90, A).isRefused(checker, "a: after");
   }

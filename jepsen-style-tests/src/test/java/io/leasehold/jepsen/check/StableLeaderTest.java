@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
 import io.leasehold.jepsen.trace.Entry.MemberState;
-import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.Reach;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,7 +30,6 @@ final class StableLeaderTest {
             new MemberState("n2", 32 * SECOND, 2, true, 1, 1, -1, ""));
     RunParameters parameters = RunParameters.defaults().withReachByFault(Map.of("F", reach));
 
-    assertThat(new StableLeader().check(Evidence.of(trace), parameters).ruling())
-        .isEqualTo(ruling);
+    assertThat(new StableLeader().check(Evidence.of(trace), parameters).ruling()).isEqualTo(ruling);
   }
 }

@@ -9,12 +9,12 @@ import io.leasehold.jepsen.trace.Entry.Stall;
 import io.leasehold.jepsen.trace.Entry.WatchAnswer;
 import io.leasehold.jepsen.trace.Entry.WatchOpened;
 import io.leasehold.jepsen.trace.Event;
-import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.Op;
 import io.leasehold.jepsen.trace.Op.Result;
 import io.leasehold.jepsen.trace.RecordedKeyRange;
 import io.leasehold.jepsen.trace.RecordedKeyValue;
 import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.List;
 

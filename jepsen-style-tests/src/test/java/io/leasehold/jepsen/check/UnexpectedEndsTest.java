@@ -42,7 +42,6 @@ class UnexpectedEndsTest {
 
   @Test
   void aRunWithoutExitsIsOk() {
-    assertThat(UnexpectedEnds.judge(List.of(), new Trace(List.of())).ruling())
-        .isEqualTo(Ruling.OK);
+    assertThat(UnexpectedEnds.judge(List.of(), new Trace(List.of())).ruling()).isEqualTo(Ruling.OK);
   }
 }

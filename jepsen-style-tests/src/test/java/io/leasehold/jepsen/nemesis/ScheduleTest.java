@@ -2,8 +2,8 @@ package io.leasehold.jepsen.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.trace.Json;
 import io.leasehold.jepsen.nemesis.Schedule.Lengths;
+import io.leasehold.jepsen.trace.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

@@ -3,13 +3,13 @@ package io.leasehold.jepsen.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.leasehold.jepsen.trace.Answer;
-import io.leasehold.jepsen.trace.Entry.MemberState;
-import io.leasehold.jepsen.trace.Trace;
-import io.leasehold.jepsen.trace.Op;
-import io.leasehold.jepsen.trace.Request;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.report.Picture.Line;
+import io.leasehold.jepsen.trace.Answer;
+import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -82,8 +82,7 @@ class PlotsTest {
 
   @Test
   void everyLeaseIsInOneBinOfItsLateness() {
-    LeaseEndPlots ends =
-        new LeaseEndPlots(new FakeRun(1, 30, 45_000).trace(), FakeRun.PARAMETERS);
+    LeaseEndPlots ends = new LeaseEndPlots(new FakeRun(1, 30, 45_000).trace(), FakeRun.PARAMETERS);
     LeaseEndPlots.Spread all = ends.spreads().get("all leases");
     assertThat(ends.bins().stream().mapToLong(bin -> bin.quiet() + bin.broken()).sum())
         .isEqualTo(all.leases());

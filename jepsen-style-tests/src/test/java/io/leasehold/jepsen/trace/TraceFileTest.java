@@ -12,8 +12,8 @@ import io.leasehold.jepsen.trace.Entry.Stall;
 import io.leasehold.jepsen.trace.Entry.WatchAnswer;
 import io.leasehold.jepsen.trace.Entry.WatchClosed;
 import io.leasehold.jepsen.trace.Entry.WatchOpened;
-import io.leasehold.jepsen.trace.TraceReader.DamagedTraceException;
 import io.leasehold.jepsen.trace.Op.Result;
+import io.leasehold.jepsen.trace.TraceReader.DamagedTraceException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -149,8 +149,7 @@ class TraceFileTest {
     Files.writeString(file, good + line + "\n" + good);
     assertThatThrownBy(() -> TraceReader.read(file))
         .as(line)
-        .isInstanceOfSatisfying(
-            DamagedTraceException.class, e -> assertThat(e.line()).isEqualTo(2))
+        .isInstanceOfSatisfying(DamagedTraceException.class, e -> assertThat(e.line()).isEqualTo(2))
         .hasMessageContaining("history.jsonl, line 2")
         .hasMessageContaining(reason);
   }

@@ -7,8 +7,8 @@ import io.leasehold.core.lease.Holder;
 import java.util.List;
 
 /**
- * Describes an event in the event log that operators query: a lease granted or ended, a key attached
- * or detached, or a cluster change.
+ * Describes an event in the event log that operators query: a lease granted or ended, a key
+ * attached or detached, or a cluster change.
  */
 public sealed interface ClusterEvent {
 

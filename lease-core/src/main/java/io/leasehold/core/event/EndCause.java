@@ -1,8 +1,8 @@
 package io.leasehold.core.event;
 
 /**
- * Lists the reasons why a lease ends or a key is detached from it, as recorded in the event
- * event log.
+ * Lists the reasons why a lease ends or a key is detached from it, as recorded in the event event
+ * log.
  */
 public enum EndCause {
   /** The lease was not renewed in time. */

@@ -5,8 +5,8 @@ import io.leasehold.core.key.ByteArray;
 import java.util.Collection;
 
 /**
- * Merges the lease, key and member events of several log entries into one event log record,
- * which {@link EventReader} can decode. Stateless.
+ * Merges the lease, key and member events of several log entries into one event log record, which
+ * {@link EventReader} can decode. Stateless.
  */
 public final class MergedEvents {
   /** Offset of the first tag in a record, after the format version and the time. */

@@ -33,7 +33,8 @@ public record Membership(
   }
 
   /** Returns the membership of a member that formed the cluster. */
-  public static Membership ofInitialMember(long id, String name, String raftAddress, String peerUrl) {
+  public static Membership ofInitialMember(
+      long id, String name, String raftAddress, String peerUrl) {
     return new Membership(id, name, raftAddress, peerUrl, Role.VOTER, 0);
   }
 

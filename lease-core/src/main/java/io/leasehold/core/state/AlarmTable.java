@@ -1,50 +1,46 @@
 package io.leasehold.core.state;
 
-import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.Alarm;
-import io.leasehold.core.command.ClientIdentity;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
-import io.leasehold.core.command.LeaseIds;
-import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.event.EndCause;
-import io.leasehold.core.event.EntryEvents;
-import io.leasehold.core.event.EventRecorder;
-import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyRefusal;
-import io.leasehold.core.key.KeySpace;
-import io.leasehold.core.key.KeyStore;
-import io.leasehold.core.key.PrefixLimits;
-import io.leasehold.core.key.PrefixLimits.PrefixLimit;
-import io.leasehold.core.key.TxnOutcome;
-import io.leasehold.core.lease.Holder;
-import io.leasehold.core.lease.Lease;
-import io.leasehold.core.lease.LeaseTable;
-import io.leasehold.core.member.Membership;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.LongPredicate;
 /** Keeps the active alarms, and decides which requests they block. Apply thread. */
-final class AlarmTable { private final TreeSet<AlarmRecord> alarms = new TreeSet<>();
-private final StateStore store;
-private long hash;
+final class AlarmTable {
+  private final TreeSet<AlarmRecord> alarms = new TreeSet<>();
+  private final StateStore store;
+  private long hash;
 
-AlarmTable(StateStore store) {this.store = store;}
+  AlarmTable(StateStore store) {
+    this.store = store;
+  }
 
-void reload() { alarms.clear(); store.forEachAlarm(alarms::add); hash = alarms.stream().mapToLong(RecordHash::of).sum(); }
+  void reload() {
+    alarms.clear();
+    store.forEachAlarm(alarms::add);
+    hash = alarms.stream().mapToLong(RecordHash::of).sum();
+  }
 
-long hash() { return hash; }
+  long hash() {
+    return hash;
+  }
 
-List<AlarmRecord> all() { return List.copyOf(alarms); }
+  List<AlarmRecord> all() {
+    return List.copyOf(alarms);
+  }
 
-/** Ends the alarms of the members whose IDs match. */
-void endAllOf(LongPredicate members) { for (AlarmRecord alarm : all()) { if (members.test(alarm.memberId())) { boolean unused = end(alarm); } } }
+  /** Ends the alarms of the members whose IDs match. */
+  void endAllOf(LongPredicate members) {
+    for (AlarmRecord alarm : all()) {
+      if (members.test(alarm.memberId())) {
+        boolean unused = end(alarm);
+      }
+    }
+  }
 
   Outcome set(Command.SetAlarm set) {
     boolean changed = false;

@@ -1,53 +1,53 @@
 package io.leasehold.core.state;
 
-import io.leasehold.core.auth.AuthState;
-import io.leasehold.core.command.Alarm;
-import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
-import io.leasehold.core.command.LeaseIds;
-import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.event.EndCause;
-import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.EventRecorder;
-import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.KeySpace;
-import io.leasehold.core.key.KeyStore;
-import io.leasehold.core.key.PrefixLimits;
-import io.leasehold.core.key.PrefixLimits.PrefixLimit;
-import io.leasehold.core.key.TxnOutcome;
-import io.leasehold.core.lease.Holder;
-import io.leasehold.core.lease.Lease;
-import io.leasehold.core.lease.LeaseTable;
-import io.leasehold.core.member.Membership;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the cluster's version, its incarnation, and a restore that is pending. Apply thread. */
 final class ClusterFacts {
-private final StateStore store;
-private final KeySpace keys;
-private final EventRecorder recorder;
-private int clusterVersion = ClusterVersion.NONE; private @Nullable RestoreMarker restoration; private Incarnation incarnation = Incarnation.NONE; private long hash;
+  private final StateStore store;
+  private final KeySpace keys;
+  private final EventRecorder recorder;
+  private int clusterVersion = ClusterVersion.NONE;
+  private @Nullable RestoreMarker restoration;
+  private Incarnation incarnation = Incarnation.NONE;
+  private long hash;
 
-ClusterFacts(StateStore store, KeySpace keys, EventRecorder recorder) {this.store = store;this.keys = keys;this.recorder = recorder;}
+  ClusterFacts(StateStore store, KeySpace keys, EventRecorder recorder) {
+    this.store = store;
+    this.keys = keys;
+    this.recorder = recorder;
+  }
 
-void reload() { clusterVersion = store.clusterVersion(); restoration = store.restoration(); incarnation = store.incarnation();
-hash = RecordHash.ofClusterVersion(clusterVersion) + RecordHash.of(restoration) + RecordHash.of(incarnation); }
+  void reload() {
+    clusterVersion = store.clusterVersion();
+    restoration = store.restoration();
+    incarnation = store.incarnation();
+    hash =
+        RecordHash.ofClusterVersion(clusterVersion)
+            + RecordHash.of(restoration)
+            + RecordHash.of(incarnation);
+  }
 
-long hash() { return hash; }
+  long hash() {
+    return hash;
+  }
 
-int clusterVersion() { return clusterVersion; }
+  int clusterVersion() {
+    return clusterVersion;
+  }
 
-@Nullable RestoreMarker restoration() { return restoration; }
+  @Nullable RestoreMarker restoration() {
+    return restoration;
+  }
 
-Incarnation incarnation() { return incarnation; }
+  Incarnation incarnation() {
+    return incarnation;
+  }
 
   Outcome setClusterVersion(long entryTerm, Command.SetClusterVersion set) {
     if (set.version() > clusterVersion) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Selects the events to retain when the event log is trimmed: the latest per lock, election, service and
- * kind of cluster change. Pass newer events first. One thread.
+ * Selects the events to retain when the event log is trimmed: the latest per lock, election,
+ * service and kind of cluster change. Pass newer events first. One thread.
  *
  * <p>Skips the ends of leases without keys, which have no name, and waiters that left a queue
  * before its head, which never held the lock.

@@ -1,61 +1,90 @@
 package io.leasehold.core.state;
 
-import io.leasehold.core.auth.AuthState;
-import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.ClientIdentity;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
-import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.event.EndCause;
-import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.EventRecorder;
-import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.KeySpace;
-import io.leasehold.core.key.KeyStore;
-import io.leasehold.core.key.PrefixLimits;
-import io.leasehold.core.key.PrefixLimits.PrefixLimit;
-import io.leasehold.core.key.TxnOutcome;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
-import io.leasehold.core.member.Membership;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Grants, revokes and checkpoints leases, in memory and in the store. Apply thread. */
 final class LeaseCommands {
-private final StateStore store;
-private final LeaseTable leases;
-private final KeySpace keys;
-private final AccessControl access;
-private final AlarmTable alarms;
-private final ClusterFacts cluster;
-private final LockNotes notes;
-private final RecentReleases releases;
-private final EventRecorder recorder;
-private final LeaseChangeListener listener;
-private long hash;
+  private final StateStore store;
+  private final LeaseTable leases;
+  private final KeySpace keys;
+  private final AccessControl access;
+  private final AlarmTable alarms;
+  private final ClusterFacts cluster;
+  private final LockNotes notes;
+  private final RecentReleases releases;
+  private final EventRecorder recorder;
+  private final LeaseChangeListener listener;
+  private long hash;
 
-LeaseCommands(StateStore store, LeaseTable leases, KeySpace keys, AccessControl access, AlarmTable alarms, ClusterFacts cluster, LockNotes notes, RecentReleases releases, EventRecorder recorder, LeaseChangeListener listener) {this.store = store;this.leases = leases;this.keys = keys;this.access = access;this.alarms = alarms;this.cluster = cluster;this.notes = notes;this.releases = releases;this.recorder = recorder;this.listener = listener;}
+  LeaseCommands(
+      StateStore store,
+      LeaseTable leases,
+      KeySpace keys,
+      AccessControl access,
+      AlarmTable alarms,
+      ClusterFacts cluster,
+      LockNotes notes,
+      RecentReleases releases,
+      EventRecorder recorder,
+      LeaseChangeListener listener) {
+    this.store = store;
+    this.leases = leases;
+    this.keys = keys;
+    this.access = access;
+    this.alarms = alarms;
+    this.cluster = cluster;
+    this.notes = notes;
+    this.releases = releases;
+    this.recorder = recorder;
+    this.listener = listener;
+  }
 
-/** Fills the empty table from the store. Users and the cluster version must be loaded. */
-void reload() { leases.timeReaches(store.leaseTimeMillis()); hash = RecordHash.ofTime(leases.timeMillis());
-store.forEachLease((leaseId, ttlMillis, endMillis, holder) -> { Lease lease = access.newLease(leaseId, ttlMillis, endMillis, holder, cluster.recordsEvents()); leases.put(lease); hash += RecordHash.of(lease); }); }
+  /** Fills the empty table from the store. Users and the cluster version must be loaded. */
+  void reload() {
+    leases.timeReaches(store.leaseTimeMillis());
+    hash = RecordHash.ofTime(leases.timeMillis());
+    store.forEachLease(
+        (leaseId, ttlMillis, endMillis, holder) -> {
+          Lease lease =
+              access.newLease(leaseId, ttlMillis, endMillis, holder, cluster.recordsEvents());
+          leases.put(lease);
+          hash += RecordHash.of(lease);
+        });
+  }
 
-long hash() { return hash; }
+  long hash() {
+    return hash;
+  }
 
-/** Returns the operations on leases that exist for one lock. */
-LockTable.OwnLeases ofLocks() { return new LockTable.OwnLeases() {
-@Override public void grant(Command.Grant grant, ClientIdentity client) { create(grant, holderOf(grant, client).forOneLock()); }
+  /** Returns the operations on leases that exist for one lock. */
+  LockTable.OwnLeases ofLocks() {
+    return new LockTable.OwnLeases() {
+      @Override
+      public void grant(Command.Grant grant, ClientIdentity client) {
+        create(grant, holderOf(grant, client).forOneLock());
+      }
 
-@Override public void revoke(long leaseId) { var revoke = new Command.Revoke(LeaseIds.of(leaseId), RevokeCause.REQUESTED, Command.NOT_FENCED); var unused = LeaseCommands.this.revoke(0, revoke, true); } }; }
+      @Override
+      public void revoke(long leaseId) {
+        var revoke =
+            new Command.Revoke(LeaseIds.of(leaseId), RevokeCause.REQUESTED, Command.NOT_FENCED);
+        var unused = LeaseCommands.this.revoke(0, revoke, true);
+      }
+    };
+  }
 
   Outcome grant(Command.Grant grant, ClientIdentity client) {
     KeyRefusal why = alarms.refusal(true);

@@ -2,14 +2,10 @@ package io.leasehold.core.state;
 
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.Alarm;
-import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
-import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.event.EndCause;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.EventRecorder;
 import io.leasehold.core.key.KeyListener;
@@ -19,13 +15,11 @@ import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.key.PrefixLimits;
 import io.leasehold.core.key.PrefixLimits.PrefixLimit;
 import io.leasehold.core.key.TxnOutcome;
-import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.member.Membership;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +27,17 @@ import org.jspecify.annotations.Nullable;
  * Applies committed commands to leases, keys, users and members. Replicated state changes nowhere
  * else, on leader, follower and recovery alike.
  *
- * <p>Checks each command with {@link AccessControl}, and passes it to the part that owns its subject. Confined to the apply thread. Reads no clock:
- * only the listener interprets time (rule S10). Every command that the log can carry has an
- * outcome; an exception means that the storage failed or that there is a bug, and the member must
- * stop.
+ * <p>Checks each command with {@link AccessControl}, and passes it to the part that owns its
+ * subject. Confined to the apply thread. Reads no clock: only the listener interprets time (rule
+ * S10). Every command that the log can carry has an outcome; an exception means that the storage
+ * failed or that there is a bug, and the member must stop.
  */
 public final class LeaseStateMachine {
   private final LeaseTable leases = new LeaseTable();
   private final MemberTable members;
-  private final AlarmTable alarms; private final ClusterFacts cluster; private final LeaseCommands leaseCommands;
+  private final AlarmTable alarms;
+  private final ClusterFacts cluster;
+  private final LeaseCommands leaseCommands;
   private final KeyStore keyStore;
   private final KeySpace keys;
   private final AccessControl access;
@@ -57,7 +53,7 @@ public final class LeaseStateMachine {
   private long lastIndex;
 
   /** The sum of the hashes of users, members and events, updated incrementally. */
-private long hash;
+  private long hash;
 
   /**
    * @param keyStore takes effect together with {@code store}
@@ -95,7 +91,11 @@ private long hash;
     this.releases = new RecentReleases(store);
     this.notes = new LockNotes(store, leases);
     keys.observeDetachments(notes::remove);
-    this.cluster = new ClusterFacts(store, keys, recorder); this.leaseCommands = new LeaseCommands(store, leases, keys, access, alarms, cluster, notes, releases, recorder, listener); this.locks = new LockTable(keys, leases, leaseCommands.ofLocks(), releases, notes);
+    this.cluster = new ClusterFacts(store, keys, recorder);
+    this.leaseCommands =
+        new LeaseCommands(
+            store, leases, keys, access, alarms, cluster, notes, releases, recorder, listener);
+    this.locks = new LockTable(keys, leases, leaseCommands.ofLocks(), releases, notes);
     this.handOvers = new HandOvers(keys, leases, notes, recorder);
   }
 
@@ -103,10 +103,23 @@ private long hash;
   public void reload() {
     leases.forEach(Lease::markGone);
     leases.clear();
-    keys.reload(); releases.reload(); cluster.reload(); access.reload(); limitKeys(); eventLog.reload(); lastIndex = eventLog.lastIndex(); events = null;
-leaseCommands.reload(); keyStore.forEachLeaseWithKeys(this::markKeysAttached); notes.reload(); members.reload(); alarms.reload(); hash = access.hash() + eventLog.hash() + members.hash(); }
+    keys.reload();
+    releases.reload();
+    cluster.reload();
+    access.reload();
+    limitKeys();
+    eventLog.reload();
+    lastIndex = eventLog.lastIndex();
+    events = null;
+    leaseCommands.reload();
+    keyStore.forEachLeaseWithKeys(this::markKeysAttached);
+    notes.reload();
+    members.reload();
+    alarms.reload();
+    hash = access.hash() + eventLog.hash() + members.hash();
+  }
 
-private void willAttach(long leaseId) {
+  private void willAttach(long leaseId) {
     Lease lease = leases.get(leaseId);
     if (lease != null && !lease.mayHaveKeys()) {
       keyStore.willAttachFirst(leaseId);
@@ -236,7 +249,13 @@ private void willAttach(long leaseId) {
    * Returns a hash of the whole replicated state: equal on two members at the same applied index.
    */
   public long stateHash() {
-    return hash + leaseCommands.hash() + alarms.hash() + cluster.hash() + keys.hash() + releases.hash() + notes.hash();
+    return hash
+        + leaseCommands.hash()
+        + alarms.hash()
+        + cluster.hash()
+        + keys.hash()
+        + releases.hash()
+        + notes.hash();
   }
 
   public @Nullable MemberRecord member(String name) {
@@ -290,7 +309,8 @@ private void willAttach(long leaseId) {
     Outcome outcome = change.get();
     hash += members.hash();
     recordMembers(before);
-    alarms.endAllOf(members::wasRemoved); return outcome;
+    alarms.endAllOf(members::wasRemoved);
+    return outcome;
   }
 
   private void recordMembers(List<MemberRecord> before) {

@@ -426,8 +426,10 @@ class LeaseStateMachineTest {
     machine.reload();
     long unbound = machine.stateHash();
 
-    assertThat(machine.apply(1, new Command.BindIncarnation(7))).isEqualTo(new Outcome.IncarnationBound(7));
-    assertThat(machine.apply(2, new Command.BindIncarnation(8))).isEqualTo(new Outcome.IncarnationBound(7));
+    assertThat(machine.apply(1, new Command.BindIncarnation(7)))
+        .isEqualTo(new Outcome.IncarnationBound(7));
+    assertThat(machine.apply(2, new Command.BindIncarnation(8)))
+        .isEqualTo(new Outcome.IncarnationBound(7));
 
     long bound = machine.stateHash();
     machine.reload();

@@ -82,11 +82,14 @@ public final class MemberCodec {
   private static MemberChange found(FoundMembersRecord record) throws CorruptEntryException {
     EntryCodec.requireKnownFields(record);
     List<Membership> members = new ArrayList<>(record.getFoundersCount());
-    for (FounderRecord founder : record.getFoundersList()) {
+    for (FounderRecord initialMember : record.getFoundersList()) {
       EntryCodec.requireKnownFields(initialMember);
       members.add(
           Membership.ofInitialMember(
-              initialMember.getId(), initialMember.getName(), initialMember.getRaftAddress(), initialMember.getPeerUrl()));
+              initialMember.getId(),
+              initialMember.getName(),
+              initialMember.getRaftAddress(),
+              initialMember.getPeerUrl()));
     }
     return new MemberChange.Bootstrap(members);
   }

@@ -53,7 +53,9 @@ record Adoption(JoinContext join) {
     }
   }
 
-  /** Returns whether a running cluster is this member's, although its initial members may be others. */
+  /**
+   * Returns whether a running cluster is this member's, although its initial members may be others.
+   */
   boolean joinsUnasked(ClusterIdentity formed) {
     return join.config.autoReplace() && formed.token().equals(join.cluster.token());
   }

@@ -23,10 +23,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Joins the cluster before Raft starts, registers the member afterwards, and detects its removal.
  *
- * <p>A member whose data directory is new either bootstraps the cluster together with others that are
- * new as well, or comes late, or lost its data. The last must not vote: with its votes forgotten it
- * could help elect a leader that lacks acknowledged entries. The identity recorded for its name
- * distinguishes that case. The member then stops, or replaces that identity if its settings say so.
+ * <p>A member whose data directory is new either bootstraps the cluster together with others that
+ * are new as well, or comes late, or lost its data. The last must not vote: with its votes
+ * forgotten it could help elect a leader that lacks acknowledged entries. The identity recorded for
+ * its name distinguishes that case. The member then stops, or replaces that identity if its
+ * settings say so.
  *
  * <p>Blocks its caller, one thread before and one after the start of Raft; ends when that thread is
  * interrupted.
@@ -128,7 +129,8 @@ public final class ClusterJoin implements MembershipService.Self {
     return isInitialMember;
   }
 
-  private void bootstrapOrRegister(boolean mayBootstrap) throws RaftStartException, DataDirectoryException {
+  private void bootstrapOrRegister(boolean mayBootstrap)
+      throws RaftStartException, DataDirectoryException {
     while (!(mayBootstrap && bootstrap.bootstrapsCluster()) && !registered()) {
       // The member with data may fall silent, so only a bootstrap that needs all can be retried.
       mayBootstrap &= config.autoReplace();

@@ -81,7 +81,9 @@ final class OtherClusters {
     }
   }
 
-  /** Only a restore or a recovery of its own incarnation takes the place of a cluster that has run. */
+  /**
+   * Only a restore or a recovery of its own incarnation takes the place of a cluster that has run.
+   */
   private boolean mayDescendFromOwn(RegisterReply reply, ClusterIdentity formed) {
     long incarnation = join.directory.incarnation();
     return !join.isRaftRunning

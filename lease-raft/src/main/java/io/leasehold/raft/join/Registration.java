@@ -49,9 +49,9 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
   }
 
   /**
-   * Returns the answering peers that a new directory may ask. It has no incarnation to compare, and a
-   * name may lead into a neighbour with the same cluster ID. So it joins the incarnation that most
-   * peers answer for, and waits in a tie.
+   * Returns the answering peers that a new directory may ask. It has no incarnation to compare, and
+   * a name may lead into a neighbour with the same cluster ID. So it joins the incarnation that
+   * most peers answer for, and waits in a tie.
    */
   private List<String> peersOfCommonestIncarnation() {
     Map<String, Long> incarnations = new TreeMap<>();
@@ -63,7 +63,8 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
         incarnations.put(peer, isCalled ? hello.getHistory() : 0);
       }
     }
-    List<Long> known = incarnations.values().stream().filter(incarnation -> incarnation != 0).toList();
+    List<Long> known =
+        incarnations.values().stream().filter(incarnation -> incarnation != 0).toList();
     List<String> peers = new ArrayList<>();
     incarnations.forEach(
         (peer, incarnation) -> {
@@ -92,7 +93,8 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
     if (hello.getClusterId() != join.cluster.id() || !join.isRaftRunning || replace) {
       return null;
     }
-    // It has not refused this incarnation, so it has only moved, and may be the only way to the leader.
+    // It has not refused this incarnation, so it has only moved, and may be the only way to the
+    // leader.
     RegisterReply reply = join.calls.register(member, false, true);
     return reply != null && reply.getResult() == RegisterReply.Result.DONE ? reply : null;
   }

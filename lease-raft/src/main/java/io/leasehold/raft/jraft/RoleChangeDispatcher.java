@@ -118,7 +118,9 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
     markDirectory(applied.get());
   }
 
-  /** A failure stops the member: after a restart, it could follow a leader of another incarnation. */
+  /**
+   * A failure stops the member: after a restart, it could follow a leader of another incarnation.
+   */
   private void markDirectory(LeaseStateMachineAdapter.Applied state) {
     try {
       if (state.clusterVersion() > directory.clusterVersion()) {

@@ -12,11 +12,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognises a member of another incarnation, and stops this member if its own bootstrap was a mistake.
+ * Recognises a member of another incarnation, and stops this member if its own bootstrap was a
+ * mistake.
  *
- * <p>Initial members with empty directories bootstrap the cluster again. The real cluster then has their names
- * on record under other identities, while they have never seen its members. That asymmetry shows
- * which side is the mistake. Any thread; never blocks.
+ * <p>Initial members with empty directories bootstrap the cluster again. The real cluster then has
+ * their names on record under other identities, while they have never seen its members. That
+ * asymmetry shows which side is the mistake. Any thread; never blocks.
  */
 final class IncarnationCheck {
   /** Stands in for the identity of a member that was removed. */
@@ -66,7 +67,8 @@ final class IncarnationCheck {
     boolean isStranger = isStranger(peer);
     boolean differ = own != 0 && view.incarnation() != 0;
     // Without both IDs: only a replacement has had another identity in its own incarnation.
-    if (!differ && !(knowsAnother && isStranger && !recorded.equals(REMOVED) && hasBootstrapped())) {
+    if (!differ
+        && !(knowsAnother && isStranger && !recorded.equals(REMOVED) && hasBootstrapped())) {
       return null;
     }
     if (knowsAnother && peer.addresses(roster.own().raftAddress()) && isUnfinishedBootstrap()) {
@@ -92,9 +94,9 @@ final class IncarnationCheck {
   }
 
   /**
-   * Stops this member if it has bootstrapped a cluster although the caller's cluster expects it, and
-   * returns whether it stops. The cluster IDs differ if the caller's cluster was restored, or was
-   * bootstrapped by other members or at other addresses.
+   * Stops this member if it has bootstrapped a cluster although the caller's cluster expects it,
+   * and returns whether it stops. The cluster IDs differ if the caller's cluster was restored, or
+   * was bootstrapped by other members or at other addresses.
    */
   boolean yieldsToOtherCluster(Peer peer) {
     boolean isExpected =
@@ -140,8 +142,8 @@ final class IncarnationCheck {
   }
 
   /**
-   * Returns whether this member is a lone initial member, or one of a bootstrap that an initial member never
-   * joined. No other member stops on one peer's word.
+   * Returns whether this member is a lone initial member, or one of a bootstrap that an initial
+   * member never joined. No other member stops on one peer's word.
    */
   private boolean isUnfinishedBootstrap() {
     return progress.isOpen()

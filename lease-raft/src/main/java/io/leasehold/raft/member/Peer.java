@@ -28,7 +28,9 @@ public record Peer(
     return called == null || called.equals(member.toString());
   }
 
-  /** Returns why a member stops whose name this peer's incarnation has given to another directory. */
+  /**
+   * Returns why a member stops whose name this peer's incarnation has given to another directory.
+   */
   public String supersedes(String ownName) {
     return String.format(
         "belongs to another incarnation than member %s at %s, whose cluster has a leader and knows %s with another data directory; check --data-dir and the peers' addresses. If that cluster is the right one, move this directory aside, keep it, and start the member once with --replace-member",

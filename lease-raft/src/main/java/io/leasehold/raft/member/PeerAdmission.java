@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits only the members of this incarnation, each with the data directory that is on record for it,
- * and remembers how long each one's durable log was. Any thread; never blocks.
+ * Admits only the members of this incarnation, each with the data directory that is on record for
+ * it, and remembers how long each one's durable log was. Any thread; never blocks.
  */
 public final class PeerAdmission implements PeerGuard {
   /** A member as it was last admitted. */
@@ -146,7 +146,8 @@ public final class PeerAdmission implements PeerGuard {
   private boolean isOutdatedOnlyVoter(Peer peer) {
     boolean isOfThisIncarnation =
         peer.view().recordedIdentity().equals(directory.identity())
-            || (directory.incarnation() != 0 && directory.incarnation() == peer.view().incarnation());
+            || (directory.incarnation() != 0
+                && directory.incarnation() == peer.view().incarnation());
     return isOfThisIncarnation
         && progress.isReplayed()
         && (roster.withId(roster.idOf(peer.name(), peer.addedId())) == null || claimsMore(peer))

@@ -59,7 +59,8 @@ public final class Roster {
     this.own = own;
     this.recorded = recorded;
     this.first =
-        Index.of(own.members().isEmpty() ? initialMembers(own.cluster(), addresses) : own.members());
+        Index.of(
+            own.members().isEmpty() ? initialMembers(own.cluster(), addresses) : own.members());
     this.latest = first;
   }
 

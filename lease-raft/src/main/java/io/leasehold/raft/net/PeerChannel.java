@@ -6,10 +6,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.leasehold.net.HostResolver;
 import io.leasehold.net.NettyEventLoops;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.tls.port.PeerTls;
-import io.leasehold.net.HostResolver;
 import java.util.concurrent.TimeUnit;
 
 /** Opens gRPC channels to peer ports with common settings. */

@@ -62,13 +62,16 @@ public final class QuorumLossRecovery implements AutoCloseable {
 
   private void readMembers(RocksStateStore state) {
     state.records().forEachMember(member -> members.put(member.name(), member));
-    state.records().forEachMembership(
-        member -> {
-          boolean isVoter = member.isPresent() && !member.isLearner() && !member.name().isEmpty();
-          if (isVoter || member.name().equals(directory.memberName())) {
-            raftAddresses.put(member.name(), PeerAddress.parse(member.raftAddress()));
-          }
-        });
+    state
+        .records()
+        .forEachMembership(
+            member -> {
+              boolean isVoter =
+                  member.isPresent() && !member.isLearner() && !member.name().isEmpty();
+              if (isVoter || member.name().equals(directory.memberName())) {
+                raftAddresses.put(member.name(), PeerAddress.parse(member.raftAddress()));
+              }
+            });
   }
 
   /**

@@ -13,7 +13,6 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.NettyEventLoops;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.tls.port.PeerTls;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.FatalErrorHandler;
@@ -57,6 +56,7 @@ import io.leasehold.raft.net.PeerObserver;
 import io.leasehold.raft.net.PeerTraffic;
 import io.leasehold.raft.time.PeriodicCheck;
 import io.leasehold.raft.time.Pulse;
+import io.leasehold.tls.port.PeerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -392,8 +392,8 @@ public final class RaftMember implements AutoCloseable {
   }
 
   /**
-   * Transfers leadership if held, waits at most {@code transferMax} for the successor, and stops. If
-   * that is zero, stops at once without a transfer. Releases the peer port. Blocks.
+   * Transfers leadership if held, waits at most {@code transferMax} for the successor, and stops.
+   * If that is zero, stops at once without a transfer. Releases the peer port. Blocks.
    */
   public void close(Duration transferMax) {
     Thread thread = confirming;

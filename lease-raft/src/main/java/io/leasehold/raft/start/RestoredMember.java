@@ -116,7 +116,9 @@ public record RestoredMember(
     }
   }
 
-  /** Clients know an incarnation without an ID by its cluster ID, and follow it to its successor. */
+  /**
+   * Clients know an incarnation without an ID by its cluster ID, and follow it to its successor.
+   */
   private String fullOrigin(StateSource source) throws IOException {
     long formerCluster = source.summary().servedClusterId();
     return formerCluster == 0 || RestoredStateWriter.hasIncarnationId(source)

@@ -4,9 +4,6 @@ import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.key.ByteArray;
-import io.leasehold.core.key.KeyBounds;
-import io.leasehold.core.key.KeyReadTransaction;
-import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
@@ -16,49 +13,33 @@ import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.ReleaseRecord;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStore;
-import io.leasehold.core.state.StateStoreException;
-import io.leasehold.raft.EngineMetric;
-import io.leasehold.raft.state.StateCopy;
-import io.leasehold.raft.storage.backup.BackupStateCopy;
-import io.leasehold.raft.storage.db.DamagedValueException;
 import io.leasehold.raft.storage.db.Database;
 import io.leasehold.raft.storage.db.RocksSettings;
-import io.leasehold.raft.storage.db.StateFiles;
-import io.leasehold.raft.storage.keys.ApplyCache;
-import io.leasehold.raft.storage.keys.CurrentRows;
-import io.leasehold.raft.storage.keys.HistoryCompactor;
-import io.leasehold.raft.storage.keys.KeyCounter;
-import io.leasehold.raft.storage.keys.KeyCounter.Counted;
-import io.leasehold.raft.storage.keys.KeyIntervals.Whole;
-import io.leasehold.raft.storage.keys.KeyMetadataCache;
-import io.leasehold.raft.storage.keys.PageCounts;
-import io.leasehold.raft.storage.keys.ReadAhead;
-import io.leasehold.raft.storage.keys.RevokedKeyCleaner;
-import io.leasehold.raft.storage.keys.RocksKeyStore;
-import io.leasehold.raft.storage.keys.SnapshotKeys;
 import io.leasehold.raft.storage.rows.AuthRows;
 import io.leasehold.raft.storage.rows.EventRows;
 import io.leasehold.raft.storage.rows.LockNoteRows;
 import io.leasehold.raft.storage.rows.MembershipRow;
 import io.leasehold.raft.storage.rows.StateCodec;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Reads and writes the rows of all state except keys. Writes take effect with {@link RocksStateStore#commit}. Apply thread. */
+/**
+ * Reads and writes the rows of all state except keys. Writes take effect with {@link
+ * RocksStateStore#commit}. Apply thread.
+ */
 final class RocksRecords implements StateStore {
-private final Database database;
-private final EventRows events;
+  private final Database database;
+  private final EventRows events;
 
-RocksRecords(Database database, EventRows events) {this.database = database;this.events = events;}
+  RocksRecords(Database database, EventRows events) {
+    this.database = database;
+    this.events = events;
+  }
 
   @Override
   public void putLease(long leaseId, long ttlMillis, long endMillis, Holder holder) {

@@ -1,20 +1,9 @@
 package io.leasehold.raft.storage;
 
-import io.leasehold.core.auth.AuthState;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.event.StoredEvents;
-import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyStore;
-import io.leasehold.core.lease.Holder;
-import io.leasehold.core.member.Membership;
-import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.Incarnation;
-import io.leasehold.core.state.LockNote;
-import io.leasehold.core.state.MemberRecord;
-import io.leasehold.core.state.ReleaseRecord;
-import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStore;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.EngineMetric;
@@ -22,7 +11,6 @@ import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.storage.backup.BackupStateCopy;
 import io.leasehold.raft.storage.db.DamagedValueException;
 import io.leasehold.raft.storage.db.Database;
-import io.leasehold.raft.storage.db.RocksSettings;
 import io.leasehold.raft.storage.db.StateFiles;
 import io.leasehold.raft.storage.keys.ApplyCache;
 import io.leasehold.raft.storage.keys.CurrentRows;
@@ -36,19 +24,13 @@ import io.leasehold.raft.storage.keys.ReadAhead;
 import io.leasehold.raft.storage.keys.RevokedKeyCleaner;
 import io.leasehold.raft.storage.keys.RocksKeyStore;
 import io.leasehold.raft.storage.keys.SnapshotKeys;
-import io.leasehold.raft.storage.rows.AuthRows;
 import io.leasehold.raft.storage.rows.EventRows;
-import io.leasehold.raft.storage.rows.LockNoteRows;
-import io.leasehold.raft.storage.rows.MembershipRow;
 import io.leasehold.raft.storage.rows.StateCodec;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -74,7 +56,8 @@ public final class RocksStateStore implements AutoCloseable {
   private final ReadAhead readAhead;
   private final RocksKeyStore keys;
   private final HistoryCompactor compactor;
-  private final EventRows events; private final StateStore records;
+  private final EventRows events;
+  private final StateStore records;
   private volatile long appliedIndex;
   private volatile long appliedTerm;
 
@@ -89,7 +72,8 @@ public final class RocksStateStore implements AutoCloseable {
         new RocksKeyStore(
             database, cleaner, counter, readAhead, currentRows, batchKeys, cacheBytes);
     this.compactor = new HistoryCompactor(database, cleaner, counter);
-    this.events = new EventRows(database); this.records = new RocksRecords(database, events);
+    this.events = new EventRows(database);
+    this.records = new RocksRecords(database, events);
   }
 
   /**
@@ -166,8 +150,10 @@ public final class RocksStateStore implements AutoCloseable {
     return appliedTerm;
   }
 
-/** Returns all state except keys. Apply thread. */
-public StateStore records() { return records; }
+  /** Returns all state except keys. Apply thread. */
+  public StateStore records() {
+    return records;
+  }
 
   /** Returns the key space; what is written to it is committed with the rest. Apply thread. */
   public KeyStore keys() {

@@ -4,11 +4,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.tls.port.PeerTls;
 import io.leasehold.raft.net.PeerChannel;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import io.leasehold.raft.proto.v1.RegisterRequest;
+import io.leasehold.tls.port.PeerTls;
 import java.util.Locale;
 
 /** Calls peer ports as a member of a release without cluster versions does. */

@@ -177,7 +177,9 @@ class EntryCodecTest {
         "v5-change-members",
         Stream.<MemberChange>of(
                 new MemberChange.Bootstrap(
-                    List.of(Membership.ofInitialMember(initialMember, "n1", "a:2380", "http://a:2380"))),
+                    List.of(
+                        Membership.ofInitialMember(
+                            initialMember, "n1", "a:2380", "http://a:2380"))),
                 new MemberChange.Add(
                     -3, "fffffffffffffffd.member:1", "http://[::1]:2380", false, initialMember),
                 new MemberChange.Add(4, "4.member:1", "http://b:2380", true, 0),

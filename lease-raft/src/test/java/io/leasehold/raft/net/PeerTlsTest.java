@@ -3,12 +3,12 @@ package io.leasehold.raft.net;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.tls.port.PeerTls;
-import io.leasehold.tls.port.TestFiles;
-import io.leasehold.tls.port.TlsPort;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.TlsException;
+import io.leasehold.tls.port.PeerTls;
+import io.leasehold.tls.port.TestFiles;
+import io.leasehold.tls.port.TlsPort;
 import io.leasehold.tls.time.SystemInstantSource;
 import java.io.IOException;
 import java.nio.file.Files;

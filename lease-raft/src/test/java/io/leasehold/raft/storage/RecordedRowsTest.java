@@ -47,11 +47,13 @@ class RecordedRowsTest {
     TreeMap<Long, Holder> holders = new TreeMap<>();
     List<Long> ends = new ArrayList<>();
     try (RocksStateStore store = RocksStateStore.open(dir.resolve("state"))) {
-      store.records().forEachLease(
-          (leaseId, ttlMillis, endMillis, holder) -> {
-            holders.put(leaseId, holder);
-            ends.add(endMillis);
-          });
+      store
+          .records()
+          .forEachLease(
+              (leaseId, ttlMillis, endMillis, holder) -> {
+                holders.put(leaseId, holder);
+                ends.add(endMillis);
+              });
     }
     assertThat(holders)
         .containsExactly(
@@ -141,7 +143,8 @@ class RecordedRowsTest {
       store.records().deleteEvents(1, 5);
       store.records().putEvents(1, ByteArray.utf8("events 1 to 4"));
       store.records().deleteEvents(6, 7);
-      assertThat(texts(store.records().events(1, 8))).containsExactly("events 1 to 4", "event 5", "event 7");
+      assertThat(texts(store.records().events(1, 8)))
+          .containsExactly("events 1 to 4", "event 5", "event 7");
       assertThat(texts(store.records().events(2, 6))).containsExactly("event 5");
       store.commit(7, 1);
       assertThat(texts(store.records().events(-9, Long.MAX_VALUE)))

@@ -11,11 +11,11 @@ import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.NettyEventLoops;
-import io.leasehold.tls.port.TlsPort;
 import io.leasehold.server.http.HttpConnection;
 import io.leasehold.server.http.HttpService;
 import io.leasehold.server.http.PageService;
 import io.leasehold.server.http.Pages;
+import io.leasehold.tls.port.TlsPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -62,7 +62,8 @@ public final class AdminPort implements AutoCloseable {
         new ServerBootstrap()
             .group(loop)
             .channelFactory(
-                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("metrics port", clock::nanoTime)))
+                NettyEventLoops.serverChannels(
+                    ConnectionLimit.ofProcess("metrics port", clock::nanoTime)))
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override

@@ -14,8 +14,9 @@ import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.ReplicatedState;
 
 /**
- * Refuses calls that expect another incarnation than this member's, and names the incarnation in the
- * responses to the others. Ignores calls without {@link IncarnationHeaders#INCARNATION}. Any thread.
+ * Refuses calls that expect another incarnation than this member's, and names the incarnation in
+ * the responses to the others. Ignores calls without {@link IncarnationHeaders#INCARNATION}. Any
+ * thread.
  *
  * <p>One check at the start of a call is enough: an incarnation ID never changes within a process.
  */
@@ -30,7 +31,10 @@ public final class IncarnationInterceptor implements ServerInterceptor {
     this.state = state;
   }
 
-  /** Returns the value of {@link IncarnationHeaders#INCARNATION} that names this member's incarnation now. */
+  /**
+   * Returns the value of {@link IncarnationHeaders#INCARNATION} that names this member's
+   * incarnation now.
+   */
   public String header() {
     return new ClusterIncarnation(clusterId, state.incarnation().id()).header();
   }
@@ -55,12 +59,14 @@ public final class IncarnationInterceptor implements ServerInterceptor {
   }
 
   /**
-   * A member without an incarnation ID serves no client that has one: it may be about to get another.
+   * A member without an incarnation ID serves no client that has one: it may be about to get
+   * another.
    */
   private static boolean isServed(String expected, ClusterIncarnation own) {
     return expected.equals(IncarnationHeaders.ANY)
         || ClusterIncarnation.parse(expected)
-            .filter(incarnation -> incarnation.matches(own) && (incarnation.id() == 0 || own.id() != 0))
+            .filter(
+                incarnation -> incarnation.matches(own) && (incarnation.id() == 0 || own.id() != 0))
             .isPresent();
   }
 

@@ -1,7 +1,7 @@
 package io.leasehold.server.cluster;
 
-import io.leasehold.net.PeerAddress;
 import io.leasehold.net.Address;
+import io.leasehold.net.PeerAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

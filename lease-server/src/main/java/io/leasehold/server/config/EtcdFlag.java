@@ -59,7 +59,7 @@ enum EtcdFlag {
       "Raft timeouts are derived from --election-timeout",
       "initial-election-tick-advance? raft-read-timeout raft-write-timeout"),
   LEARNERS("the number of learners is not limited", "max-learners"),
-  DOWNGRADE("there is no downgrade procedure", "*downgrade-check-time"),
+  DOWNGRADE("a downgrade needs no announcement", "*downgrade-check-time"),
   PINGS("clients may ping at any rate", "grpc-keepalive-min-time"),
   SOCKETS(
       "ports always use SO_REUSEADDR, and never SO_REUSEPORT",

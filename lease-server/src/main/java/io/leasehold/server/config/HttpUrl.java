@@ -1,7 +1,7 @@
 package io.leasehold.server.config;
 
-import io.leasehold.server.config.Settings.Setting;
 import io.leasehold.net.Address;
+import io.leasehold.server.config.Settings.Setting;
 import java.util.ArrayList;
 import java.util.List;
 

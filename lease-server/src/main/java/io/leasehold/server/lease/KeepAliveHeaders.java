@@ -20,7 +20,8 @@ final class KeepAliveHeaders {
   private static final AsciiString IDENTITY = AsciiString.of("identity");
   private static final AsciiString TIMEOUT = AsciiString.of("grpc-timeout");
   private static final AsciiString HAS_LEADER = AsciiString.of("hasleader");
-  private static final AsciiString INCARNATION = AsciiString.of(IncarnationHeaders.INCARNATION.name());
+  private static final AsciiString INCARNATION =
+      AsciiString.of(IncarnationHeaders.INCARNATION.name());
   private static final AsciiString TOKEN = AsciiString.of("token");
   private static final AsciiString AUTHORIZATION = AsciiString.of("authorization");
   private static final AsciiString TRUE = AsciiString.of("true");
@@ -47,7 +48,9 @@ final class KeepAliveHeaders {
     return found == null ? null : found.toString();
   }
 
-  /** Returns whether a request leaves {@link IncarnationInterceptor} nothing to refuse or report. */
+  /**
+   * Returns whether a request leaves {@link IncarnationInterceptor} nothing to refuse or report.
+   */
   static boolean knowsIncarnation(Http2Headers request, IncarnationInterceptor incarnation) {
     CharSequence expected = request.get(INCARNATION);
     return expected == null || incarnation.header().contentEquals(expected);

@@ -15,7 +15,6 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.LogThrottle;
 import io.leasehold.net.NettyEventLoops;
-import io.leasehold.tls.port.TlsPort;
 import io.leasehold.server.call.ExceptionInterceptor;
 import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.ServerEventLoops;
@@ -23,6 +22,7 @@ import io.leasehold.server.config.ClientConnections;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.http.BodyMemory;
 import io.leasehold.server.http.HttpService;
+import io.leasehold.tls.port.TlsPort;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -109,7 +109,8 @@ public final class ClientPort implements AutoCloseable {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(addresses.get(0), negotiator.credentials())
             .channelFactory(
-                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("client port", clock::nanoTime)))
+                NettyEventLoops.serverChannels(
+                    ConnectionLimit.ofProcess("client port", clock::nanoTime)))
             .bossEventLoopGroup(loops.acceptor())
             .workerEventLoopGroup(loops.workers())
             .withOption(

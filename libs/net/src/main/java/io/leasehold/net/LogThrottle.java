@@ -1,7 +1,7 @@
 package io.leasehold.net;
 
-import java.util.function.LongSupplier;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Limits a client-triggered log message to one per minute, and counts the suppressed ones. Any

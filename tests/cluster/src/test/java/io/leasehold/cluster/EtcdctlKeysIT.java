@@ -11,13 +11,13 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
-import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Tests the output of etcdctl's key commands on the leader and on a follower. */
 @Tag("tools")

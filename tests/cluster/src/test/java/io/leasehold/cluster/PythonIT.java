@@ -6,11 +6,11 @@ import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
 import io.leasehold.harness.OptionalPrograms;
-import org.junit.jupiter.api.Test;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Tests python-etcd3 against the leader and a follower. */
 @Tag("tools")

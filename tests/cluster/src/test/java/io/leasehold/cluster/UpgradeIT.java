@@ -1,5 +1,4 @@
 package io.leasehold.cluster;
-import org.junit.jupiter.api.TestInfo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -38,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,8 +55,11 @@ final class UpgradeIT {
   @TempDir Path home;
 
   @BeforeEach
-  void assumeFormerRelease(TestInfo test) { OptionalPrograms.assume(
-Files.isDirectory(test.getTags().contains("long") ? Distribution.RELEASE_0_2 : Distribution.FORMER), "the earlier release is not built (tools/former-release --all)");
+  void assumeFormerRelease(TestInfo test) {
+    OptionalPrograms.assume(
+        Files.isDirectory(
+            test.getTags().contains("long") ? Distribution.RELEASE_0_2 : Distribution.FORMER),
+        "the earlier release is not built (tools/former-release --all)");
   }
 
   @Test
@@ -153,7 +156,9 @@ Files.isDirectory(test.getTags().contains("long") ? Distribution.RELEASE_0_2 : D
 
       move(cluster, load, Server.LEASEHOLD, first, second);
       assertThat(MetricsPage.value(first, CLUSTER_VERSION)).isEqualTo(VERSION_OF_0_2);
-      assertThat(incarnation(first).id()).as("an incarnation ID while a member may go back").isZero();
+      assertThat(incarnation(first).id())
+          .as("an incarnation ID while a member may go back")
+          .isZero();
 
       move(cluster, load, Server.RELEASE_0_2, second, first);
       move(cluster, load, Server.LEASEHOLD, first, second, cluster.member(2));

@@ -10,12 +10,12 @@ import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
-import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 

@@ -35,7 +35,6 @@ import io.grpc.stub.StreamObserver;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
-import org.junit.jupiter.api.Test;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +49,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Tests jetcd's lease, key, watch, lock and election clients. Each test uses its own keys. */
 @Tag("tools")

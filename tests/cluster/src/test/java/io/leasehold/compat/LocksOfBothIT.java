@@ -14,12 +14,12 @@ import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.OnEachServer;
-import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Tests that jetcd and Leasehold's client exclude each other on locks of the same name. */
 @Tag("tools")

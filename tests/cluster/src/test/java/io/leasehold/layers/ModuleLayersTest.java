@@ -136,7 +136,15 @@ final class ModuleLayersTest {
   }
 
   @Test
-  void librariesDependOnNoPartOfAMember() { noClasses().that().resideInAnyPackage("io.leasehold.api..", "io.leasehold.raft.proto..", "io.leasehold.net..", "io.leasehold.tls..", "io.leasehold.bolt..")
+  void librariesDependOnNoPartOfAMember() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "io.leasehold.api..",
+            "io.leasehold.raft.proto..",
+            "io.leasehold.net..",
+            "io.leasehold.tls..",
+            "io.leasehold.bolt..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.leasehold.core..", "io.leasehold.server..", "io.leasehold.launch..")

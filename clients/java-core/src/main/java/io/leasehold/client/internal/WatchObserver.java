@@ -10,7 +10,9 @@ public interface WatchObserver {
 
   void changed(List<KeyChange> changes);
 
-  /** Changes were compacted away, or the client has moved to another incarnation. The watch goes on. */
+  /**
+   * Changes were compacted away, or the client has moved to another incarnation. The watch goes on.
+   */
   void missed();
 
   /** The watch has ended, because it was refused or not answered in time. */

@@ -105,8 +105,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * Starts a new incarnation, whose leases begin their TTL again. The streams of the former one fall
-   * silent.
+   * Starts a new incarnation, whose leases begin their TTL again. The streams of the former one
+   * fall silent.
    */
   public synchronized void restore(MemoryStore backup, long revision) {
     subscriptions.clear();

@@ -30,9 +30,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Trains the CDS or AOT cache by sending typical requests to the first member, both as follower
- * and as leader. Its JVM can then record the classes it needs and, where supported, the methods
- * worth compiling.
+ * Trains the CDS or AOT cache by sending typical requests to the first member, both as follower and
+ * as leader. Its JVM can then record the classes it needs and, where supported, the methods worth
+ * compiling.
  */
 public final class TrainingWorkload {
   private static final Duration LEADER_MAX = Duration.ofMinutes(2);

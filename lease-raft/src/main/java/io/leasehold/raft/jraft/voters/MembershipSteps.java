@@ -82,7 +82,9 @@ public record MembershipSteps(
     if (!voters.contains(peer)) {
       return new Step.Propose(new MemberChange.Left(member.id()));
     }
-    return peer.equals(own) ? new Step.TransferLeadership(member) : new Step.RemoveVoter(member, peer);
+    return peer.equals(own)
+        ? new Step.TransferLeadership(member)
+        : new Step.RemoveVoter(member, peer);
   }
 
   private @Nullable Step join(Membership member, PeerId peer) {

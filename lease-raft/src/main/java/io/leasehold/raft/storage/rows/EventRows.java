@@ -12,8 +12,8 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads and writes the RocksDB rows of the event log of leases, keys and members. The apply
- * thread also reads what is not committed yet; other threads only read committed rows.
+ * Reads and writes the RocksDB rows of the event log of leases, keys and members. The apply thread
+ * also reads what is not committed yet; other threads only read committed rows.
  */
 public final class EventRows {
   /**

@@ -293,7 +293,8 @@ public final class StateCodec {
 
   /** Returns the ID of an incarnation, followed by those of its predecessors. */
   public static byte[] incarnation(Incarnation incarnation) {
-    ByteBuffer value = ByteBuffer.allocate(1 + Long.BYTES * (1 + incarnation.predecessors().size()));
+    ByteBuffer value =
+        ByteBuffer.allocate(1 + Long.BYTES * (1 + incarnation.predecessors().size()));
     value.put(VERSION).putLong(incarnation.id());
     incarnation.predecessors().forEach(value::putLong);
     return value.array();

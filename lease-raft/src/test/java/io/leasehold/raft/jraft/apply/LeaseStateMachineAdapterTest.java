@@ -165,7 +165,8 @@ class LeaseStateMachineAdapterTest {
     storage.setServerAddr(new Endpoint("localhost", 1));
     try (RocksStateStore other = RocksStateStore.open(root.resolve("other"))) {
       LeaseStateMachine source =
-          new LeaseStateMachine(other.records(), other.keys(), LessorListener.NONE, KeyListener.NONE);
+          new LeaseStateMachine(
+              other.records(), other.keys(), LessorListener.NONE, KeyListener.NONE);
       for (int i = 0; i < 5; i++) {
         source.apply(TERM, put(ByteArray.utf8("k"), new byte[1]));
       }

@@ -98,6 +98,7 @@ class MembershipStepsTest {
     assertThat(next(with(leaving), List.of(A, B), NO_RESPONSE, NO_RESPONSE))
         .isEqualTo(new Step.Propose(new MemberChange.Left(id(C))));
     Membership own = member(A, Role.LEAVING, 0);
-    assertThat(next(with(own), VOTERS, NO_RESPONSE, NO_RESPONSE)).isEqualTo(new Step.TransferLeadership(own));
+    assertThat(next(with(own), VOTERS, NO_RESPONSE, NO_RESPONSE))
+        .isEqualTo(new Step.TransferLeadership(own));
   }
 }

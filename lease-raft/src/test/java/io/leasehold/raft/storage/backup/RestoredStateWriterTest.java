@@ -69,7 +69,11 @@ class RestoredStateWriterTest {
   private static LeaseStateMachine machine(RocksStateStore store) {
     LeaseStateMachine machine =
         new LeaseStateMachine(
-            store.records(), store.keys(), LessorListener.NONE, KeyListener.NONE, DELETED_ONE_BY_ONE_MAX);
+            store.records(),
+            store.keys(),
+            LessorListener.NONE,
+            KeyListener.NONE,
+            DELETED_ONE_BY_ONE_MAX);
     machine.reload();
     return machine;
   }
@@ -157,7 +161,8 @@ class RestoredStateWriterTest {
       machine.apply(1, new Command.Checkpoint(LeaseIds.of(7), RemainingTimes.of(5_000), 90_000, 1));
       machine.apply(1, new Command.RegisterMember("n1", "00ff", List.of(), false));
       Membership initialMember = Membership.ofInitialMember(7, "n1", "a:1", "http://a:1");
-      machine.apply(1, new Command.ChangeMembers(new MemberChange.Bootstrap(List.of(initialMember))));
+      machine.apply(
+          1, new Command.ChangeMembers(new MemberChange.Bootstrap(List.of(initialMember))));
       machine.apply(1, new Command.SetAlarm(3, Alarm.NO_SPACE, true));
       commit(store);
       try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);
@@ -209,8 +214,10 @@ class RestoredStateWriterTest {
       try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);
           RocksStateStore restored = RocksStateStore.open(restored("restored", copy))) {
         List<List<Long>> leases = new ArrayList<>();
-        restored.records().forEachLease(
-            (id, ttl, end, holder) -> leases.add(List.of(id, ttl, end, holder.userId())));
+        restored
+            .records()
+            .forEachLease(
+                (id, ttl, end, holder) -> leases.add(List.of(id, ttl, end, holder.userId())));
         assertThat(leases)
             .containsExactly(
                 List.of(7L, 60_000L, 0L, 4L),
@@ -285,8 +292,10 @@ class RestoredStateWriterTest {
 
   private static List<ClusterEvent> events(RocksStateStore store) {
     List<ClusterEvent> events = new ArrayList<>();
-    store.records().forEachEvents(
-        (index, record) -> EventReader.read(index, record, timed -> events.add(timed.event())));
+    store
+        .records()
+        .forEachEvents(
+            (index, record) -> EventReader.read(index, record, timed -> events.add(timed.event())));
     return events;
   }
 
@@ -306,7 +315,8 @@ class RestoredStateWriterTest {
         RestoredStateWriter.write(
             dir, temp.resolve("second-snapshot"), copy, new RestoreMarker(Long.MAX_VALUE, 5), 1, 1);
         try (RocksStateStore second = RocksStateStore.open(dir)) {
-          assertThat(second.records().restoration()).isEqualTo(new RestoreMarker(1_700_000_000_000L, 5));
+          assertThat(second.records().restoration())
+              .isEqualTo(new RestoreMarker(1_700_000_000_000L, 5));
         }
       }
     }

@@ -54,7 +54,8 @@ class ApplyCacheTest {
   @BeforeEach
   void open() {
     store = RocksStateStore.open(temp.resolve("state"));
-    machine = new LeaseStateMachine(store.records(), store.keys(), LessorListener.NONE, KeyListener.NONE);
+    machine =
+        new LeaseStateMachine(store.records(), store.keys(), LessorListener.NONE, KeyListener.NONE);
     machine.reload();
     apply(new Command.SetClusterVersion(ClusterVersion.NEWEST, "n1"));
   }

@@ -116,7 +116,8 @@ class KeyCleanupCrashModelTest {
 
     private static LeaseStateMachine machine(RocksStateStore store, int max) {
       LeaseStateMachine machine =
-          new LeaseStateMachine(store.records(), store.keys(), LessorListener.NONE, KeyListener.NONE, max);
+          new LeaseStateMachine(
+              store.records(), store.keys(), LessorListener.NONE, KeyListener.NONE, max);
       machine.reload();
       return machine;
     }

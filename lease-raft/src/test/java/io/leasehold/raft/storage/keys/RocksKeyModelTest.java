@@ -63,7 +63,7 @@ class RocksKeyModelTest {
 
     @Override
     public StateStore state() {
-      return store;
+      return store.records();
     }
 
     @Override

@@ -70,13 +70,15 @@ final class AuthRowsTest {
       store.records().putLease(2, 2_000, 77, 5);
       store.records().putLease(3, 2_000, 0, User.NO_ID);
       store.commit(1, 1);
-      store.records().forEachLease(
-          (id, ttl, end, holder) -> {
-            assertThat(ttl).isEqualTo(2_000);
-            assertThat(end).isEqualTo(id == 2 ? 77 : 0);
-            assertThat(holder.userId())
-                .isEqualTo(id == 1 ? Long.MAX_VALUE : id == 2 ? 5 : User.NO_ID);
-          });
+      store
+          .records()
+          .forEachLease(
+              (id, ttl, end, holder) -> {
+                assertThat(ttl).isEqualTo(2_000);
+                assertThat(end).isEqualTo(id == 2 ? 77 : 0);
+                assertThat(holder.userId())
+                    .isEqualTo(id == 1 ? Long.MAX_VALUE : id == 2 ? 5 : User.NO_ID);
+              });
     }
   }
 

@@ -7,8 +7,8 @@ import java.util.Arrays;
  * Indexes the recorded ends of locks and elections by name, so that the pages of a long list share
  * one read of the event log.
  *
- * <p>A chained hash table in arrays, with 32 bytes for each end; the size of the event log limits it.
- * Filled by one thread, and then read by any.
+ * <p>A chained hash table in arrays, with 32 bytes for each end; the size of the event log limits
+ * it. Filled by one thread, and then read by any.
  */
 final class EndIndex {
   private static final int FIRST_CAPACITY = 1024;

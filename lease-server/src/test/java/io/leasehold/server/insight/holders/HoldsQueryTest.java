@@ -158,7 +158,9 @@ final class HoldsQueryTest {
     assertThat(reads).hasValueLessThan(3 * locks);
     assertThat(succession(past, 1, 1)).as("the end of a later waiter").isZero();
     holdAndEnd(locks + 1);
-    assertThat(succession(past, locks + 1, Long.MAX_VALUE)).as("an end after the read").isPositive();
+    assertThat(succession(past, locks + 1, Long.MAX_VALUE))
+        .as("an end after the read")
+        .isPositive();
   }
 
   private void holdAndEnd(long id) {

@@ -76,7 +76,8 @@ public final class IncarnationCheckedCall<Q, A> extends SimpleForwardingClientCa
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      Optional<ClusterIncarnation> incarnation = seen.or(() -> IncarnationHeaders.incarnation(trailers));
+      Optional<ClusterIncarnation> incarnation =
+          seen.or(() -> IncarnationHeaders.incarnation(trailers));
       boolean isForeign =
           isRejected || (!status.isOk() && incarnation.filter(pin::isForeign).isPresent());
       if (isForeign) {

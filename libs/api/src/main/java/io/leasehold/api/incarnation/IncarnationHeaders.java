@@ -10,12 +10,14 @@ import java.util.Optional;
  */
 public final class IncarnationHeaders {
   /**
-   * In a request: the expected incarnation, {@link #ANY} or {@link #NONE}. In the response to such a
-   * request: the member's incarnation.
+   * In a request: the expected incarnation, {@link #ANY} or {@link #NONE}. In the response to such
+   * a request: the member's incarnation.
    */
   public static final Metadata.Key<String> INCARNATION = key("leasehold-history");
 
-  /** In a refusal: the incarnation IDs from which the member's was restored, separated by commas. */
+  /**
+   * In a refusal: the incarnation IDs from which the member's was restored, separated by commas.
+   */
   static final Metadata.Key<String> PREDECESSORS = key("leasehold-predecessors");
 
   /** In a refusal: whether the member knows a leader. */
@@ -47,7 +49,9 @@ public final class IncarnationHeaders {
     return Optional.ofNullable(metadata.get(INCARNATION)).flatMap(ClusterIncarnation::parse);
   }
 
-  /** Returns the status of a request that had no effect, because the member has another incarnation. */
+  /**
+   * Returns the status of a request that had no effect, because the member has another incarnation.
+   */
   public static Status refusal(ClusterIncarnation ofMember) {
     return Status.UNAVAILABLE.withDescription(REFUSAL + "this member belongs to " + ofMember);
   }

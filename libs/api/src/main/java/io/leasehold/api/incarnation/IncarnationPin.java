@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 /**
  * Binds a client to one incarnation, and decides when it moves to another. Any thread.
  *
- * <p>A client moves to a successor of its incarnation when its own shows no leader, and to any other
- * incarnation only when all its endpoints report that one.
+ * <p>A client moves to a successor of its incarnation when its own shows no leader, and to any
+ * other incarnation only when all its endpoints report that one.
  */
 public final class IncarnationPin {
   /** Outlasts an election, during which a healthy cluster shows no leader either. */
@@ -54,7 +54,9 @@ public final class IncarnationPin {
     return own.isPresent() && !own.get().matches(seen);
   }
 
-  /** Returns whether a response is of the client's incarnation, and learns the IDs not known so far. */
+  /**
+   * Returns whether a response is of the client's incarnation, and learns the IDs not known so far.
+   */
   synchronized boolean accept(ClusterIncarnation seen) {
     if (isForeign(seen)) {
       return false;

@@ -10,11 +10,12 @@ import java.util.stream.Collectors;
 /**
  * Describes the incarnation of one member.
  *
- * @param predecessors the IDs of the incarnations from which it was restored or recovered; the cluster
- *     ID for one that had none
+ * @param predecessors the IDs of the incarnations from which it was restored or recovered; the
+ *     cluster ID for one that had none
  * @param hasLeader whether the member knows a leader
  */
-public record IncarnationReport(ClusterIncarnation incarnation, List<Long> predecessors, boolean hasLeader) {
+public record IncarnationReport(
+    ClusterIncarnation incarnation, List<Long> predecessors, boolean hasLeader) {
   private static final int HEX = 16;
 
   public IncarnationReport {

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 public final class IncarnationSurvey {
   /** Holds the endpoints of one incarnation, and the sum of their reports. */
   record Group(
-      ClusterIncarnation incarnation, List<String> endpoints, List<Long> predecessors, boolean hasLeader) {
+      ClusterIncarnation incarnation,
+      List<String> endpoints,
+      List<Long> predecessors,
+      boolean hasLeader) {
     Group plus(Group other) {
       return new Group(
           incarnation.completedBy(other.incarnation),
@@ -76,14 +79,18 @@ public final class IncarnationSurvey {
   }
 
   /**
-   * Returns whether all configured endpoints report one incarnation, and no other reports {@code own}.
+   * Returns whether all configured endpoints report one incarnation, and no other reports {@code
+   * own}.
    */
   boolean isUnanimous(Group group, ClusterIncarnation own) {
     return group.endpoints.containsAll(configured)
-        && groups.stream().noneMatch(other -> !other.equals(group) && other.incarnation.matches(own));
+        && groups.stream()
+            .noneMatch(other -> !other.equals(group) && other.incarnation.matches(own));
   }
 
-  /** Returns whether an endpoint reports another incarnation, which is no predecessor of this one. */
+  /**
+   * Returns whether an endpoint reports another incarnation, which is no predecessor of this one.
+   */
   boolean hasRival(Group group) {
     return groups.stream()
         .anyMatch(other -> !other.equals(group) && !group.succeeds(other.incarnation));
@@ -98,13 +105,16 @@ public final class IncarnationSurvey {
     return groups.size() > 1;
   }
 
-  /** Returns the incarnation that most likely is the intended one; empty if no endpoint answered. */
+  /**
+   * Returns the incarnation that most likely is the intended one; empty if no endpoint answered.
+   */
   public Optional<ClusterIncarnation> prevailing() {
     return groups.stream().findFirst().map(Group::incarnation);
   }
 
   /**
-   * Returns the endpoints that belong to another incarnation than the given one, with their incarnation.
+   * Returns the endpoints that belong to another incarnation than the given one, with their
+   * incarnation.
    */
   public Map<String, ClusterIncarnation> strangersTo(ClusterIncarnation own) {
     Map<String, ClusterIncarnation> strangers = new LinkedHashMap<>();

@@ -1,10 +1,10 @@
 package io.leasehold.tls.port;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import java.util.function.LongSupplier;
 import io.leasehold.net.LogThrottle;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,8 +1,8 @@
 package io.leasehold.tls.port;
 
-import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -32,6 +32,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -232,7 +233,11 @@ final class TlsPortTest {
     files.revoke(revoked);
     lookTwice();
     // The last answers on the connection may still have been on their way.
-    await("the revoked client is refused").until(() -> isRefused(of));
+    await("the revoked client is refused")
+        .atMost(Duration.ofSeconds(60))
+        .pollInSameThread()
+        .dontCatchUncaughtExceptions()
+        .until(() -> isRefused(of));
     call(beside);
     assertThat(port.handshakes()).as("the other connection is the same").isEqualTo(2);
     of.shutdownNow();

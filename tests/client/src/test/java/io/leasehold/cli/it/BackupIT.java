@@ -1,5 +1,4 @@
 package io.leasehold.cli.it;
-import org.junit.jupiter.api.Tag;
 
 import static io.leasehold.cli.it.Operator.output;
 import static io.leasehold.cli.it.Operator.refusal;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

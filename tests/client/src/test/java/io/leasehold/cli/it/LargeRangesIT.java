@@ -34,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("tools")
 @Timeout(400)
 final class LargeRangesIT {
-  private static final int KEYS = 100; private static final int MANY_KEYS = 1000;
+  private static final int KEYS = 100;
+  private static final int MANY_KEYS = 1000;
   private static final ByteString VALUE = ByteString.copyFromUtf8("0123456789".repeat(50_000));
   private static final RangeRequest ALL =
       RangeRequest.newBuilder()
@@ -49,9 +50,11 @@ final class LargeRangesIT {
   static void fill(@TempDir Path home) {
     cluster = LoopbackCluster.start(home, "128m", 1);
     member = cluster.member(0);
-    put("k", KEYS); }
+    put("k", KEYS);
+  }
 
-private static void put(String prefix, int count) { for (int i = 0; i < count; i++) {
+  private static void put(String prefix, int count) {
+    for (int i = 0; i < count; i++) {
       member
           .keys()
           .put(
@@ -65,7 +68,8 @@ private static void put(String prefix, int count) { for (int i = 0; i < count; i
   @Test
   @Tag("long")
   void fourClientsAtOnceGetAllOfItWhileALockIsRenewed() throws Exception {
-    Etcdctl.assumeInstalled(); put("m", MANY_KEYS);
+    Etcdctl.assumeInstalled();
+    put("m", MANY_KEYS);
     try (LeaseClient client = LeaseClient.connect(cluster.endpoints());
         Hold hold =
             client.tryHold("held", Duration.ofSeconds(30), Duration.ofSeconds(5)).orElseThrow()) {

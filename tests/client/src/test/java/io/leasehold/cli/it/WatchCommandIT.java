@@ -1,5 +1,4 @@
 package io.leasehold.cli.it;
-import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code leasectl watch}, {@code lease keep-alive} and {@code top} as separate processes. */

@@ -1,10 +1,7 @@
 package io.leasehold.client.it;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.OS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.leasehold.cli.it.Tool;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Session;
@@ -26,8 +23,10 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -123,7 +122,8 @@ final class WhyIT {
   @Test
   @SuppressWarnings("try") // one of the holders ends before the others
   void theCauseOfEachLossIsNamedThroughTwoLeaderChanges() throws Exception {
-    OptionalPrograms.assume(OS.LINUX.isCurrentOs(), "only Linux can cut a connection for this test");
+    OptionalPrograms.assume(
+        OS.LINUX.isCurrentOs(), "only Linux can cut a connection for this test");
     try (LeaseClient client = LeaseClient.builder(cluster.endpoints()).name("heir-of-all").build();
         Session heir = client.openSession(Duration.ofSeconds(20));
         NetworkLink link = new NetworkLink(cluster.leader().clientPort());

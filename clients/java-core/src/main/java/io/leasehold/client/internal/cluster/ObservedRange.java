@@ -45,7 +45,9 @@ public final class ObservedRange implements AutoCloseable {
   /** Starts to watch after a revision whose state the listener has. */
   public synchronized void watchAfter(long incarnation, long revision) {
     if (!isClosed) {
-      watcher = core.watches().watch(range, incarnation, revision + 1, new Observer(incarnation), executor);
+      watcher =
+          core.watches()
+              .watch(range, incarnation, revision + 1, new Observer(incarnation), executor);
     }
   }
 

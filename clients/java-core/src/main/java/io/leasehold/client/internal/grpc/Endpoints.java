@@ -102,7 +102,8 @@ public final class Endpoints implements AutoCloseable {
         address,
         first ->
             new Endpoint(
-                address, network.connect(address, new HostResolver(), loginFor(new IncarnationPin()))));
+                address,
+                network.connect(address, new HostResolver(), loginFor(new IncarnationPin()))));
   }
 
   /**

@@ -52,7 +52,11 @@ public final class GrpcWatch implements Watch {
 
   /** Starts a watch for the client itself, from a revision of the given incarnation. */
   public Watcher watch(
-      KeyRange range, long incarnation, long fromRevision, WatchObserver observer, Executor executor) {
+      KeyRange range,
+      long incarnation,
+      long fromRevision,
+      WatchObserver observer,
+      Executor executor) {
     return open(range, incarnation, fromRevision, new OwnWatch(observer, executor));
   }
 

@@ -14,7 +14,10 @@ import io.leasehold.api.incarnation.IncarnationCheckedCall;
 import io.leasehold.api.incarnation.IncarnationHeaders;
 import java.util.concurrent.Executor;
 
-/** Confines the calls to one endpoint to the incarnation of a {@link IncarnationTracker}. Any thread. */
+/**
+ * Confines the calls to one endpoint to the incarnation of a {@link IncarnationTracker}. Any
+ * thread.
+ */
 final class IncarnationGuard implements ClientInterceptor {
   private final IncarnationTracker tracker;
   private final String address;

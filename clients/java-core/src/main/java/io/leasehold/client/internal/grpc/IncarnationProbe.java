@@ -36,7 +36,9 @@ public final class IncarnationProbe {
   }
 
   private static void ask(
-      Endpoint endpoint, boolean isAnonymous, CompletableFuture<Optional<IncarnationReport>> result) {
+      Endpoint endpoint,
+      boolean isAnonymous,
+      CompletableFuture<Optional<IncarnationReport>> result) {
     ClientCall<StatusRequest, StatusResponse> call =
         endpoint
             .channel()

@@ -28,10 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the incarnation that a client follows, and surveys the endpoints when one of them has another.
+ * Tracks the incarnation that a client follows, and surveys the endpoints when one of them has
+ * another.
  *
- * <p>A new client with several endpoints surveys them before its first request. {@link IncarnationPin}
- * has the rules. Any thread; surveys run on the owner thread, one at a time.
+ * <p>A new client with several endpoints surveys them before its first request. {@link
+ * IncarnationPin} has the rules. Any thread; surveys run on the owner thread, one at a time.
  */
 public final class IncarnationTracker {
   private static final Logger LOG = LoggerFactory.getLogger(IncarnationTracker.class);
@@ -52,7 +53,9 @@ public final class IncarnationTracker {
   private final IncarnationPin pin = new IncarnationPin();
   private final Set<Runnable> listeners = Collections.synchronizedSet(new LinkedHashSet<>());
 
-  /** The endpoints that had another incarnation when last heard, by address. They get no requests. */
+  /**
+   * The endpoints that had another incarnation when last heard, by address. They get no requests.
+   */
   private final Map<String, ClusterIncarnation> strangers = new ConcurrentHashMap<>();
 
   private volatile @Nullable Endpoints endpoints;
@@ -95,7 +98,8 @@ public final class IncarnationTracker {
   }
 
   /**
-   * Adds a listener that runs on the owner thread, before it handles a response of a new incarnation.
+   * Adds a listener that runs on the owner thread, before it handles a response of a new
+   * incarnation.
    */
   public void addListener(Runnable listener) {
     listeners.add(listener);
@@ -141,7 +145,8 @@ public final class IncarnationTracker {
   }
 
   /**
-   * Looks for a stranger after a failed login, which precedes the member's check of the incarnation.
+   * Looks for a stranger after a failed login, which precedes the member's check of the
+   * incarnation.
    */
   void loginFailed() {
     if ((surveysFirst || pin.own().isPresent()) && endpoints().size() > 1) {
@@ -233,7 +238,8 @@ public final class IncarnationTracker {
           asked.add(endpoint);
           unanswered++;
           var unused =
-              IncarnationProbe.ask(endpoint).thenAcceptAsync(report -> heard(endpoint, report), owner);
+              IncarnationProbe.ask(endpoint)
+                  .thenAcceptAsync(report -> heard(endpoint, report), owner);
         }
       }
     }
@@ -264,7 +270,8 @@ public final class IncarnationTracker {
           .filter(reports::containsKey)
           .forEach(one -> ordered.put(one.address(), reports.get(one)));
       conclude(
-          new IncarnationSurvey(endpoints().all().stream().map(Endpoint::address).toList(), ordered));
+          new IncarnationSurvey(
+              endpoints().all().stream().map(Endpoint::address).toList(), ordered));
     }
   }
 }

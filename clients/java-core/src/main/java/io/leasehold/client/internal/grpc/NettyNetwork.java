@@ -41,8 +41,10 @@ final class NettyNetwork implements Network {
     this.tls = tls;
     this.connectTimeout = connectTimeout;
     if (NettyNetwork.class.getPackageName().contains(".shaded.")) {
-// lease-client has no native code, and a property of its own. Elsewhere this name is that of the application's Netty.
-System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");}
+      // lease-client has no native code, and a property of its own. Elsewhere this name is that of
+      // the application's Netty.
+      System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
+    }
     eventLoop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory(threadName, true), NioIoHandler.newFactory());

@@ -73,7 +73,8 @@ public final class ResumedWatch {
   private @Nullable Incoming incoming;
 
   /** Starts a watch whose start revision belongs to an incarnation. Any thread. */
-  public ResumedWatch(Transport transport, WatchCreateRequest request, long incarnation, Sink sink) {
+  public ResumedWatch(
+      Transport transport, WatchCreateRequest request, long incarnation, Sink sink) {
     this.transport = transport;
     this.platform = transport.platform;
     this.request = request;
@@ -146,8 +147,8 @@ public final class ResumedWatch {
   }
 
   /**
-   * Tells a member that lags from a new incarnation, by a linearizable read. Only the revision reveals
-   * a new incarnation if the former one had no ID, as with etcd.
+   * Tells a member that lags from a new incarnation, by a linearizable read. Only the revision
+   * reveals a new incarnation if the former one had no ID, as with etcd.
    */
   private void checkRevision(Incoming from) {
     RangeRequest read =

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries requests and watches to one cluster, with failover, login and incarnation tracking, for the
- * client and for leasectl. Any thread.
+ * Carries requests and watches to one cluster, with failover, login and incarnation tracking, for
+ * the client and for leasectl. Any thread.
  */
 public final class Transport {
   /** Holds credentials. */

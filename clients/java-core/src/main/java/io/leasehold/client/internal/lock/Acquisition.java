@@ -238,7 +238,9 @@ public final class Acquisition implements OpenSessions.Open {
 
   private LeaseLostException lost(Outcome outcome) {
     LossReason likely =
-        firstIncarnation == core.incarnations().moves() ? LossReason.REVOKED : LossReason.HISTORY_CHANGED;
+        firstIncarnation == core.incarnations().moves()
+            ? LossReason.REVOKED
+            : LossReason.HISTORY_CHANGED;
     return outcome == Outcome.LEASE_LOST
         ? requireNonNull(round.lease).lost(likely)
         : new LeaseLostException(

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that the key of a holder was deleted, or is not first in an incarnation to which the client
- * has moved. Any thread.
+ * Detects that the key of a holder was deleted, or is not first in an incarnation to which the
+ * client has moved. Any thread.
  */
 final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Polled {
   private final ClientContext core;
@@ -64,7 +64,9 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   @Override
   public void gone() {
     LossReason reason =
-        incarnation == core.incarnations().moves() ? LossReason.REVOKED : LossReason.HISTORY_CHANGED;
+        incarnation == core.incarnations().moves()
+            ? LossReason.REVOKED
+            : LossReason.HISTORY_CHANGED;
     held.end(held.lease().kept().lossReason().orElse(reason));
   }
 

@@ -229,7 +229,8 @@ final class QueueEntry {
                     && !removed.isDone()
                     && (!needsOwnValue || LockSpec.isOwnValue(core.name(), stored.value()))) {
                   LOG.info(
-                      "deleting {}, which is left over from an earlier request or incarnation", key);
+                      "deleting {}, which is left over from an earlier request or incarnation",
+                      key);
                   return delete(stored.createRevision());
                 }
               }

@@ -107,7 +107,8 @@ public final class QueueKeys {
   }
 
   /**
-   * Deletes the entries that are attached to the lease in a new incarnation, once they are not in use.
+   * Deletes the entries that are attached to the lease in a new incarnation, once they are not in
+   * use.
    */
   void scan() {
     scan(new Retry(core, scans), () -> {});

@@ -182,7 +182,8 @@ final class Recipe implements LockProtocol.Ticket {
   private synchronized void watch(
       KeyRange range, long incarnation, long afterRevision, WatchObserver observer) {
     if (watcher == null && !isForgotten) {
-      watcher = core.watches().watch(range, incarnation, afterRevision + 1, observer, Runnable::run);
+      watcher =
+          core.watches().watch(range, incarnation, afterRevision + 1, observer, Runnable::run);
     }
   }
 

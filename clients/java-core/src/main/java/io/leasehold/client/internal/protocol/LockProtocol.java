@@ -85,7 +85,9 @@ public interface LockProtocol {
     /** Returns the key's create revision, which rises if it steps back; 0 while it is unknown. */
     long token();
 
-    /** Tries again to follow a held key, which was read at a revision of the current incarnation. */
+    /**
+     * Tries again to follow a held key, which was read at a revision of the current incarnation.
+     */
     void followAgain(long revision);
 
     /** Stops repeating the request and following the key. Removes nothing. */

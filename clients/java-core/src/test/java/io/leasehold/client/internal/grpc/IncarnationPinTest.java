@@ -27,7 +27,8 @@ final class IncarnationPinTest {
 
   private static IncarnationReport report(
       long clusterId, long id, boolean hasLeader, Long... predecessors) {
-    return new IncarnationReport(new ClusterIncarnation(clusterId, id), List.of(predecessors), hasLeader);
+    return new IncarnationReport(
+        new ClusterIncarnation(clusterId, id), List.of(predecessors), hasLeader);
   }
 
   /** The first three endpoints are configured, and further ones discovered. Null is no answer. */
