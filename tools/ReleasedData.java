@@ -96,7 +96,7 @@ public final class ReleasedData {
     System.out.println(expected + archive.toString() + ": " + Files.size(archive) + " bytes");
   }
 
-  /** Leaves two initial members, a member that has joined, and the record of one that was removed. */
+  /** Leaves two initial members, a member that has joined, and the record of a removed one. */
   private static void changeMembers(LocalCluster cluster) {
     cluster.awaitMembershipsOnRecord(cluster.awaitLeader());
     cluster.join("n3", false, null);

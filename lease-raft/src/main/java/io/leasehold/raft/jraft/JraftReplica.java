@@ -347,7 +347,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   /**
    * Starts the Raft node.
    *
-   * @param initial members the initial configuration; empty for a member that is added later
+   * @param initialMembers the initial configuration; empty for a member that is added later
    */
   public void start(
       Collection<PeerAddress> initialMembers,

@@ -56,6 +56,11 @@ public record HttpUrl(String host, int port, boolean isTls) {
   }
 
   static HttpUrl of(String text, Setting setting) throws ConfigurationException {
+    if (text.contains("@")) {
+      // The value is not repeated, since it may contain a password.
+      throw new ConfigurationException(
+          setting.origin() + ": a URL has a user; use http://HOST:PORT");
+    }
     try {
       Address address = Address.parseUrl(text);
       return new HttpUrl(address.host(), address.port(), address.isTls());

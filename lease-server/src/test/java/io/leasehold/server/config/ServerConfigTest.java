@@ -494,4 +494,12 @@ final class ServerConfigTest {
   private Path write(String yaml) throws IOException {
     return Files.writeString(directory.resolve("settings.yaml"), yaml);
   }
+
+  @Test
+  void aPasswordInARefusedUrlIsNotRepeated() {
+    assertThatThrownBy(
+            () -> ServerConfig.of(List.of("--listen-client-urls=http://root:secret@a:1"), Map.of()))
+        .hasMessageContaining("has a user")
+        .hasMessageNotContaining("secret");
+  }
 }

@@ -78,7 +78,7 @@ public final class RaftNode {
   /**
    * Opens the log and starts the node.
    *
-   * @param initial members the initial configuration; empty for a member that is added later
+   * @param initialMembers the initial configuration; empty for a member that is added later
    * @param records supplies the member records in the applied state
    * @param transferLeadership runs when this member's own snapshot turns out to be damaged
    */
