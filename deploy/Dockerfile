@@ -40,7 +40,7 @@ COPY --from=build /image/application /opt/leasehold
 COPY --from=build /image/training /training
 # Of the memory that the container may use the heap gets four parts in ten; the network's buffers are allowed as much
 # again by the JVM, and RocksDB, which is bounded by itself, and the JVM's own share the rest. The collector is named
-# since the JVM would choose another on a small machine, and the archive is best with the one it was made with.
+# since the JVM would choose another on a small machine, and the cache is best with the one it was made with.
 RUN /training/train-start /opt/leasehold "/training/*:/opt/leasehold/cli/*" /opt/leasehold 3 2379 -XX:MaxRAMPercentage=40 -XX:+UseG1GC
 RUN mkdir /opt/leasehold/leasectl \
  && sh /training/prepare-leasectl "$(command -v java)" /opt/leasehold/leasectl \

@@ -72,7 +72,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- So that the launcher is built, which trains the archive that members start from. -->
+    <!-- So that the launcher is built, which trains the cache that members start from. -->
     <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-launcher</artifactId>

@@ -81,7 +81,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The same for the launcher, which trains the archive that members start from. -->
+    <!-- The same for the launcher, which trains the cache that members start from. -->
     <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-launcher</artifactId>

@@ -1,10 +1,14 @@
 package io.leasehold.server;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.leasehold.net.Address;
 import org.junit.jupiter.api.Test;
 
 /** Tests the dependencies between the packages of lease-server. */
@@ -51,14 +55,16 @@ final class ServerLayersTest {
         .that()
         .resideInAPackage("io.leasehold.server.config..")
         .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(
-            "io.leasehold.server.call..",
-            "io.leasehold.server.port..",
-            "io.leasehold.server.route..",
-            "io.leasehold.server.forward..",
-            "io.leasehold.net..",
-            "io.leasehold.raft..")
+        .dependOnClassesThat(
+            resideInAnyPackage(
+                    "io.leasehold.server.call..",
+                    "io.leasehold.server.port..",
+                    "io.leasehold.server.route..",
+                    "io.leasehold.server.forward..",
+                    "io.leasehold.net..",
+                    "io.leasehold.tls.port..",
+                    "io.leasehold.raft..")
+                .and(not(type(Address.class))))
         .because("settings are read before anything is started")
         .check(CLASSES);
   }

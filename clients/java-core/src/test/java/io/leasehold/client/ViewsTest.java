@@ -24,7 +24,11 @@ final class ViewsTest {
   private final List<List<ServiceInstance>> heard = new CopyOnWriteArrayList<>();
 
   private ServiceView view() {
-    return registry.discover("web", heard::add);
+    ServiceView view = registry.discover("web", heard::add);
+    // The first report has the instances of the moment at which it runs, so it must precede the
+    // test's changes.
+    cluster.settle();
+    return view;
   }
 
   @Test

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("tools")
 @Timeout(900)
 final class LifeCycleIT {
   /** Generous, since other tests share the machine. What never happens is found all the same. */

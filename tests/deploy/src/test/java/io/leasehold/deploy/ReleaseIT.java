@@ -34,7 +34,7 @@ final class ReleaseIT {
         "(cd \"$0\" && cut -c67- SHA256SUMS | tar -c -T - SHA256SUMS) | tar -x && sha256sum -c SHA256SUMS",
         Packages.DIRECTORY);
     sh(
-        "cp -r \"$0\"/. . && mv project.xml pom.xml",
+        "cp -r \"$0\"/. . && mv project.xml pom.xml && install -D Lock.java src/main/java/Lock.java",
         SourceTree.path("tests/deploy/src/test/resources/consumer"));
     sh("tar -xf $0", archive.getFileName());
     int port = FreePorts.run(2);

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the common commands once against a stub member, so that the JVM can record a startup
- * archive.
+ * Runs the common commands once against a stub member, so that the JVM can record a startup cache.
  */
 public final class StartupTraining {
   private static final List<String> LINES =
@@ -49,7 +48,7 @@ public final class StartupTraining {
     if (failed > 0) {
       System.exit(failed);
     }
-    // The entry point belongs into the archive too. It exits.
+    // The entry point belongs into the cache too. It exits.
     Main.main(new String[] {"--endpoints=" + member.endpoint(), "get", "a"});
   }
 }
