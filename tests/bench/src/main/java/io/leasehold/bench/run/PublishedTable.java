@@ -71,7 +71,7 @@ final class PublishedTable {
     for (TableSection section : sections) {
       add(section, measure(section));
     }
-    String table = heading(commit) + rows + "\n";
+    String table = heading(commit) + rows + TableSection.NOTES;
     out.print(table);
     Files.writeString(
         page, TABLE.matcher(Files.readString(page)).replaceFirst(Matcher.quoteReplacement(table)));
@@ -86,10 +86,14 @@ final class PublishedTable {
             .map(target -> new Runner(options, target, null, progress.of(target.label()), out))
             .toList();
     List<Measurement> results = new ArrayList<>();
+    // Loaded members go on compiling, so they are paused. Others would only gain an election by it.
+    boolean takesTurns = section.warmUpSeconds() > 0;
     try {
       for (int round = 1; round <= requireNonNullElse(options.rounds, ROUNDS); round++) {
         for (Runner runner : runners) {
-          runner.resume();
+          if (takesTurns) {
+            runner.resume();
+          }
           long warmNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(section.warmUpSeconds());
           while (round == 1 && System.nanoTime() - warmNanos < 0) {
             runner.round(0, section.scenarios(), unmeasured -> {});
@@ -98,7 +102,9 @@ final class PublishedTable {
           if (runner.failures() > 0) {
             throw new BenchException("a scenario failed, so the table stays as it is");
           }
-          runner.pause();
+          if (takesTurns) {
+            runner.pause();
+          }
         }
       }
     } finally {

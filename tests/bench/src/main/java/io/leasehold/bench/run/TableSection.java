@@ -15,6 +15,16 @@ record TableSection(String title, String options, int warmUpSeconds, List<TableS
   /** A row, whose cells show all values of the named figures. */
   record Row(String label, Scenario scenario, List<String> figures) {}
 
+  static final String NOTES =
+"""
+
+¹ Different calls: [Leasehold's own](../use/locks.md) take two log entries for a lock with its lease, and etcd's lock
+service four. jetcd uses that service, and etcd's Go client the recipe; those rows send both servers the same calls.
+
+² Each release with its own client; etcd with python-etcd3, npm's `etcd3` and etcdctl.
+
+""";
+
   private static final String SHORT = "--warm-up 1 --seconds 2";
 
   static final List<TableSection> ALL =
@@ -39,6 +49,18 @@ record TableSection(String title, String options, int warmUpSeconds, List<TableS
               "--seconds 10",
               0,
               List.of(row("own lease, 256 in flight ¹", PublishedScenarios.COLD, "perSecond"))),
+          new TableSection(
+              "etcd's recipe at 50 locks a second",
+              "--warm-up 2 --seconds 2 --rate 50",
+              20,
+              List.of(
+                  row("median latency, ms", Scenarios.named("recipe-64"), "p50Millis"),
+                  row("CPU time of a lock, µs", Scenarios.named("recipe-64"), "serverMicrosEach"))),
+          new TableSection(
+              "Command line, ms",
+              "--warm-up 0",
+              0,
+              List.of(row("`get` ²", PublishedScenarios.COMMAND, "millis"))),
           new TableSection(
               "Requests a second",
               SHORT + " --leases 2000",

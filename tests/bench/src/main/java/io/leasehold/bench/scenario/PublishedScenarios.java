@@ -1,6 +1,7 @@
 package io.leasehold.bench.scenario;
 
 import io.leasehold.bench.cluster.BenchException;
+import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.cluster.BenchTarget;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.measure.CpuTimes;
@@ -29,6 +30,9 @@ public final class PublishedScenarios {
       Scenario.any("node", "256 free locks in flight from Node", PublishedScenarios::node);
   public static final Scenario AT_REST =
       Scenario.any("at-rest", "CPU time and memory without clients", PublishedScenarios::atRest);
+
+  public static final Scenario COMMAND =
+      Scenario.any("command", "one get by leasectl or etcdctl", PublishedScenarios::command);
 
   private static final Pattern RATE = Pattern.compile("(\\d+) locks/s");
   private static final int SECONDS = 4;
@@ -71,6 +75,17 @@ public final class PublishedScenarios {
     }
     Figure figure = Figure.higher("perSecond", Double.parseDouble(rate.group(1)));
     return bench.result(0, List.of(figure), new IntervalStats(), before);
+  }
+
+  private static ScenarioResult command(Bench bench) {
+    BenchMember leader = bench.cluster().leader();
+    String tool = leader.isLeasehold() ? release(bench) + "/leasectl" : "etcdctl";
+    HostPrograms.run(tool, leader.isLeasehold() ? "--prepare" : "version");
+    CpuTimes before = bench.cpuTimes();
+    long beginNanos = System.nanoTime();
+    HostPrograms.run(tool, "--endpoints", leader.endpoint(), "get", "key");
+    Figure took = Figure.lower("millis", (System.nanoTime() - beginNanos) / 1e6);
+    return bench.result(0, List.of(took), new IntervalStats(), before);
   }
 
   private static ScenarioResult atRest(Bench bench) throws InterruptedException {
