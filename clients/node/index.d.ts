@@ -1,6 +1,6 @@
 /// <reference lib="esnext.disposable" />
 
-/** Connects to a cluster, such as "n1:2379,n2:2379,n3:2379"; by default to LEASE_CLIENT_ENDPOINTS. */
+/** Connects to a cluster, such as "n1:2379,n2:2379"; by default to LEASE_CLIENT_ENDPOINTS or LEASEHOLD_ENDPOINTS. */
 export function connect(endpoints?: string | readonly string[], options?: Options): Promise<Client>;
 
 /** Each text defaults to its variable, such as LEASE_CLIENT_USER. */

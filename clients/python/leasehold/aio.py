@@ -59,7 +59,7 @@ def connect(
 def connect(
     endpoints: str | Sequence[str] | None = None, *, lazy: bool = False, **options: Unpack[Options]
 ) -> Opening[Client] | Client:
-    """Connect to a cluster, such as "n1:2379,n2:2379,n3:2379"; by default to LEASE_CLIENT_ENDPOINTS.
+    """Connect to a cluster, such as "n1:2379,n2:2379"; by default to LEASE_CLIENT_ENDPOINTS or LEASEHOLD_ENDPOINTS.
 
     A ``lazy`` client is returned without ``await``. It reads its settings and connects at its first use.
     """

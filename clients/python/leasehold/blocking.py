@@ -22,7 +22,7 @@ T = TypeVar("T")
 
 
 def connect(endpoints: str | Sequence[str] | None = None, *, lazy: bool = False, **options: Unpack[Options]) -> Client:
-    """Connect to a cluster, such as "n1:2379,n2:2379,n3:2379"; by default to LEASE_CLIENT_ENDPOINTS.
+    """Connect to a cluster, such as "n1:2379,n2:2379"; by default to LEASE_CLIENT_ENDPOINTS or LEASEHOLD_ENDPOINTS.
 
     A ``lazy`` client reads its settings and connects at its first use.
     """

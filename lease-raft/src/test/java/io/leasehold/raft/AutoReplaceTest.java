@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests how members with auto-replace-member found a cluster, and return after losing data. */
+/** Tests how members with auto-replace-member bootstrap a cluster, and return after losing data. */
 @Timeout(90)
 @Execution(ExecutionMode.CONCURRENT)
 class AutoReplaceTest {

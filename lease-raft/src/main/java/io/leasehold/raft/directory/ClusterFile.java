@@ -32,8 +32,8 @@ public final class ClusterFile {
   /**
    * Returns the member identity stored in a data directory. A directory in which Raft never ran has
    * none, since the settings of its first start may have been wrong. In that case, or if the stored
-   * identity is an initial member's of a cluster with another token, the member belongs to the
-   * configured cluster.
+   * identity is that of an initial member of a cluster with another token, the member belongs to
+   * the configured cluster.
    */
   public static MemberIdentity read(Path directory, ClusterIdentity configured, String name) {
     MemberIdentity bySettings = MemberIdentity.ofInitialMember(configured, name);

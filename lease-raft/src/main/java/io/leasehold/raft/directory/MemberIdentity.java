@@ -8,7 +8,7 @@ import java.util.List;
  * Identifies this member within its cluster, by name, ID and Raft address. Fixed at its first
  * start.
  *
- * @param addedId the ID that the cluster gave the member when it was added; 0 for a bootstrap
+ * @param addedId the ID that the cluster gave the member when it was added; 0 for an initial
  *     member, whose ID follows from the cluster's identity
  * @param members the cluster's members when this member first asked; empty if it never did
  */

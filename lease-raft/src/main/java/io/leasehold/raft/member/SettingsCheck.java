@@ -39,8 +39,8 @@ public final class SettingsCheck {
   }
 
   /**
-   * Fails if the settings found a cluster of several members, while this member has always been a
-   * cluster of its own. The others would bootstrap a second one. Call once Raft runs; blocks.
+   * Fails if the settings bootstrap a cluster of several members, while this member has always been
+   * a cluster of its own. The others would bootstrap a second one. Call once Raft runs; blocks.
    */
   public void refuseLoneInitialMember() throws RaftStartException, InterruptedException {
     List<String> alone = List.of(config.name());

@@ -269,7 +269,7 @@ final class PatroniIT {
       }
     }
 
-    /** Stops both in good order. */
+    /** Stops both gracefully. */
     @Override
     public void close() {
       if (isStarted) {

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the common commands once against a stub member, so that the JVM can record a startup cache.
+ * Runs the common commands once against a stub member, so that the JVM can record a CDS or AOT
+ * cache.
  */
 public final class StartupTraining {
   private static final List<String> LINES =

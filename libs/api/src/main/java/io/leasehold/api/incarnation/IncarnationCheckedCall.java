@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * Fails a call with UNAVAILABLE instead of delivering a response from another incarnation than the
  * client's.
  *
- * <p>A member of Leasehold refuses a request for another history before it has any effect. With
+ * <p>A member of Leasehold refuses a request for another incarnation before it has any effect. With
  * other servers only the cluster ID of the response shows the difference.
  */
 public final class IncarnationCheckedCall<Q, A> extends SimpleForwardingClientCall<Q, A> {
