@@ -8,4 +8,6 @@ if ! command -v -- "$2" >/dev/null 2>&1; then
   exit 127
 fi
 shift 2
+# The JVM's threads block QUIT, and a child can inherit that.
+! env --default-signal=QUIT true 2>/dev/null || set -- env --default-signal=QUIT "$@"
 exec "$@"

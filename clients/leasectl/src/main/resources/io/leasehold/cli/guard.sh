@@ -62,7 +62,8 @@ arm() {
     # In the background, so that its scan does not delay KILL. A second TERM could interrupt the command's clean-up.
     [ -e "$directory/orphaned" ] || send TERM &
     pass "$2"
-    [ -n "$marker" ] || kill -KILL "-$child"
+    # Stops the work before the scan, which still needs the parents.
+    [ -n "$marker" ] || kill -STOP "-$child"
     while send KILL; do sleep 0.01; done
   ) </dev/null >/dev/null &
   timer=$!
@@ -78,7 +79,7 @@ adopt "$child"
 while read -r word argument; do
   case $word in
     done) exit 0 ;;
-    signal) send "$argument" ;;
+    signal) ask "$argument" ;;
     list) any_left; echo "$found" ;;
     *)
       is_open=$timer

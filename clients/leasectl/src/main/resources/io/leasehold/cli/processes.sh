@@ -1,62 +1,96 @@
 # Finds and signals the processes of a command, for guard.sh. They are its first process and its session. If it shares
 # the session with its caller, they are its descendants in that session: an orphan is known by the variable $marker, or
-# because it was seen before.
+# because it was seen before. From the first signal on, they include the sessions that su and its like have opened.
 # shellcheck disable=SC2154 # guard.sh sets directory and marker
 
 # Takes the first process, which still waits at the gate.
 adopt() {
   child=$1
   session=$1
-  first=$1:
-  IFS= read -r stat <"/proc/$1/stat" || return 0
-  # shellcheck disable=SC2086 # fields
-  set -- ${stat##*) }
-  [ -z "$marker" ] || session=$4
-  first=$child:${20}
+  start=
+  if IFS= read -r stat <"/proc/$1/stat"; then
+    # shellcheck disable=SC2086 # fields
+    set -- ${stat##*) }
+    [ -z "$marker" ] || session=$4
+    start=${20}
+  fi
+  echo "${child}_$start" >"$directory/seen"
 }
 
-# Prints a line for each living process that may belong to the command: its ID, parent and group, the group in the
-# foreground of its terminal, and its start time, which tells it from a later process with the same ID.
+# Prints a line for each process whose stat file matches $1: its ID, parent and group, the group in the foreground of
+# its terminal, its start time, which tells it from a later process with the same ID, and its session.
+stats() {
+  grep -HsE "$1" /proc/[0-9]*/stat |
+    sed -nE 's|^/proc/([0-9]+)/.*\) . ([0-9]+ [0-9]+) ([0-9]+) [^ ]+ ([^ ]+)( [^ ]+){13} ([0-9]+) .*|\1 \2 \4 \6 \3|p'
+}
+
+# Prints such a line for each living process that may belong to the command.
 candidates() {
   [ -r /proc/self/stat ] || { ps -A -o pid= -o ppid= -o pgid= -o tpgid=; return; }
-  grep -HsE "^$child .*\) [^ZX] [^)]*$|\) [^ZX] [0-9]+ [0-9]+ $session [^)]*$" /proc/[0-9]*/stat |
-    while IFS=/ read -r _ _ pid stat; do
-      # shellcheck disable=SC2086 # fields
-      set -- ${stat##*) }
-      echo "$pid $2 $3 $6 ${20}"
-    done
+  stats "^$child .*\) [^ZX] [^)]*$|\) [^ZX] [0-9]+ [0-9]+ ($session$opened) [^)]*$"
 }
 
-has() { case " $1 " in *" $2 "*) ;; *) return 1 ;; esac; }
+# Sets of numbers are variables, since searching a list for each process would delay KILL.
+add() { eval "$1=1"; }
+has() { eval "[ -n \"\${$1:-}\" ]"; }
+
+is_opened() { case "$opened|" in *"|${1:-none}|"*) ;; *) return 1 ;; esac; }
 
 belongs() {
-  [ -n "$marker" ] || { [ "$first" != "$child:" ] || [ "$group" = "$child" ]; return; }
-  ! has "$first $seen" "$pid:$start" || return 0
-  has "$found" "$parent" || grep -qs "$marker=" "/proc/$pid/environ" || return 1
-  printf '%s ' "$pid:$start" >>"$directory/seen" || :
+  ! has "_seen_${pid}_$start" || return 0
+  [ -n "$marker" ] || { [ -n "$start" ] || [ "$group" = "$child" ]; return; }
+  is_opened "$own" || has "_found_$parent" || grep -qs "$marker=" "/proc/$pid/environ" || return 1
+  echo "${pid}_$start" >>"$directory/seen" || :
 }
 
-# Sets found to the command's processes, and targets to what gets the signal $1. Fails if there are none.
-scan() {
+# Prints the command's processes, a colon, and what gets the signal $1. Needs a subshell, for its sets.
+choose() {
   table=$(candidates)
-  read -r seen <"$directory/seen"
+  while read -r process; do add "_seen_$process"; done <"$directory/seen"
   found='' targets='' before=none
   # A child may be listed before its parent.
   while [ "$found" != "$before" ]; do
     before=$found
-    while read -r pid parent group foreground start; do
-      if [ -z "$pid" ] || has "$found" "$pid" || ! belongs; then continue; fi
+    while read -r pid parent group foreground start own; do
+      if [ -z "$pid" ] || has "_found_$pid" || ! belongs; then continue; fi
+      add "_found_$pid"
       found="$found $pid"
-      # A group also covers a process that is being started. Only the caller's own group is off limits.
-      if [ -n "$marker" ] || { [ "$pid" = "$child" ] && [ "$group" != "$child" ]; }; then target=$pid; else target=-$group; fi
       # The terminal has sent INT to its foreground.
-      has "$targets" "$target" || [ "${1:-} $group" = "INT $foreground" ] || targets="$targets $target"
+      [ "$1 $group" != "INT $foreground" ] || continue
+      # A group also covers a process that is being started. Only the caller's own group is off limits.
+      if [ -n "$marker" ] || { [ "$pid" = "$child" ] && [ "$group" != "$child" ]; }; then
+        targets="$targets $pid"
+      elif ! has "_group_$group"; then
+        add "_group_$group"
+        targets="$targets -$group"
+      fi
     done <<TABLE
 $table
 TABLE
     [ -n "$marker" ] || break
   done
+  echo "$found:$targets"
+}
+
+# Sets found to the command's processes, and targets to what gets the signal $1. Fails if there are none.
+scan() {
+  opened=
+  read -r opened <"$directory/opened"
+  targets=$(choose "${1:-}")
+  found=${targets%:*}
+  targets=${targets#*:}
   [ -n "$found" ]
+}
+
+# Notes the sessions in which programs such as su run their own command: that is no daemon. Fails if none is new.
+note_opened_sessions() {
+  # shellcheck disable=SC2046,SC2086 # lists
+  parents=$(grep -lsxE 'su|runuser|sudo' $(printf '/proc/%s/comm ' $found) | sed 's/[^0-9]//g' | tr '\n' '|')
+  [ -n "$parents" ] || return 1
+  new=$(stats "\) [^ZX] (${parents%|}) [^)]*$" | while read -r pid _ _ _ _ own; do
+    [ "$pid" != "$own" ] || is_opened "$pid" || printf '|%s' "$pid"
+  done)
+  [ -n "$new" ] && printf %s "$new" >>"$directory/opened"
 }
 
 # One scan can miss a process that starts another and exits.
@@ -65,5 +99,12 @@ any_left() { scan "${1:-}" || scan "${1:-}"; }
 # Sends the signal $1 to all processes of the command. Fails if there are none.
 send() {
   any_left "$1" || return 1
+  while note_opened_sessions && scan "$1"; do :; done
   for target in $targets; do kill "-$1" "$target" || :; done
+}
+
+# Sends the signal $1, and continues the processes that are stopped, so that they act on it.
+ask() {
+  send "$1" || return
+  for target in $targets; do kill -CONT "$target" || :; done
 }

@@ -127,7 +127,7 @@ final class CommandConformanceIT {
       Path pids = directory.resolve("pids");
       assertThat(
               Conditions.until(
-                  Adapter.SOON, () -> Files.exists(pids) && Files.readAllLines(pids).size() == 3))
+                  Adapter.SOON, () -> Files.exists(pids) && Files.readAllLines(pids).size() == 4))
           .as(caller::output)
           .isTrue();
       switch (stop) {
@@ -143,7 +143,7 @@ final class CommandConformanceIT {
       assertThat(Files.readAllLines(pids)).noneMatch(CommandConformanceIT::isAlive);
       if (isInTime) {
         assertThat(Files.readAllLines(directory.resolve("stopped")))
-            .contains("orphan", "timeout", "foreground");
+            .contains("orphan", "timeout", "su", "foreground");
       }
       ProcessHandle daemon = process(directory, "daemon");
       assertThat(isAlive(Long.toString(daemon.pid()))).isTrue();
@@ -162,7 +162,29 @@ final class CommandConformanceIT {
   }
 
   @Test
-  void commandThatIsKilledHasNotEndedByItself() throws IOException {
+  void processThatIsStoppedActsOnTerm() throws IOException {
+    String command =
+        "trap 'echo cleaned up; exit' TERM; (until grep -q stopped /proc/$$/status; do :; done; kill $PPID) & kill -STOP $$";
+    assertThat(
+            start(
+                    "dash",
+                    home,
+                    cluster.endpoints(),
+                    LEASECTL,
+                    "lock",
+                    "stopped",
+                    "--",
+                    "sh",
+                    "-c",
+                    command)
+                .finish()
+                .output())
+        .contains("cleaned up");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TERM", "QUIT"})
+  void commandThatIsKilledHasNotEndedByItself(String signal) throws IOException {
     start(
             "dash",
             home,
@@ -173,7 +195,7 @@ final class CommandConformanceIT {
             "--",
             "sh",
             "-c",
-            "sleep 600 & echo $! >left; kill $$")
+            "sleep 600 & echo $! >left; kill -" + signal + " $$")
         .finish();
     assertThat(isAlive(Files.readString(home.resolve("left")).strip())).isFalse();
   }

@@ -34,8 +34,10 @@ public final class GuardedCommand {
   /** The guard rounds both the delay and its clock down to hundredths of a second. */
   private static final Duration GUARD_EARLY_MAX = Duration.ofMillis(20);
 
-  /** HUP, INT, KILL and TERM, which a terminal or an operator may send to the command alone. */
-  private static final Set<Integer> CODES_OF_STOP_SIGNALS = Set.of(129, 130, 137, 143);
+  /**
+   * HUP, INT, QUIT, KILL and TERM, which a terminal or an operator may send to the command alone.
+   */
+  private static final Set<Integer> CODES_OF_STOP_SIGNALS = Set.of(129, 130, 131, 137, 143);
 
   private static final Duration CHECK_MOST = Duration.ofMillis(250);
   private static final int CHECKS_PER_TTL = 40;
