@@ -5,7 +5,17 @@ class LeaseholdError extends Error {
   /** @override */
   name = this.constructor.name;
 }
-class LockLost extends LeaseholdError {}
+class LockLost extends LeaseholdError {
+  /**
+   * Also matches the error of an `await using` block that has thrown before its end reported the loss.
+   * @override
+   * @param {unknown} value
+   */
+  static [Symbol.hasInstance](value) {
+    const { name, error } = Object(value);
+    return Object.prototype.isPrototypeOf.call(this.prototype, name === "SuppressedError" ? error : value);
+  }
+}
 class HandOver extends LockLost {
   /**
    * @param {string} lock

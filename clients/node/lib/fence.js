@@ -12,6 +12,8 @@ const SAVE_IDLE = "SET @leasehold_idle = COALESCE(@leasehold_idle, @@idle_write_
 const RESTORE_IDLE =
   "SET idle_write_transaction_timeout = " +
   "CAST(COALESCE(@leasehold_idle, @@idle_write_transaction_timeout) AS UNSIGNED), @leasehold_idle = NULL";
+// An error frees the row at once, and fails all statements until the rollback.
+const ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$";
 
 class Fence {
   #connection;
@@ -70,6 +72,7 @@ class Fence {
       WHERE txid_current() = ${transaction} ON CONFLICT (name)
       DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1 RETURNING token::text`);
     if (!stored) throw new TypeError(AUTO_COMMIT);
+    if (BigInt(stored) > this.#token) await this.#execute(ABORT).catch(() => {});
     return BigInt(stored);
   }
 

@@ -15,7 +15,6 @@ const { afterInput, clock, timeout, within } = require("./time.js");
 class Hold {
   /** How many functions and blocks it guards. The last of them releases it. */
   uses = 0;
-  #hasThrown = false;
   /** Whether the work has looked for a request to hand over, and so may have ended early for it. */
   #heedsHandOver = false;
   /** @type {Set<string>} */
@@ -130,8 +129,7 @@ class Hold {
   }
 
   require() {
-    this.#hasThrown = !this.#isSafe;
-    if (this.#hasThrown) throw this.#loss();
+    if (!this.#isSafe) throw this.#loss();
     return this.token;
   }
 
@@ -203,8 +201,7 @@ class Hold {
   get [Symbol.asyncDispose]() {
     this.uses++;
     return async () => {
-      // A second error would wrap that of require() in a SuppressedError.
-      const loss = this.state === "lost" && !this.#release && !this.#hasThrown && this.#loss();
+      const loss = this.state === "lost" && !this.#release && this.#loss();
       if (!--this.uses) await this.release();
       if (loss) throw loss;
     };

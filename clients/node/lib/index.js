@@ -7,13 +7,14 @@ const { Lease, Leases, millis, wholeSeconds } = require("./leases.js");
 const { Queues } = require("./queue.js");
 const { runName } = require("./runs.js");
 const { checkOptions, Settings } = require("./settings.js");
-const { clock, Signal } = require("./time.js");
+const { clock, requireRealTimers, Signal } = require("./time.js");
 const { findHolder, instancesOf, leaderOf, Registration, View } = require("./views.js");
 
 /** @typedef {import("../index.js").Client} Api */
 
 /** @type {typeof import("../index.js").connect} */
 async function connect(endpoints, options = {}) {
+  requireRealTimers();
   const cluster = new Cluster(new Settings(endpoints, options));
   try {
     await cluster.connect();

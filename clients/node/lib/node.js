@@ -8,7 +8,6 @@ module.exports = {
   http: process.getBuiltinModule?.("node:http") ?? require("node:http"),
   net: process.getBuiltinModule?.("node:net") ?? require("node:net"),
   os: process.getBuiltinModule?.("node:os") ?? require("node:os"),
-  perfHooks: process.getBuiltinModule?.("node:perf_hooks") ?? require("node:perf_hooks"),
   timers: process.getBuiltinModule?.("node:timers") ?? require("node:timers"),
   tls: process.getBuiltinModule?.("node:tls") ?? require("node:tls"),
   util: process.getBuiltinModule?.("node:util") ?? require("node:util"),

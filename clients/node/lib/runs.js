@@ -3,8 +3,10 @@
 const { decode, encode, expectUnavailable } = require("./cluster.js");
 const { LockLost, Refused } = require("./errors.js");
 const { os } = require("./node.js");
+const { clock, sleep } = require("./time.js");
 
 const RUNS_MAX = 64;
+const RETRY_SECONDS = 0.25;
 
 /** @type {typeof import("../index.js").runName} */
 function runName(period) {
@@ -52,7 +54,20 @@ class NamedRun {
   async record() {
     const by = `${this.#cluster.settings.name || `process ${process.pid}`} on ${os.hostname()}`;
     const line = `${this.#name}\t${new Date().toISOString().slice(0, 19)}Z\t${by.replace(/\p{Cc}/gu, " ")}`;
-    if (((await this.#addUnlessRecorded([line])) ?? line) !== line) throw this.#lost();
+    if (((await this.#addDespiteRefusals(line)) ?? line) !== line) throw this.#lost();
+  }
+
+  /** @param {string} line */
+  async #addDespiteRefusals(line) {
+    for (const end = clock() + this.#entry.lease.ttl; ; await sleep(RETRY_SECONDS)) {
+      try {
+        return await this.#addUnlessRecorded([line]);
+      } catch (error) {
+        if (!(error instanceof Refused)) throw error;
+        if (this.#entry.lease.state() === "lost" || clock() >= end)
+          throw new Refused(`run ${this.#name} has succeeded, but may run again: ${error.message}`);
+      }
+    }
   }
 
   /** @param {string[]} lines */

@@ -1,6 +1,6 @@
 // Provides the clock, and the ways in which the client waits. All times are in seconds.
 "use strict";
-const { os, perfHooks, timers } = require("./node.js");
+const { os, timers } = require("./node.js");
 
 /**
  * Returns a function as it is without fake timers. Those that are installed later cannot reach it.
@@ -10,17 +10,23 @@ const { os, perfHooks, timers } = require("./node.js");
  */
 const real = (name) => Object(timers[name]).clock?.[`_${name}`] ?? timers[name];
 const [setTimeout, clearTimeout, setImmediate] = [real("setTimeout"), real("clearTimeout"), real("setImmediate")];
-const [runMillis, wallMillis] = [perfHooks.performance.now.bind(perfHooks.performance), Date.now];
+// Unlike performance.now(), no library fakes process.uptime().
+const [runMillis, wallMillis] = [() => process.uptime() * 1000, Date.now];
+
+/** Throws if the timers of node:test were mocked before this file was loaded, which leaves no way to the real ones. */
+function requireRealTimers() {
+  if (setTimeout.name.includes("createTimer")) throw new TypeError("load leasehold before mock.timers.enable()");
+}
 
 // A timeout takes so many turns of the event loop, which is enough for a new connection with TLS and its answer.
 const TIMEOUT_STEPS = 5;
 
-let [greatestLag, lagReadAt] = [-Infinity, 0];
+let [greatestLag, lagReadAt] = [-Infinity, NaN];
 
 /** Returns the time of a clock that never goes back and never stops. */
 function clock() {
-  // On Linux, performance.now() stands still while the machine is suspended; the uptime does not, but is coarse and
-  // slow to read. A suspension moves the wall clock.
+  // On Linux, the process's uptime stands still while the machine is suspended; the system's does not, but is coarse
+  // and slow to read. A suspension moves the wall clock.
   const stamp = wallMillis() + Math.floor(runMillis());
   if (stamp !== lagReadAt) {
     lagReadAt = stamp;
@@ -147,4 +153,4 @@ class Slots {
   }
 }
 
-module.exports = { clock, timeout, afterInput, Signal, sleep, within, Slots };
+module.exports = { clock, requireRealTimers, timeout, afterInput, Signal, sleep, within, Slots };

@@ -32,7 +32,14 @@ test("jest runs it in both modes", () => {
 });
 
 test("tsc takes it in a CommonJS project, and await using throws after a loss", () => {
-  assert.equal(run("tsc --strict --module node16 --target es2022 using.cts && node using.cjs"), "true\ntrue\n");
+  assert.equal(run("tsc --strict --module node16 --target es2022 using.cts && node using.cjs"), "true\n".repeat(4));
+});
+
+test("timers that were faked before it is loaded stop nothing, or are named", () => {
+  const lock = 'require("leasehold").connect().then((it) => it.withLock("faked", { ttl: 60 }, (hold) => hold.state))';
+  const after = (fake) => run(`node -e '${fake}; ${lock}.catch(String).then(console.log).then(process.exit)'`);
+  assert.equal(after('require(process.env.PACKAGE + "node_modules/sinon").useFakeTimers()'), "alive\n");
+  assert.match(after('require("node:test").mock.timers.enable()'), /load leasehold before/);
 });
 
 test("it works in a bundle that is an ES module", { skip: !process.getBuiltinModule }, () => {

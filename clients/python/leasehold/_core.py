@@ -48,6 +48,9 @@ class Core:
         self._inbox = Inbox(Loop())
         _cores.add(self)
         start_thread("leasehold", self._run)
+        # A child of multiprocessing exits without running the handlers of atexit.
+        if (processes := sys.modules.get("multiprocessing")) and processes.parent_process():
+            processes.util.Finalize(None, _release_at_exit, exitpriority=0)
 
     @property
     def is_inherited(self) -> bool:
@@ -179,6 +182,8 @@ class Cores:
             if self._is_closed or sys.is_finalizing():
                 _closed()
             new = Core(self._settings or self._read_settings(), is_lazy=not self._settings)
+            if core and core.is_inherited and not core.is_stopped:
+                new.cluster.members.inherited = core.cluster.members
             # Threads that come at once agree on one. A lock might be held at a fork, and then for ever.
             core = self._current = self._successors.setdefault(core, new)
             if core is not new:

@@ -3,7 +3,7 @@
 import functools
 import inspect
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AsyncContextDecorator, ContextDecorator, contextmanager, suppress
 from contextvars import ContextVar
 from typing import Any, TypeVar, cast
 
@@ -14,6 +14,8 @@ from ._locks import Claim
 from ._settings import Duration, whole_seconds
 
 F = TypeVar("F", bound=Callable[..., Any])
+
+_GENERATOR = "a generator runs after its call has returned; take the lock inside it"
 
 _current: ContextVar[BaseHold] = ContextVar("leasehold.hold")
 
@@ -34,6 +36,21 @@ def _being_current(hold: BaseHold) -> Iterator[None]:
         _current.reset(outer)
 
 
+def _finished(result: object) -> object:
+    """Return a function's result, unless its work would run later."""
+    if inspect.iscoroutine(result):
+        result.close()
+    if inspect.isawaitable(result):
+        raise TypeError("the awaitable would run without the lock; put @client.locked right above async def")
+    if (
+        inspect.isgenerator(result)
+        or inspect.isasyncgen(result)
+        or isinstance(result, ContextDecorator | AsyncContextDecorator)
+    ):
+        raise TypeError(_GENERATOR)
+    return result
+
+
 class BaseClient:
     def __init__(self, cores: Cores) -> None:
         self._cores = cores
@@ -46,7 +63,7 @@ class BaseClient:
 
         def decorate(function: F) -> F:
             if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
-                raise TypeError("a generator runs after its call has returned; take the lock inside it")
+                raise TypeError(_GENERATOR)
             signature = inspect.signature(function)
 
             def claim(args: tuple[object, ...], kwargs: dict[str, object]) -> tuple[Core, Claim]:
@@ -57,18 +74,17 @@ class BaseClient:
             def call(*args: object, **kwargs: object) -> object:
                 with acquire(*claim(args, kwargs), wait) as hold, _being_current(hold):
                     result = function(*args, **kwargs)
-                if inspect.iscoroutine(result):
-                    result.close()
-                    raise TypeError(
-                        "the coroutine would run without the lock; put @client.locked right above async def"
-                    )
-                return result
+                return _finished(result)
 
             async def call_async(*args: object, **kwargs: object) -> object:
                 async with await acquire_async(*claim(args, kwargs), wait) as hold:
                     with _being_current(hold):
                         return await function(*args, **kwargs)
 
-            return cast("F", functools.wraps(function)(call_async if inspect.iscoroutinefunction(function) else call))
+            wrapper = functools.wraps(function)(call_async if inspect.iscoroutinefunction(function) else call)
+            # FastAPI would resolve the annotations in this module. Some may exist only for type checkers.
+            with suppress(Exception):
+                vars(wrapper)["__signature__"] = inspect.signature(function, eval_str=True)
+            return cast("F", wrapper)
 
         return decorate

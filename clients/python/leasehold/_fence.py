@@ -4,7 +4,7 @@ Drivers differ in their placeholders, so the statements contain their values: nu
 """
 
 from collections.abc import Callable, Mapping
-from contextlib import closing
+from contextlib import closing, suppress
 from inspect import iscoroutinefunction
 from typing import Any, Protocol
 
@@ -21,6 +21,8 @@ _RESTORE_IDLE = (
     "SET idle_write_transaction_timeout = "
     "CAST(COALESCE(@leasehold_idle, @@idle_write_transaction_timeout) AS UNSIGNED), @leasehold_idle = NULL"
 )
+# An error frees the row at once, and fails all statements until the rollback.
+_ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$"
 
 
 class Connection(Protocol):
@@ -71,6 +73,9 @@ class Fence:
         )
         if not stored:
             raise ValueError(_AUTO_COMMIT)
+        if int(stored) > self._token:
+            with suppress(Exception):
+                self._execute(_ABORT)
         return int(stored)
 
     def _raise_on_mariadb(self, name: str) -> int:

@@ -22,6 +22,11 @@ if TYPE_CHECKING:
     from typing_extensions import Self
 
 
+def _cancellations() -> int:
+    """Return how often the current task was cancelled. Python 3.10 does not count that."""
+    return int(getattr(asyncio.current_task(), "cancelling", int)())
+
+
 class BaseHold:
     """Is a held lock, permit or leadership. Any thread may use it."""
 
@@ -87,7 +92,10 @@ class BaseHold:
             if earlier := await self._core.submit(named.earlier):
                 return earlier
             self.require()
+            cancellations = _cancellations()
             await work()
+            if _cancellations() > cancellations:
+                raise LockLost(f"run {run} was cancelled, and is not recorded")
             await self._core.submit(named.record)
         return None
 

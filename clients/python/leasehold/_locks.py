@@ -16,7 +16,7 @@ from ._http import Json
 from ._leases import Lease, Leases, State
 from ._members import log
 from ._settings import Duration, millis, seconds_of, whole_seconds
-from ._tasks import Latch, Signal, clock, spawn
+from ._tasks import Latch, Signal, clock, spawn, within
 from ._threads import Result
 
 Mode = Literal["EXCLUSIVE", "READ", "WRITE", "PERMIT", "CANDIDATE"]
@@ -272,8 +272,7 @@ class Claim:
         # A short wait still gets the first answer.
         limit_unanswered = max(limit, 1) if limit else cluster.settings.timeout
         if not cluster.is_connected:
-            await cluster.connect()
-            begun = clock()
+            begun = await self._connect(begun + limit)
         if self.is_released:
             return
         self._locks.claims.add(self)
@@ -296,6 +295,19 @@ class Claim:
             else:
                 await entry.lease.wait(remaining)
         spawn(self._guard(entry.lease))
+
+    async def _connect(self, deadline: float) -> float:
+        """Connect for the client's timeout, or until the deadline if that is later. Return when the wait began."""
+        cluster, begun = self._locks.cluster, clock()
+        with suppress(Unavailable):
+            await cluster.connect()
+            return clock()
+        while not cluster.is_connected:
+            if clock() >= deadline:
+                raise cluster.unavailable()
+            with suppress(Unavailable, TimeoutError):
+                await within(min(deadline - clock(), cluster.settings.timeout), cluster.connect())
+        return begun
 
     def _join(self, wait: float | None) -> _Entry:
         request = {**self._request, "wait_millis": 0 if wait == 0 else -1}

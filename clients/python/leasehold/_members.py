@@ -37,6 +37,8 @@ class Members:
         # Those of them that are in use, because no configured one works.
         self.spares: list[Member] = []
         self.lost_one = Signal()
+        # Those of the same client before a fork.
+        self.inherited: Members | None = None
         self._configured: list[Member] = []
         # Runs when the client has chosen an incarnation, or moved to another.
         self.on_move: Callable[[], object] = lambda: None
@@ -97,6 +99,11 @@ class Members:
     async def join(self) -> None:
         """Wait until the client has chosen its first incarnation."""
         await self._survey()
+        parent = self.inherited
+        is_same = parent and parent._settings.endpoints == self._settings.endpoints
+        if parent and is_same and not self.incarnation and not await self._ask_configured():
+            self.incarnation, self.advertised = parent.incarnation, parent.advertised
+            self._configured = self._configured or parent._configured
         while not self.incarnation:
             await asyncio.sleep(0.1)
             await self._survey()

@@ -1,5 +1,6 @@
 """Checks and records the runs of a job under its lock; docs/use/locks.md has the format."""
 
+import asyncio
 import os
 import re
 import socket
@@ -10,8 +11,10 @@ from typing import Literal
 from ._cluster import Cluster, decode, encode
 from ._errors import LockLost, Refused, Unavailable
 from ._locks import Claim
+from ._tasks import clock
 
 _RUNS_MAX = 64
+_RETRY_SECONDS = 0.25
 _CONTROL = re.compile(r"[\x00-\x1f\x7f]")
 _TIME = "%Y-%m-%dT%H:%M:%SZ"
 _PERIODS = {"minute": "%Y-%m-%dT%H:%MZ", "hour": "%Y-%m-%dT%H:00Z", "day": "%Y-%m-%d"}
@@ -75,8 +78,18 @@ class NamedRun:
         runner = self._cluster.settings.name or f"process {os.getpid()}"
         by = _CONTROL.sub(" ", f"{runner} on {socket.gethostname()}")
         line = f"{self._name}\t{datetime.now(timezone.utc):{_TIME}}\t{by}"
-        if await self._add_unless_recorded([line]) not in (None, _parse(line)):
+        if await self._add_despite_refusals(line) not in (None, _parse(line)):
             raise self._lost()
+
+    async def _add_despite_refusals(self, line: str) -> RecordedRun | None:
+        end = clock() + self._claim.ttl
+        while True:
+            try:
+                return await self._add_unless_recorded([line])
+            except Refused as e:
+                if self._claim.state == "lost" or clock() >= end:
+                    raise Refused(f"run {self._name} has succeeded, but may run again: {e}") from None
+            await asyncio.sleep(_RETRY_SECONDS)
 
     async def _add_unless_recorded(self, lines: list[str]) -> RecordedRun | None:
         while True:

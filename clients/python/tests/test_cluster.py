@@ -1,6 +1,7 @@
 """Tests what is particular to Python, on the cluster at LEASE_CLIENT_ENDPOINTS. The conformance suite runs it."""
 
 import asyncio
+import contextlib
 import ctypes
 import os
 import re
@@ -15,7 +16,7 @@ from unittest import mock
 
 import leasehold
 import leasehold.aio
-from leasehold import _leases
+from leasehold import _leases, _members
 
 PACKAGE = Path(__file__).parent.parent
 ENDPOINTS = os.environ["LEASE_CLIENT_ENDPOINTS"]
@@ -50,6 +51,25 @@ class BlockingTest(unittest.TestCase):
         with mock.patch.object(_leases.Lease, "renewed"), suspended(400):
             self.assertRaisesRegex(leasehold.LockLost, "at risk", hold.require)
         hold.release()
+
+    def test_the_decorator_refuses_work_that_would_run_after_the_call(self):
+        def rows():
+            yield
+
+        for function in (contextlib.contextmanager(rows), lambda: rows()):
+            self.assertRaisesRegex(TypeError, "take the lock inside", self.client.locked(self.name)(function))
+
+    def test_a_lazy_client_connects_for_as_long_as_its_caller_waits(self):
+        join, failures = _members.Members.join, [leasehold.Unavailable()] * 3
+
+        async def late(members):
+            if failures:
+                raise failures.pop()
+            await join(members)
+
+        with mock.patch.object(_members.Members, "join", late), leasehold.connect(lazy=True) as client:
+            self.assertRaises(leasehold.Unavailable, client.try_lock, self.name)
+            client.lock(self.name, wait=60).release()
 
     def test_no_run_starts_beside_itself_or_after_a_risk(self):
         with self.client.lock(self.name, ttl=600) as hold:
@@ -159,6 +179,18 @@ class AsyncioTest(unittest.IsolatedAsyncioTestCase):
             await hold.wait_for_risk()
         async with self.client.lock(self.name, wait=30) as later:
             self.assertGreater(later.require(), hold.token)
+
+    @unittest.skipUnless(hasattr(asyncio.Task, "cancelling"), "needs Python 3.11")
+    async def test_a_cancelled_run_is_not_recorded_although_it_returns(self):
+        async def work():
+            asyncio.current_task().cancel()
+            with contextlib.suppress(asyncio.CancelledError):
+                await asyncio.Event().wait()
+
+        async with self.client.lock(self.name) as hold:
+            with self.assertRaisesRegex(leasehold.LockLost, "not recorded"):
+                await asyncio.create_task(hold.run_once_async("run", work))
+            self.assertIsNone(await hold.run_once_async("run", lambda: asyncio.sleep(0)))
 
     async def test_a_risk_cancels_each_task_that_shares_a_hold(self):
         hold, entered = await self.client.lock(self.name, ttl=600), asyncio.Queue()

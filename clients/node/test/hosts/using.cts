@@ -10,6 +10,19 @@ async function work(lastStep: (hold: Hold) => unknown) {
   lastStep(hold);
 }
 
-for (const lastStep of [() => {}, (hold: Hold) => hold.require()]) {
+function ignoreTheLoss(hold: Hold) {
+  try {
+    hold.require();
+  } catch {
+    // As a loop that goes on with its next item does.
+  }
+}
+
+for (const lastStep of [
+  () => {},
+  (it: Hold) => it.require(),
+  (it: Hold) => it.signal.throwIfAborted(),
+  ignoreTheLoss,
+]) {
   work(lastStep).catch((error) => console.log(error instanceof LockLost));
 }

@@ -109,6 +109,51 @@ def test_a_forked_child_connects_again_and_its_views_go_on(run):
     assert output.endswith("lost None {'1': 'a'}\n{}\nTrue\n")
 
 
+def test_a_forked_child_knows_the_members_that_its_parent_has_learned(run):
+    output = run("""
+        import os, time, leasehold
+        from leasehold import _members
+        endpoint, resolve = os.environ["LEASE_CLIENT_ENDPOINTS"], _members.resolve
+        client = leasehold.connect("localhost:" + endpoint.rpartition(":")[2])
+        while not client._cores.get().cluster.members.advertised:
+            time.sleep(0.01)
+        # The configured name now leads to a port where nothing listens.
+        _members.resolve = lambda it: resolve(it._replace(port=1) if it.host == "localhost" else it)
+        if not os.fork():
+            print(client.lock("child", wait=30).state)
+            os._exit(0)
+        os.wait()
+        """)
+    assert output.endswith("alive\n")
+
+
+def test_the_exit_of_a_child_of_multiprocessing_releases(run):
+    output = run("""
+        import multiprocessing, leasehold
+        client, holds = leasehold.connect(), []
+        child = multiprocessing.Process(target=lambda: holds.append(client.lock("job", ttl=600)))
+        child.start()
+        child.join()
+        print(client.holder("job"), child.exitcode)
+        """)
+    assert output.endswith("None 0\n")
+
+
+def test_fastapi_reads_postponed_annotations_through_the_decorator(run):
+    output = run("""
+        from __future__ import annotations
+        import fastapi, pydantic, leasehold
+        class Order(pydantic.BaseModel):
+            id: int
+        app = fastapi.FastAPI()
+        @app.post("/")
+        @leasehold.connect(lazy=True).locked("order-{order.id}")
+        def bill(order: Order): ...
+        print(list(app.openapi()["paths"]["/"]["post"]["requestBody"]["content"]))
+        """)
+    assert output == "['application/json']\n"
+
+
 GENERATOR = """
 import gc, threading, leasehold
 client = leasehold.connect()

@@ -2,9 +2,11 @@ package io.leasehold.client;
 
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
+import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.grpc.HolderHeaders;
 import io.leasehold.client.internal.lock.HeldKey;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -12,6 +14,7 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +26,7 @@ import java.util.stream.Stream;
  */
 public final class NamedRun {
   private static final int RUNS_MAX = 64;
+  private static final Duration RETRY = Duration.ofMillis(250);
   private static final Pattern NAME = Pattern.compile("\\P{Cntrl}{1,200}");
 
   private final HeldKey held;
@@ -72,9 +76,11 @@ public final class NamedRun {
   }
 
   /**
-   * Records that the work has succeeded. Waits through an outage for as long as the lock is held.
+   * Records that the work has succeeded. Waits through an outage for as long as the lock is held,
+   * and through refusals for a TTL.
    *
    * @throws LeaseLostException if the lock was lost first; another host may run the work again
+   * @throws RefusedException if the refusals last; another host may run the work again
    */
   public void record() {
     ClientContext core = held.core();
@@ -85,10 +91,24 @@ public final class NamedRun {
     RecordedRun own =
         new RecordedRun(name, core.wallClock().now().truncatedTo(ChronoUnit.SECONDS), by);
     if (earlier.isEmpty()
-        && !addUnlessRecorded(List.of(name + "\t" + own.time() + "\t" + by))
-            .orElse(own)
-            .equals(own)) {
+        && !addDespiteRefusals(name + "\t" + own.time() + "\t" + by).orElse(own).equals(own)) {
       throw lost();
+    }
+  }
+
+  private Optional<RecordedRun> addDespiteRefusals(String line) {
+    ClientContext core = held.core();
+    long endNanos = core.clock().nanoTime() + core.kept().ttl(held.lease().kept()).toNanos();
+    while (true) {
+      try {
+        return addUnlessRecorded(List.of(line));
+      } catch (RefusedException e) {
+        if (!held.isHeld() || core.clock().nanoTime() - endNanos >= 0) {
+          throw new RefusedException(
+              e.code(), "run " + name + " has succeeded, but may run again: " + e.getMessage(), e);
+        }
+        boolean unused = CallFutures.await(core.within(RETRY.toNanos(), new CompletableFuture<>()));
+      }
     }
   }
 

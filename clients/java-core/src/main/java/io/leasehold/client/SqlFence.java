@@ -37,6 +37,10 @@ public final class SqlFence implements AutoCloseable {
       "SET idle_write_transaction_timeout = "
           + "CAST(COALESCE(@leasehold_idle, @@idle_write_transaction_timeout) AS UNSIGNED), @leasehold_idle = NULL";
 
+  /** An error frees the row at once, and fails all statements until the rollback. */
+  private static final String ABORT =
+      "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$";
+
   private final Connection connection;
   private final long token;
 
@@ -129,13 +133,22 @@ public final class SqlFence implements AutoCloseable {
     execute(
         "SELECT set_config('idle_in_transaction_session_timeout', '%1$ss', true), set_config('tcp_user_timeout', '%1$ss', true)"
             .formatted(idle));
-    return Long.parseLong(
-        execute(
-            """
+    long stored =
+        Long.parseLong(
+            execute(
+                """
         INSERT INTO leasehold_fence AS f (name, token, uses) VALUES (%s, %s, 1) ON CONFLICT (name)
         DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1 RETURNING token
         """
-                .formatted(name, token)));
+                    .formatted(name, token)));
+    if (stored > token) {
+      try {
+        execute(ABORT);
+      } catch (SQLException expected) {
+        // The caller gets a more precise exception.
+      }
+    }
+    return stored;
   }
 
   /**

@@ -172,6 +172,11 @@ final class FenceConformanceIT {
             client.run("sql BEGIN");
             assertThat(client.ask("fence " + lock))
                 .matches("error \\S*Lost.*the database has token.*");
+            // The refused holder does not keep the row from the next one.
+            database.execute(
+                "SELECT token FROM leasehold_fence WHERE name = 'team''s/"
+                    + lock
+                    + "' FOR UPDATE NOWAIT");
             client.run("sql ROLLBACK");
             assertNoIdleTimeout(client);
           });
@@ -204,6 +209,8 @@ final class FenceConformanceIT {
             client.hold(mode, lock + mode, TTL);
             assertThat(client.ask("fence " + lock + mode)).contains("needs an exclusive lock");
           }
+          client.hold("lock", lock + "x".repeat(1024), TTL);
+          assertThat(client.ask("fence " + lock + "x".repeat(1024))).contains("1024 bytes");
           client.hold("lock", lock, TTL);
           assertThat(client.ask("fence " + lock)).contains("auto-commit");
 

@@ -2,9 +2,12 @@ package io.leasehold.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.api.etcdserverpb.AlarmRequest;
+import io.leasehold.api.etcdserverpb.AlarmType;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthUserAddRequest;
 import io.leasehold.api.etcdserverpb.AuthUserGrantRoleRequest;
+import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.cli.it.Operator;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
@@ -23,6 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -260,6 +264,30 @@ final class IdentityConformanceIT {
                 .contains("job.once/runs", "permission denied");
             client.run("release job");
           });
+    }
+  }
+
+  @Test
+  void aRunIsRecordedAfterARefusalThatEnds() {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home, "256m", 1)) {
+      MemberProcess member = cluster.member(0);
+      for (Adapter client : start("runner", cluster.endpoints(), Map.of())) {
+        client.hold("lock", client.name, LONG_TTL);
+        assertThat(client.ask("once " + client.name + " monday")).isEqualTo("working");
+        member.ask(
+            MaintenanceGrpc.getAlarmMethod(),
+            AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                .setAlarm(AlarmType.NOSPACE)
+                .setMemberID(member.status().getHeader().getMemberId())
+                .build());
+        CompletableFuture<String> end =
+            CompletableFuture.supplyAsync(() -> client.ask("finish " + client.name + " success"));
+        Conditions.letPass(Duration.ofSeconds(2));
+        assertThat(end).isNotDone();
+        Operator.output(cluster.endpoints(), "alarm", "disarm");
+        assertThat(end.join()).isEqualTo("recorded");
+      }
     }
   }
 }
