@@ -895,6 +895,7 @@
       </activation>
       <modules>
         <module>tests/client/beside</module>
+        <module>clients/integrations/tests</module>
         <module>clients/integrations/tests/boot-3</module>
         <module>clients/integrations/tests/boot-4</module>
       </modules>

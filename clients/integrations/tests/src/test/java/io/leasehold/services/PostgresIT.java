@@ -1,32 +1,28 @@
 package io.leasehold.services;
-import org.junit.jupiter.api.Tag;
-import io.leasehold.harness.SqlServer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.client.LeaseClient;
+import io.leasehold.harness.SqlServer;
 import io.leasehold.liquibase.ApplicationClients;
 import io.leasehold.testkit.LeaseholdCluster;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import liquibase.database.DatabaseFactory;
 import liquibase.database.jvm.JdbcConnection;
 import liquibase.lockservice.LockService;
 import liquibase.lockservice.LockServiceFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests migrations on a local PostgreSQL, where a session outlives its aborted connection. */
 @Timeout(120)
 @Tag("tools")
 final class PostgresIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
-
-  
 
   private static LockService locks(Connection connection) throws Exception {
     return LockServiceFactory.getInstance()

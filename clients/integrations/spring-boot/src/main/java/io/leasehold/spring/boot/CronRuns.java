@@ -18,7 +18,10 @@ import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringUtils;
 
-/** Names the run of a method by the latest fire time of its {@code @Scheduled} crons. Immutable. */
+/**
+ * Names the run of a method by the latest fire time of its {@code @Scheduled} crons, and by the
+ * method, since several jobs may share a lock. Immutable.
+ */
 final class CronRuns {
   /** A timer may fire this early, but by no more than a tenth of the period. */
   private static final Duration EARLY_MAX = Duration.ofSeconds(5);
@@ -65,6 +68,14 @@ final class CronRuns {
   }
 
   String nameAt(Instant now) {
+    return fireTimeAt(now)
+        + " "
+        + method.getDeclaringClass().getSimpleName()
+        + "."
+        + method.getName();
+  }
+
+  String fireTimeAt(Instant now) {
     return crons.stream()
         .flatMap(cron -> latest(cron.expression(), now.atZone(cron.zone())).stream())
         .map(time -> time.withZoneSameInstant(ZoneOffset.UTC))

@@ -3,6 +3,8 @@ package io.leasehold.spring.boot;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.client.HeldWork;
+import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LossReason;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
@@ -30,6 +32,7 @@ final class LockedInterceptor implements MethodInterceptor {
 
   private final ObjectProvider<Fencing> fencing;
   private final StringValueResolver placeholders;
+  private volatile boolean areJobsInterrupted;
 
   LockedInterceptor(
       ObjectProvider<LeaseLocks> locks,
@@ -99,9 +102,25 @@ final class LockedInterceptor implements MethodInterceptor {
         });
   }
 
-  private static HeldWork<Boolean> once(String lock, String run, HeldWork<Boolean> work) {
+  /** Notes that the scheduler interrupts its jobs, so that one that returns may be unfinished. */
+  void jobsAreInterrupted() {
+    areJobsInterrupted = true;
+  }
+
+  private HeldWork<Boolean> once(String lock, String run, HeldWork<Boolean> work) {
+    HeldWork<Boolean> undisturbed =
+        hold -> {
+          Boolean result = work.run(hold);
+          if (areJobsInterrupted) {
+            throw new LeaseLostException(
+                "the shutdown interrupted run " + run + ", so it is not recorded",
+                LossReason.CLOSED);
+          }
+          return result;
+        };
     return hold -> {
-      hold.runOnce(run, work).ifPresent(earlier -> LOG.info(lock + " is skipped: " + earlier));
+      hold.runOnce(run, undisturbed)
+          .ifPresent(earlier -> LOG.info(lock + " is skipped: " + earlier));
       return true;
     };
   }

@@ -6,8 +6,11 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.core.Ordered;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.util.ReflectionUtils;
 
@@ -15,7 +18,8 @@ import org.springframework.util.ReflectionUtils;
  * Applies a {@link LockedInterceptor} to beans with {@link Locked} methods: outside their
  * transactions, and inside their asynchronous execution.
  */
-final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
+    implements DestructionAwareBeanPostProcessor {
   @Serial private static final long serialVersionUID = 1;
 
   /**
@@ -49,5 +53,21 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
       }
     }
     return super.postProcessAfterInitialization(bean, beanName);
+  }
+
+  @Override
+  public boolean requiresDestruction(Object bean) {
+    return bean instanceof TaskScheduler;
+  }
+
+  /** A scheduler interrupts its jobs when it is destroyed, unless it is set to wait for them. */
+  @Override
+  public void postProcessBeforeDestruction(Object bean, String beanName) {
+    // The setting has no getter.
+    if (!(bean instanceof ExecutorConfigurationSupport
+        && Boolean.TRUE.equals(
+            new DirectFieldAccessor(bean).getPropertyValue("waitForTasksToCompleteOnShutdown")))) {
+      interceptor.jobsAreInterrupted();
+    }
   }
 }

@@ -3,7 +3,9 @@ package io.leasehold.spring.boot;
 import io.leasehold.client.HeldWork;
 import io.leasehold.client.Hold;
 import io.leasehold.client.SqlFence;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -111,10 +113,7 @@ final class TransactionFences implements Fencing, BeanPostProcessor, PriorityOrd
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
       Scope scope = SCOPES.get();
-      if (scope == null
-          || failure != null
-          || !transaction.isNewTransaction()
-          || transaction.isReadOnly()) {
+      if (scope == null || failure != null || !transaction.isNewTransaction()) {
         return;
       }
       DefaultTransactionStatus status = (DefaultTransactionStatus) transaction;
@@ -141,16 +140,30 @@ final class TransactionFences implements Fencing, BeanPostProcessor, PriorityOrd
         throw new IllegalStateException(
             "cannot fence a transaction without a JDBC connection: " + manager);
       }
-      TransactionSynchronizationManager.registerSynchronization(scope);
+      Connection connection = jdbc.getConnectionHolder().getConnection();
       try {
+        if (status.isReadOnly()) {
+          forbidWrites(connection);
+          return;
+        }
+        TransactionSynchronizationManager.registerSynchronization(scope);
         for (Hold hold : scope.holds) {
-          scope.raised.push(SqlFence.raise(hold, jdbc.getConnectionHolder().getConnection()));
+          scope.raised.push(SqlFence.raise(hold, connection));
         }
       } catch (SQLException e) {
         throw "40001".equals(e.getSQLState())
             ? new ConcurrencyFailureException(
                 "the snapshot is older than the fence; repeat the transaction", e)
             : new CannotCreateTransactionException("cannot raise the fence: " + e.getMessage(), e);
+      }
+    }
+
+    /** A driver may take read-only as a mere hint, and MariaDB's does. */
+    private static void forbidWrites(Connection connection) throws SQLException {
+      // On MariaDB, SET would also apply to the next transaction if this one stays empty.
+      boolean isPostgres = connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
+      try (Statement statement = connection.createStatement()) {
+        statement.execute((isPostgres ? "SET" : "START") + " TRANSACTION READ ONLY");
       }
     }
 

@@ -25,6 +25,6 @@ final class CronRunsTest {
   void aRunIsNamedByItsFireTime(String cron, Instant now, String name) throws Exception {
     CronRuns runs =
         new CronRuns(getClass().getDeclaredMethod("job"), text -> text.replace("CRON", cron));
-    assertThat(runs.nameAt(now)).isEqualTo(name);
+    assertThat(runs.fireTimeAt(now)).isEqualTo(name);
   }
 }
