@@ -50,7 +50,7 @@ final class BankIT {
   @EnumSource
   void onlyTheFenceLosesNoUpdate(Protection protection) throws Exception {
     try (SqlServer database = SqlServer.start(SqlServer.Kind.POSTGRESQL);
-        FaultyHosts run = new FaultyHosts(home)) {
+        FaultyHosts run = new FaultyHosts(home, Duration.ZERO)) {
       database.execute(
           """
           CREATE TABLE account AS SELECT id, 0 AS balance, 0::bigint AS fence FROM generate_series(0, 2) id;
@@ -103,6 +103,7 @@ final class BankIT {
                   "INSERT INTO booking VALUES (%s, %s, '%s')".formatted(id, change, client.name));
             });
     return host.finish(
+        "transfer " + amount,
         () -> {
           boolean isWritten =
               isFenced
@@ -114,7 +115,7 @@ final class BankIT {
 
   @Test
   void eachRunIsRecordedOnceAndNoneStartsAfterThat() {
-    try (FaultyHosts run = new FaultyHosts(home);
+    try (FaultyHosts run = new FaultyHosts(home, SKEW);
         LeaseClient observer = LeaseClient.connect(run.cluster.endpoints())) {
       Bytes key = Bytes.of(FaultyHosts.LOCK + ".once/runs");
       Consumer<String> starts =
@@ -126,10 +127,9 @@ final class BankIT {
           run.hosts,
           host -> {
             for (int i = 0; i < RUNS; i++) {
-              Duration due =
-                  PERIOD.multipliedBy(i).plus(SKEW.multipliedBy(run.hosts.indexOf(host)));
+              Duration due = PERIOD.multipliedBy(i).plus(host.behind);
               Conditions.letPass(due.minusNanos(System.nanoTime() - begun));
-              runUntilDone(host, "run-" + i, starts);
+              attempt(host, "run-" + i, starts);
             }
           });
 
@@ -149,20 +149,16 @@ final class BankIT {
     }
   }
 
-  private static void runUntilDone(FaultyHosts.Host host, String name, Consumer<String> starts) {
-    for (boolean isDone = false; !isDone; ) {
-      host.lock();
-      String answer = host.client.ask("once " + FaultyHosts.LOCK + " " + name);
-      if (answer.equals("working")) {
-        starts.accept(name);
-        isDone =
-            host.finish(
-                () ->
-                    host.client.ask("finish " + FaultyHosts.LOCK + " success").equals("recorded"));
-      } else {
-        isDone = answer.startsWith("skipped");
-        host.client.run("release " + FaultyHosts.LOCK);
-      }
+  /** Like cron, a host starts each run once. If that fails, only another host can do it. */
+  private static void attempt(FaultyHosts.Host host, String name, Consumer<String> starts) {
+    host.lock();
+    if (host.client.ask("once " + FaultyHosts.LOCK + " " + name).equals("working")) {
+      starts.accept(name);
+      host.finish(
+          name,
+          () -> host.client.ask("finish " + FaultyHosts.LOCK + " success").equals("recorded"));
+    } else {
+      host.client.run("release " + FaultyHosts.LOCK);
     }
   }
 }

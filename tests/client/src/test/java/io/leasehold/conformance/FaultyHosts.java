@@ -1,14 +1,18 @@
 package io.leasehold.conformance;
 
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OptionalPrograms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
@@ -46,27 +50,51 @@ final class FaultyHosts implements AutoCloseable {
   private final Random random = new Random(seed);
   private final List<Fault> injected = new CopyOnWriteArrayList<>();
   private final List<Fault> planned = new ArrayList<>();
+  private final Set<String> disturbed = new HashSet<>();
   private int stepsToFault = 5;
 
-  FaultyHosts(Path home) {
+  /** The clock of each host is {@code skew} behind that of the one before. */
+  FaultyHosts(Path home, Duration skew) {
     List<Adapter.Language> languages = Adapter.Language.own();
+    OptionalPrograms.assume(
+        HostPrograms.works("faketime", "--version"), "faketime is not installed");
     cluster = LoopbackCluster.start(home);
-    hosts = languages.stream().map(Host::new).toList();
+    hosts =
+        languages.stream()
+            .map(it -> new Host(it, skew.multipliedBy(languages.indexOf(it))))
+            .toList();
   }
 
   /** Drives one client process. One thread. */
   final class Host {
     private final Adapter.Language language;
     private final Network network = new Network(cluster.members().stream().map(List::of).toList());
+    final Duration behind;
     Adapter client;
 
-    Host(Adapter.Language language) {
+    Host(Adapter.Language language, Duration behind) {
       this.language = language;
+      this.behind = behind;
       start();
     }
 
     private void start() {
-      client = new Adapter(language, "host", network.endpoints(), Map.of());
+      client =
+          new Adapter(
+              language, "host", network.endpoints(), behind.isZero() ? Map.of() : clockVariables());
+    }
+
+    /** The program faketime would stand between the test's signals and the client. */
+    private Map<String, String> clockVariables() {
+      return Map.of(
+          "LD_PRELOAD",
+          HostPrograms.run("faketime", "-m", "-f", "+0", "printenv", "LD_PRELOAD").strip(),
+          "FAKETIME",
+          "-" + behind.toSeconds(),
+          "FAKETIME_DONT_FAKE_MONOTONIC",
+          "1",
+          "FAKETIME_FORCE_MONOTONIC_FIX",
+          "0");
     }
 
     /** Waits for the lock, and returns its token. */
@@ -85,13 +113,13 @@ final class FaultyHosts implements AutoCloseable {
 
     /**
      * Ends the work and releases, at times after a fault. Returns false if that fails, or the host
-     * is killed.
+     * is killed. Work of one name meets one fault at most, so that another host can do it.
      */
-    boolean finish(BooleanSupplier rest) {
+    boolean finish(String work, BooleanSupplier rest) {
       int arrival = arrivals.incrementAndGet();
       turn.lock();
       try {
-        if (--stepsToFault == 0 && !survives(nextFault(), arrival)) {
+        if (--stepsToFault <= 0 && disturbed.add(work) && !survives(nextFault(), arrival)) {
           return false;
         }
         boolean isDone = rest.getAsBoolean();
