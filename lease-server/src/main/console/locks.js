@@ -71,6 +71,7 @@ export function open(root, argument, options, app) {
       partitioned = (await call("/leasehold/v1/partitions")).sets ?? [];
     }
     const matching = partitioned.filter((set) => set.name.toLowerCase().includes(search.value.trim().toLowerCase()));
+    const hasSets = ["", "LOCKS"].includes(kind.lastChild.value);
     const asked = {
       search: search.value.trim(),
       kinds: { "": [], LOCKS: LOCK_KINDS }[kind.lastChild.value] ?? [kind.lastChild.value],
@@ -78,7 +79,7 @@ export function open(root, argument, options, app) {
       after,
       limit: PAGE,
       // A search for one partition, or for its holder, finds its lock.
-      without_partitions: search.value.trim() === "" || matching.length > 0,
+      without_partitions: search.value.trim() === "" || (hasSets && matching.length > 0),
     };
     const isUnfiltered = asked.search === "" && asked.kinds.length === 0 && asked.order === "BY_WAITERS";
     const answer = await call("/leasehold/v1/holds", { ...asked, with_acquired: true, with_totals: isUnfiltered });
@@ -87,8 +88,7 @@ export function open(root, argument, options, app) {
       checkedAt = performance.now();
     }
     const groups = answer.groups ?? [];
-    const hasSets = after === null && asked.kinds.length === 0;
-    const sets = hasSets ? matching.slice(0, PAGE) : [];
+    const sets = hasSets && after === null ? matching.slice(0, PAGE) : [];
     const rows = [...groups.map((group) => row(group, troubled)), ...sets.map(partitionsRow)];
     show(list, rows.length > 0 && h("ul", { class: "holds" }, heading(), rows));
     show(found, summary(rows, asked, answer.more));

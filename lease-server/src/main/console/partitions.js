@@ -46,6 +46,7 @@ export function labels(set) {
   return [
     set.unowned ? pill("late", `${number(set.unowned)} unowned`) : pill("good", "all held"),
     set.moving && pill("", `${number(set.moving)} moving`),
+    set.asked && pill("", `${count(set.asked.length, "hand-over")} pending`),
     set.away && pill("", `${count(set.away, "instance")} away`),
     set.refused && pill("bad", `${count(set.refused, "instance")} refused`),
   ].filter(Boolean).flatMap((label) => [label, " "]);
@@ -54,6 +55,7 @@ export function labels(set) {
 function details(set) {
   const instances = set.instances.map((instance, i) => [
     [coloured(h("span", { class: "owner" }), i), " ", h("b", {}, visible(instance.name)), " ",
+      instance.display_name !== instance.name && h("small", {}, visible(instance.display_name ?? "")), " ",
       instance.count !== set.count ? pill("bad", `refused: expects ${count(instance.count, "partition")}`) : instance.is_away && pill("", "away")],
     number(instance.held?.length ?? 0),
     ranges(set, instance.held ?? []),
@@ -68,7 +70,7 @@ function details(set) {
   return [
     h("p", { class: "summary" }, `${count(set.count, "partition")}, ${count(set.present ?? 0, "instance")} present. `, labels(set)),
     picture(set),
-    moves && h("p", { class: "summary" }, "A dashed square is moving, and an empty one is unowned."),
+    (moves || set.asked) && h("p", { class: "summary" }, "A dashed square is moving or asked to, and an empty one is unowned."),
     moves && h("section", {}, h("h2", {}, "Unowned or moving"), grid(["From", "To", "Count", "Partitions"], moves)),
     h("h2", {}, "Instances"),
     grid(["Instance", "Holds", "Partitions", "Lease"], instances),
@@ -85,11 +87,12 @@ function coloured(element, instance) {
 function picture(set) {
   const owners = new Map(set.instances.flatMap((instance, i) => (instance.held ?? []).map((partition) => [partition, i])));
   const moves = new Map(set.moves?.flatMap((move) => move.partitions.map((partition) => [partition, move])));
+  const asked = new Set(set.asked);
   const isNumbered = set.count <= NUMBERED_MAX;
   const squares = Array.from({ length: set.count }, (_, partition) => {
     const [owner, move] = [owners.get(partition), moves.get(partition)];
     const title = `${partition}: ${visible(set.instances[owner]?.name ?? move?.from ?? "unowned")}${move?.to ? `, moving to ${visible(move.to)}` : ""}`;
-    const square = h("span", { class: `${owner === undefined ? "" : "owner"} ${move ? "moving" : ""}`, title }, isNumbered && partition);
+    const square = h("span", { class: `${owner === undefined ? "" : "owner"} ${move || asked.has(partition) ? "moving" : ""}`, title }, isNumbered && partition);
     return coloured(square, owner ?? 0);
   });
   return h("div", { class: isNumbered ? "owners" : "owners dense", role: "img", "aria-label": "The owner of each partition" }, squares);

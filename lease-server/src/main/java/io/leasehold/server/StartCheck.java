@@ -43,7 +43,12 @@ final class StartCheck {
     Path audit = config.auth().auditLog();
     String problem = audit == null ? null : whyNotWritable(audit);
     if (problem != null) {
-      problems.add("--audit-log " + audit + ": " + problem + "; choose another file");
+      problems.add(
+          "--audit-log "
+              + audit
+              + ": "
+              + problem
+              + "; choose another file. Under systemd, it must be in the unit's state directory or ReadWritePaths");
     }
     return problems.stream().distinct().toList();
   }

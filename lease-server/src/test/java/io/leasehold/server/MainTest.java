@@ -130,7 +130,9 @@ final class MainTest {
                     "--name=n1",
                     "--data-dir=" + data,
                     "--initial-cluster-token=secret",
-                    "--log-level=info")
+                    "--election-timeout=1s",
+                    "--quota-backend-bytes=2GiB",
+                    "--log-level=INFO")
                 .waitFor())
         .isZero();
     assertThat(Files.readString(directory.resolve("out")))

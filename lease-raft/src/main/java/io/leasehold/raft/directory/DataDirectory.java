@@ -109,7 +109,7 @@ public final class DataDirectory implements AutoCloseable {
       throw new DataDirectoryException(subject + " not a directory" + CHOOSE_ANOTHER);
     }
     if (!Files.isWritable(existing)) {
-      throw new DataDirectoryException(subject + whyNotWritable(existing));
+      throw new DataDirectoryException(subject + whyNotWritable(existing, root));
     }
     try {
       open(root, memberName, clusterId, () -> NOT_DRAWN, null).close();
@@ -403,7 +403,7 @@ public final class DataDirectory implements AutoCloseable {
           root + ": cannot create the data directory: " + reason(e) + CHOOSE_ANOTHER, e);
     }
     if (!Files.isWritable(root)) {
-      throw new DataDirectoryException(root + ":" + whyNotWritable(root));
+      throw new DataDirectoryException(root + ":" + whyNotWritable(root, root));
     }
   }
 
@@ -498,13 +498,15 @@ public final class DataDirectory implements AutoCloseable {
     return String.valueOf(e.getMessage()).replaceAll("\\s*\\R\\s*", " ");
   }
 
-  private static String whyNotWritable(Path directory) {
+  private static String whyNotWritable(Path directory, Path root) {
     try {
       directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
     } catch (IOException e) {
       if (!(e instanceof AccessDeniedException)) {
-        return " mounted read-only; under systemd, ProtectSystem is the cause: run \"systemctl edit leasehold\", and add ReadWritePaths="
-            + directory
+        return " mounted read-only; under systemd, ProtectSystem is the cause: "
+            + (directory.equals(root) ? "" : "create the data directory, ")
+            + "run \"systemctl edit leasehold\", and add ReadWritePaths="
+            + root
             + " under [Service]";
       }
     }

@@ -107,7 +107,8 @@ public record ServerConfig(
   public static ServerConfig read(
       List<String> arguments, Map<String, String> environment, SettingsReport report) {
     Settings settings = Settings.of(arguments, environment, report);
+    ServerConfig config = new ConfigurationReader(settings, report).read();
     settings.reportChanged(report);
-    return new ConfigurationReader(settings, report).read();
+    return config;
   }
 }

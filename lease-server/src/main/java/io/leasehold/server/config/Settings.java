@@ -2,9 +2,11 @@ package io.leasehold.server.config;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,7 @@ final class Settings {
     }
   }
 
+  private final Set<Option> parsedAsDefault = EnumSet.noneOf(Option.class);
   private final Map<String, Setting> settings;
   private final boolean appliesEtcdVariables;
 
@@ -138,10 +141,18 @@ final class Settings {
     }
   }
 
+  /** Notes what a value means, since a default can be written in several ways. */
+  void noteParsed(Option option, boolean isDefault) {
+    if (isDefault) {
+      parsedAsDefault.add(option);
+    }
+  }
+
+  /** Reports the settings that differ from their defaults. Call it after they are parsed. */
   void reportChanged(SettingsReport report) {
     for (Option option : Option.values()) {
       Setting setting = given(option);
-      if (!setting.value().equals(option.defaultValue())) {
+      if (!setting.value().equals(option.defaultValue()) && !parsedAsDefault.contains(option)) {
         String value = option == Option.INITIAL_CLUSTER_TOKEN ? "(hidden)" : setting.value();
         report.changed(option.flag() + " = " + value + " (from " + setting.origin() + ")");
       }

@@ -28,7 +28,9 @@ final class Values {
   }
 
   boolean isSet(Option option) {
-    return isSet(settings.given(option));
+    boolean isSet = isSet(settings.given(option));
+    settings.noteParsed(option, Boolean.toString(isSet).equals(option.defaultValue()));
+    return isSet;
   }
 
   boolean isSet(Setting setting) {
@@ -53,6 +55,7 @@ final class Values {
     String value = option.synonym(setting.value().toLowerCase(Locale.ROOT));
     for (String word : words) {
       if (word.equalsIgnoreCase(value)) {
+        settings.noteParsed(option, word.equals(option.defaultValue()));
         return word;
       }
     }
@@ -120,6 +123,7 @@ final class Values {
     } else if (value.getAsLong() < min || value.getAsLong() > max) {
       report.error(setting.wrong("out of range", "specify a number " + range));
     } else {
+      settings.noteParsed(option, value.equals(parser.apply(option.defaultValue())));
       return value.getAsLong();
     }
     return parser.apply(option.defaultValue()).orElse(min);
@@ -153,6 +157,7 @@ final class Values {
     } else if (millis.getAsLong() > Command.TTL_MAX_MILLIS) {
       report.error(setting.wrong("out of range", "specify a shorter time"));
     } else {
+      settings.noteParsed(option, millis.equals(Quantities.millis(option.defaultValue())));
       return millis.getAsLong();
     }
     return defaultDuration(option);

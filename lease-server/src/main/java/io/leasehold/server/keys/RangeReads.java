@@ -63,8 +63,10 @@ final class RangeReads {
       RangeQuery query,
       KeyAnswer<RangeResponse> answer,
       @Nullable FramedAnswer frames) {
-    try (ReadMemory.Share share =
-        frames != null && query.isInOrderOfKeys() ? memory.smallShare() : memory.share()) {
+    // An answer that fits does not wait behind slow readers.
+    boolean prefersParts =
+        frames != null && query.isInOrderOfKeys() && transfers.hasRoom(frames.connection());
+    try (ReadMemory.Share share = prefersParts ? memory.smallShare() : memory.share()) {
       TxnOpResult.Range found = RangeQueries.answer(queues.viewFor(view, query), query, share);
       if (found != null) {
         answer.send(KeyMessages.rangeResponse(found, headers.at(view.revision())));

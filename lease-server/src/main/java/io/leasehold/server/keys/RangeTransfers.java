@@ -85,21 +85,22 @@ final class RangeTransfers {
   }
 
   private synchronized @Nullable Transfer admit() {
-    if (running.size() < runningMax) {
-      for (Iterator<Transfer> all = waiting.iterator(); all.hasNext(); ) {
-        Transfer next = all.next();
-        long own =
-            running.stream()
-                .filter(one -> one.sink.connection().equals(next.sink.connection()))
-                .count();
-        if (2 * own < runningMax) {
-          all.remove();
-          running.add(next);
-          return next;
-        }
+    for (Iterator<Transfer> all = waiting.iterator(); all.hasNext(); ) {
+      Transfer next = all.next();
+      if (hasRoom(next.sink.connection())) {
+        all.remove();
+        running.add(next);
+        return next;
       }
     }
     return null;
+  }
+
+  /** Returns whether a transfer on this connection would start at once. */
+  synchronized boolean hasRoom(Object connection) {
+    return running.size() < runningMax
+        && 2 * running.stream().filter(one -> one.sink.connection().equals(connection)).count()
+            < runningMax;
   }
 
   private void startNext() {

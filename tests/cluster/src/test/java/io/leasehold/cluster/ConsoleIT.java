@@ -217,6 +217,12 @@ final class ConsoleIT {
       browser.awaitText(".holds", "2 partitions");
       browser.await(
           "!/orders.(instances|partitions)/.test(document.querySelector('.holds').innerText)");
+      put(member, "kafka/instances/1", "partitions=0,1,2", leaseId);
+      browser.evaluate("location.hash = '#/locks'");
+      browser.awaitText(".holds", "kafka/instances");
+      browser.evaluate("location.hash = '#/locks?search=orders&kind=LOCKS'");
+      browser.await("document.querySelector('#kind').value === 'LOCKS'");
+      browser.awaitText(".holds", "2 partitions");
       browser.evaluate("location.hash = '#/locks?search=orders/partitions/0'");
       browser.awaitText(".holds", "orders/partitions/0");
       browser.evaluate("location.hash = '#/partitions'");
@@ -226,6 +232,11 @@ final class ConsoleIT {
       browser.awaitText("h2 + .grid:not(section *)", HOSTILE);
       browser.await(
           "document.querySelectorAll('.owners span').length === 2 && document.querySelector('.owners .owner').title.startsWith('0: <img')");
+
+      member.ask(
+          LocksGrpc.getHandOverMethod(),
+          HandOverRequest.newBuilder().setName(bytes("orders/partitions/0")).build());
+      browser.awaitText(".summary", "1 hand-over pending");
 
       put(member, "asked/" + Long.toHexString(standby), "", standby);
       member.ask(

@@ -10,6 +10,7 @@ import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Compose;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.RenewalLoad;
@@ -64,6 +65,12 @@ final class ContainersIT {
   @BeforeEach
   void awaitReady() {
     cluster.awaitReady();
+  }
+
+  @Test
+  void theConsoleOpensThroughAPublishedPort() {
+    String page = "http://" + cluster.leader().endpoint() + "/ui/";
+    assertThat(HostPrograms.run("curl", "-fsS", page)).contains("<title>");
   }
 
   @Test

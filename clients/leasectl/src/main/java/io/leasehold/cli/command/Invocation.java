@@ -166,10 +166,15 @@ public final class Invocation implements AutoCloseable {
             text
                 + "; for a read, ask for fewer keys with --limit, or read them unsorted and outside a transaction. The member's log names the limit");
       }
-      WireSettings settings = settings();
-      throw CommandException.failed(
-          StartingMembers.explain(text, settings.endpoints(), settings.tls()));
+      throw CommandException.failed(explain(e));
     }
+  }
+
+  /** Returns the text of a request's failure, with what a member that is starting waits for. */
+  String explain(RuntimeException failure) {
+    WireSettings settings = settings();
+    return StartingMembers.explain(
+        String.valueOf(failure.getMessage()), settings.endpoints(), settings.tls());
   }
 
   /** Returns how members are reached. */

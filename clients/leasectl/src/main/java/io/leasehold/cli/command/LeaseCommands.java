@@ -61,7 +61,7 @@ final class LeaseCommands {
       // If the response is lost, the lease simply expires.
       call.print(call.printer().granted(call.ask(LeaseGrpc.getLeaseGrantMethod(), request)));
     } catch (WireException e) {
-      throw CommandException.failed("failed to grant lease (" + e.getMessage() + ")");
+      throw CommandException.failed("failed to grant lease (" + call.explain(e) + ")");
     }
   }
 
@@ -77,7 +77,7 @@ final class LeaseCommands {
       call.print(
           call.printer().revoked(id, call.change(LeaseGrpc.getLeaseRevokeMethod(), request)));
     } catch (WireException e) {
-      throw CommandException.failed("failed to revoke lease (" + e.getMessage() + ")");
+      throw CommandException.failed("failed to revoke lease (" + call.explain(e) + ")");
     }
   }
 

@@ -40,6 +40,7 @@ public final class HolderQueries {
   /** How long a query waits for a leader: without one the question is all the more urgent. */
   private static final long BARRIER_MILLIS = 1000;
 
+  private final ReplicatedState state;
   private final KeyReads keyReads;
   private final KeyScanLimiter scans;
   private final RequestRouter router;
@@ -64,6 +65,7 @@ public final class HolderQueries {
       LastRenewals renewals,
       PeerFanOut peers,
       ScheduledExecutorService thread) {
+    this.state = state;
     this.keyReads = keyReads;
     this.scans = new KeyScanLimiter(keyReads);
     this.router = router;
@@ -154,7 +156,8 @@ public final class HolderQueries {
     afterBarrier(
         isStale ->
             scans.read(
-                view -> new PartitionsQuery(view, visibility).answer(name).setIsStale(isStale),
+                view ->
+                    new PartitionsQuery(state, view, visibility).answer(name).setIsStale(isStale),
                 answer,
                 failed));
   }

@@ -1,5 +1,6 @@
 package io.leasehold.server.insight.holders;
 
+import io.leasehold.api.partition.InstanceValue;
 import io.leasehold.api.partition.PartitionMap;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
@@ -46,7 +47,10 @@ final class PartitionNames implements Predicate<ByteArray> {
         KeyBounds.prefix(ByteArray.utf8(name + "/" + PartitionMap.INSTANCES)),
         view.revision(),
         first -> {
-          isInstance[0] = first.value().startsWith(PartitionsQuery.INSTANCE_VALUE);
+          isInstance[0] =
+              first.value().startsWith(PartitionsQuery.INSTANCE_VALUE)
+                  && InstanceValue.parse(new String(first.value().array(), StandardCharsets.UTF_8))
+                      .isPresent();
           return false;
         });
     return isInstance[0] && visibility.mayRead(CurrentKeys.below(ByteArray.utf8(name)));

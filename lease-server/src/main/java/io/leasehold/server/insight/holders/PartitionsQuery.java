@@ -3,10 +3,13 @@ package io.leasehold.server.insight.holders;
 import io.leasehold.api.partition.PartitionMap;
 import io.leasehold.api.v1.PartitionSet;
 import io.leasehold.api.v1.PartitionsResponse;
+import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReadTransaction;
+import io.leasehold.core.lease.Lease;
 import io.leasehold.core.text.Words;
+import io.leasehold.raft.ReplicatedState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,11 +37,13 @@ final class PartitionsQuery {
 
   static final ByteArray INSTANCE_VALUE = ByteArray.utf8("partitions=");
 
+  private final ReplicatedState state;
   private final KeyReadTransaction view;
   private final Visibility visibility;
   private long bytesLeft = BYTES_MAX;
 
-  PartitionsQuery(KeyReadTransaction view, Visibility visibility) {
+  PartitionsQuery(ReplicatedState state, KeyReadTransaction view, Visibility visibility) {
+    this.state = state;
     this.view = view;
     this.visibility = visibility;
   }
@@ -50,7 +55,7 @@ final class PartitionsQuery {
         PartitionsResponse.newBuilder().setIsFiltered(isList && !visibility.seesAllKeys());
     Collection<String> names = isList ? names() : List.of(wanted);
     for (String name : names.stream().limit(NAMES_MAX).toList()) {
-      PartitionSet.Builder set = describe(read(name)).setName(name);
+      PartitionSet.Builder set = describe(name, read(name));
       if (set.getCount() > 0) {
         response.addSets(isList ? set.clearInstances().clearMoves() : set);
       }
@@ -98,10 +103,11 @@ final class PartitionsQuery {
     return map;
   }
 
-  private static PartitionSet.Builder describe(PartitionMap map) {
+  private PartitionSet.Builder describe(String name, PartitionMap map) {
     int away = (int) map.instances().stream().filter(one -> one.value().isAway()).count();
     PartitionSet.Builder set =
         PartitionSet.newBuilder()
+            .setName(name)
             .setCount(map.count())
             .setPresent(map.instances().size() - away)
             .setAway(away)
@@ -117,6 +123,9 @@ final class PartitionsQuery {
       if (holder == null) {
         set.setUnowned(set.getUnowned() + 1);
       } else {
+        if (isAsked(name, holder)) {
+          set.addAsked(partition.number());
+        }
         PartitionSet.Instance.Builder owner = byLease.get(holder.leaseId());
         if (owner != null) {
           owner.addHeld(partition.number());
@@ -136,9 +145,22 @@ final class PartitionsQuery {
     return set;
   }
 
-  private static PartitionSet.Instance.Builder add(
+  private boolean isAsked(String name, PartitionMap.Entry holder) {
+    HandOverRecord request =
+        state
+            .locks()
+            .notes()
+            .of(holder.leaseId(), ByteArray.utf8(name + "/" + holder.suffix()))
+            .request();
+    return request != null && request.token() == holder.createRevision();
+  }
+
+  private PartitionSet.Instance.Builder add(
       PartitionSet.Builder set, PartitionMap.Instance instance) {
+    Lease lease = state.leases().get(instance.leaseId());
     return set.addInstancesBuilder()
+        .setDisplayName(
+            lease == null ? "" : new LeasedKey(lease.id(), lease.holder(), LeasedKey.NO_KEY).name())
         .setName(name(instance))
         .setLeaseId(instance.leaseId())
         .setCount(instance.value().count())

@@ -123,6 +123,11 @@ final class ReloadingTlsContexts {
       if (hasExpired(next) && !hasExpired(current)) {
         throw new TlsException(expiry(next));
       }
+      if (next.isRefusedBy(current)) {
+        LOG.warn(
+            "{}: the new key is Ed25519. Other members refuse it until their own certificate or a trusted CA has such a key too",
+            port);
+      }
       current = next;
       listener.accept(next);
       loaded.increment();

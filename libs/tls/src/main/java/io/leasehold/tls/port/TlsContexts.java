@@ -106,11 +106,19 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
 
   /** Netty's BoringSSL is faster, but neither signs nor verifies a handshake with Ed25519. */
   private static SslProvider providerFor(TlsMaterial material) {
-    boolean hasEdwardsKey =
-        Stream.of(material.own().chain(), material.dialling().chain(), material.authorities())
-            .flatMap(List::stream)
-            .anyMatch(certificate -> certificate.getPublicKey() instanceof EdECKey);
-    return hasEdwardsKey ? SslProvider.JDK : PROVIDER;
+    return hasEdwardsKey(material) ? SslProvider.JDK : PROVIDER;
+  }
+
+  private static boolean hasEdwardsKey(TlsMaterial material) {
+    return Stream.of(material.own().chain(), material.dialling().chain(), material.authorities())
+        .flatMap(List::stream)
+        .anyMatch(certificate -> certificate.getPublicKey() instanceof EdECKey);
+  }
+
+  /** Returns whether this has an Ed25519 key that a port with the former files would refuse. */
+  boolean isRefusedBy(TlsContexts former) {
+    return material.own().chain().get(0).getPublicKey() instanceof EdECKey
+        && !hasEdwardsKey(former.material);
   }
 
   private static void requireKnownKey(Credentials credentials) throws TlsException {

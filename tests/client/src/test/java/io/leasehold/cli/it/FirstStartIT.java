@@ -54,7 +54,9 @@ final class FirstStartIT {
   void leasectlSaysForWhomAnInitialMemberWaits() {
     try (ChildProcess alone = ChildProcess.start(Map.of(), member("http", 1))) {
       alone.awaitOutput("waiting for n2, n3");
-      for (String line : List.of("get a", "endpoint health", "lock a -- true")) {
+      for (String line :
+          List.of(
+              "get a", "lease grant 5", "lease revoke 1", "endpoint health", "lock a -- true")) {
         assertThat(
                 LeasectlProcess.start("127.0.0.1:" + port, line.split(" ", -1)).finish().output())
             .contains("waiting for n2, n3");
@@ -72,7 +74,7 @@ final class FirstStartIT {
             ChildProcess.start(Map.of(), protect, member("http", 1).toArray(String[]::new))
                 .finish()
                 .output())
-        .contains("ReadWritePaths=" + home)
+        .contains("ReadWritePaths=" + home + "/n1 ")
         .doesNotContain("owner");
   }
 
@@ -87,8 +89,12 @@ final class FirstStartIT {
             "-ec",
             """
         openssl req -x509 -newkey ed25519 -nodes -subj /CN=ca -keyout ca.key -out ca.pem
-        openssl req -x509 -newkey ed25519 -nodes -subj /CN=any -keyout key -out pem -CA ca.pem -CAkey ca.key \\
-          -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE
+        issue() {
+          openssl req -x509 -newkey $1 -nodes -subj /CN=any -keyout $2key -out $2pem -CA ca.pem -CAkey ca.key \\
+            -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE
+        }
+        issue ed25519 ''
+        issue rsa rsa.
         """));
     String[] files =
         Stream.of("--", "--peer-")
@@ -99,8 +105,12 @@ final class FirstStartIT {
                         side + "key-file=" + home + "/key",
                         side + "trusted-ca-file=" + home + "/ca.pem"))
             .toArray(String[]::new);
+    String[] rsaFiles =
+        Stream.of(files)
+            .map(flag -> flag.replaceFirst("/(key|pem)$", "/rsa.$1"))
+            .toArray(String[]::new);
     try (ChildProcess one = ChildProcess.start(Map.of(), member("https", 1, files));
-        ChildProcess other = ChildProcess.start(Map.of(), member("https", 2, files))) {
+        ChildProcess other = ChildProcess.start(Map.of(), member("https", 2, rsaFiles))) {
       one.awaitOutput("ready name=");
       other.awaitOutput("ready name=");
       for (Tool tool : Tool.values()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.leasehold.api.etcdserverpb.PutRequest;
@@ -102,6 +103,19 @@ final class LargeRangesIT {
         .put(PutRequest.newBuilder().setKey(whole.getKvs(59).getKey()).setValue(VALUE).build());
     parts.forEachRemaining(part -> merged.mergeFrom(part.getRangeResponse()));
     assertThat(merged.build().equals(whole)).isTrue();
+  }
+
+  @Test
+  void anAnswerThatFitsDoesNotWaitBehindSlowReaders() throws Exception {
+    try (Context.CancellableContext readers = Context.current().withCancellation()) {
+      // All that one connection may have at once.
+      for (int i = 0; i < 3; i++) {
+        assertThat(readers.call(() -> member.keys().rangeStream(ALL)).hasNext()).isTrue();
+      }
+      assertThat(member.keys().range(ALL.toBuilder().setLimit(7).build()).getKvsCount())
+          .isEqualTo(7);
+      assertThat(member.logText()).doesNotContain("has not read");
+    }
   }
 
   @Test
