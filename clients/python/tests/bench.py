@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 library, endpoint, seconds = sys.argv[1:]
 NAMES = [f"python-{i}" for i in range(256)]
+TTL = 3600  # python-etcd3 leaves each lease to expire, which would slow down a later measurement.
 ends = []
 
 
@@ -15,7 +16,7 @@ async def with_leasehold():
 
     async def loop(name):
         while time.monotonic() < begun + float(seconds):
-            async with client.lock(name, ttl=60):
+            async with client.lock(name, ttl=TTL):
                 pass
             ends.append(time.monotonic())
 
@@ -28,7 +29,7 @@ def with_etcd3():
 
     def loop(name):
         while time.monotonic() < begun + float(seconds):
-            with client.lock(name, ttl=60):
+            with client.lock(name, ttl=TTL):
                 pass
             ends.append(time.monotonic())
 

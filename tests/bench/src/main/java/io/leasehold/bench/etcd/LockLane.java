@@ -10,7 +10,8 @@ public abstract class LockLane extends Lane {
   /** In place of a session's lease: each acquisition has a lease of its own. */
   public static final long OWN_LEASE = 0;
 
-  static final long OWN_LEASE_TTL_SECONDS = 60;
+  /** Leases that a scenario leaves behind must not expire during a later one. */
+  static final long OWN_LEASE_TTL_SECONDS = 3600;
 
   /** How long it took to get the lock, in nanoseconds. */
   public static final String LOCK = "lock";

@@ -18,10 +18,10 @@ record TableSection(String title, String options, int warmUpSeconds, List<TableS
   static final String NOTES =
 """
 
-¹ Different calls: [Leasehold's own](../use/locks.md) take two log entries for a lock with its lease, and etcd's lock
-service four. jetcd uses that service, and etcd's Go client the recipe; those rows send both servers the same calls.
+¹ Different calls: [Leasehold's own](../use/locks.md) take two log entries for a lock with its lease, and etcd's three
+or four. jetcd uses the lock service, and etcd's Go client the recipe; those rows send both servers the same calls.
 
-² Each release with its own client; etcd with python-etcd3, npm's `etcd3` and etcdctl.
+² Each release with its own client; etcd with python-etcd3 on threads, npm's `etcd3` and etcdctl.
 
 """;
 
@@ -42,20 +42,23 @@ service four. jetcd uses that service, and etcd's Go client the recipe; those ro
                   rate("etcd's lock service, 64 clients on one lock", "lock-contended"),
                   rate("etcd's recipe, 64 locks", "recipe-64"),
                   rate("etcd's recipe, 64 clients on one lock", "recipe-contended"),
-                  row("Python, 256 in flight ²", PublishedScenarios.PYTHON, "perSecond"),
-                  row("Node, 256 in flight ²", PublishedScenarios.NODE, "perSecond"))),
+                  row("Python, 256 in flight ¹ ²", PublishedScenarios.PYTHON, "perSecond"),
+                  row("Node, 256 in flight ¹ ²", PublishedScenarios.NODE, "perSecond"))),
           new TableSection(
               "Locks a second in the first ten seconds",
               "--seconds 10",
               0,
               List.of(row("own lease, 256 in flight ¹", PublishedScenarios.COLD, "perSecond"))),
           new TableSection(
-              "etcd's recipe at 50 locks a second",
-              "--warm-up 2 --seconds 2 --rate 50",
+              "At 50 locks a second",
+              "--warm-up 1 --seconds 3 --rate 50",
               20,
               List.of(
-                  row("median latency, ms", Scenarios.named("recipe-64"), "p50Millis"),
-                  row("CPU time of a lock, µs", Scenarios.named("recipe-64"), "serverMicrosEach"))),
+                  row("own lease, median, ms ¹", "acquire-1", "p50Millis"),
+                  row("own lease, 99th percentile, ms ¹", "acquire-1", "p99Millis"),
+                  row("etcd's recipe, median, ms", "recipe-64", "p50Millis"),
+                  row("etcd's recipe, 99th percentile, ms", "recipe-64", "p99Millis"),
+                  row("etcd's recipe, CPU time, µs", "recipe-64", "serverMicrosEach"))),
           new TableSection(
               "Command line, ms",
               "--warm-up 0",
@@ -83,11 +86,7 @@ service four. jetcd uses that service, and etcd's Go client the recipe; those ro
               "Expiry of 3,000 leases in 3 s, ms",
               "--warm-up 0 --seconds 3 --leases 3000",
               0,
-              List.of(
-                  row(
-                      "delay, 99th percentile",
-                      Scenarios.named("expiry-lateness"),
-                      "lateness.p99Millis"))),
+              List.of(row("delay, 99th percentile", "expiry-lateness", "lateness.p99Millis"))),
           // This scenario kills five leaders in one round.
           new TableSection(
               "After `kill -9` of the leader, ms",
@@ -118,8 +117,12 @@ service four. jetcd uses that service, and etcd's Go client the recipe; those ro
     return new Row(label, scenario, List.of(figures));
   }
 
+  private static Row row(String label, String scenario, String figure) {
+    return row(label, Scenarios.named(scenario), figure);
+  }
+
   private static Row rate(String label, String scenario) {
-    return row(label, Scenarios.named(scenario), "perSecond");
+    return row(label, scenario, "perSecond");
   }
 
   private static Row gap(String label, String gap) {

@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.leasehold.api.etcdserverpb.LeaseLeasesRequest;
+import io.leasehold.bench.cluster.BenchCluster;
+import io.leasehold.bench.cluster.BenchMember;
+import io.leasehold.bench.cluster.BenchTarget;
 import io.leasehold.bench.scenario.BenchProgress;
+import io.leasehold.bench.scenario.PublishedScenarios;
 import io.leasehold.bench.scenario.Scenario;
 import io.leasehold.bench.scenario.Scenarios;
 import io.leasehold.harness.Distribution;
@@ -25,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /**
  * Tests that minimal runs of the scenarios against real members produce results, regardless of the
@@ -211,6 +217,29 @@ final class ScenariosIT {
     assertThat(result.get("seconds").asDouble()).as(name).isPositive();
     assertThat(result.get("members").asInt()).as(name).isEqualTo(1);
     assertThat(result.get("jdk").asText()).as(name).isEqualTo(System.getProperty("java.version"));
+  }
+
+  /** Their expiry would slow down a later scenario, by far the most on etcd. */
+  @Test
+  @Timeout(240)
+  @Tag("long")
+  void leasesThatLockScenariosLeaveOutlastTheRun() throws Exception {
+    assumeThat(Server.present()).contains(Server.ETCD);
+    RunOptions options =
+        CommandLine.populateCommand(new RunOptions(), "--warm-up", "0", "--seconds", "1");
+    BenchCluster etcd = BenchCluster.start(BenchTarget.ETCD);
+    BenchProgress progress = new BenchProgress(System.out, false);
+    try (Runner runner = new Runner(options, BenchTarget.ETCD, () -> etcd, progress, System.out)) {
+      runner.round(
+          1, List.of(Scenarios.named("acquire-256"), PublishedScenarios.PYTHON), result -> {});
+
+      assertThat(runner.failures()).isZero();
+      BenchMember leader = etcd.leader();
+      assertThat(
+              leader.leases().leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList())
+          .extracting(lease -> leader.timeToLive(lease.getID(), false).getGrantedTTL())
+          .containsOnly(3600L);
+    }
   }
 
   @Test
