@@ -31,6 +31,9 @@ final class DocumentsTest {
   private static final Pattern GENERATED =
       Pattern.compile(".*/io/leasehold/(api(?!/partition)|raft/proto|client/shaded)/.*");
 
+  private static final Pattern SOURCE = Pattern.compile(".*/src/main/java/.*\\.java");
+  private static final Pattern LITERAL = Pattern.compile("\"([^\"\n]*)\"");
+
   @Test
   void everyClassAndMethodThatTheDocumentsNameExists() throws IOException {
     JavaClasses classes =
@@ -61,6 +64,32 @@ final class DocumentsTest {
     }
     assertThat(missing).isEmpty();
     assertThat(named).isGreaterThan(40);
+  }
+
+  /** The page has the texts of libraries in code type, and our own in quotation marks. */
+  @Test
+  void everyMessageThatTroubleshootingQuotesIsInTheSources() throws IOException {
+    StringBuilder literals = new StringBuilder();
+    for (String module : List.of("lease-raft", "lease-server", "libs")) {
+      try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
+        for (Path file : files.filter(one -> SOURCE.matcher(one.toString()).matches()).toList()) {
+          LITERAL
+              .matcher(Files.readString(file))
+              .results()
+              .forEach(one -> literals.append(one.group(1)));
+        }
+      }
+    }
+    String page = Files.readString(ROOT.resolve("docs/run/troubleshooting.md")).replace('\n', ' ');
+
+    assertThat(
+            LITERAL
+                .matcher(page)
+                .results()
+                .flatMap(one -> Stream.of(one.group(1).split(" \\.{3} "))))
+        .hasSizeGreaterThan(20)
+        .filteredOn(quoted -> literals.indexOf(quoted) < 0)
+        .isEmpty();
   }
 
   @Test

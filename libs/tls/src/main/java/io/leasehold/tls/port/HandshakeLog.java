@@ -1,7 +1,10 @@
 package io.leasehold.tls.port;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.leasehold.net.LogThrottle;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -14,8 +17,17 @@ import org.slf4j.LoggerFactory;
 final class HandshakeLog {
   private static final Logger LOG = LoggerFactory.getLogger(HandshakeLog.class);
 
+  /** So much of a reason tells its kind; names and bytes that a client chooses come later. */
+  private static final int KIND_CHARS = 18;
+
+  private static final int KINDS_MAX = 32;
+
   private final String port;
-  private final LogThrottle failures;
+  private final LongSupplier nanoTime;
+
+  @GuardedBy("this")
+  private final Map<String, LogThrottle> failures = new HashMap<>();
+
   private final LogThrottle plainTexts;
   private final LogThrottle crowds;
   private final LongAdder succeeded = new LongAdder();
@@ -27,7 +39,7 @@ final class HandshakeLog {
    */
   HandshakeLog(String port, LongSupplier nanoTime) {
     this.port = port;
-    this.failures = new LogThrottle(nanoTime);
+    this.nanoTime = nanoTime;
     this.plainTexts = new LogThrottle(nanoTime);
     this.crowds = new LogThrottle(nanoTime);
   }
@@ -38,15 +50,23 @@ final class HandshakeLog {
 
   void failed(Channel connection, Throwable cause) {
     failed.increment();
-    long others = failures.next();
+    String reason = reason(cause);
+    long others = throttleOf(reason).next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
           "{}: TLS handshake with {} failed: {}{}",
           port,
           connection.remoteAddress(),
-          reason(cause),
+          reason,
           LogThrottle.suppressed(others));
     }
+  }
+
+  /** Returns the throttle of a reason's kind. Kinds beyond the limit share one. */
+  synchronized LogThrottle throttleOf(String reason) {
+    String kind = reason.substring(0, Math.min(reason.length(), KIND_CHARS));
+    boolean hasRoom = failures.size() < KINDS_MAX || failures.containsKey(kind);
+    return failures.computeIfAbsent(hasRoom ? kind : "", any -> new LogThrottle(nanoTime));
   }
 
   /** Returns the innermost reason, which is the one that names what is wrong. */
