@@ -193,9 +193,11 @@ public final class Leasectl {
         settings.put(flag.name(), value);
       }
     }
-    String endpoints = environment.getOrDefault("LEASEHOLD_ENDPOINTS", "");
-    if (!endpoints.isBlank()) {
-      settings.putIfAbsent("endpoints", endpoints);
+    for (String variable : List.of("ETCDCTL_ENDPOINTS", "LEASEHOLD_ENDPOINTS")) {
+      String endpoints = environment.getOrDefault(variable, "");
+      if (!endpoints.isBlank()) {
+        settings.putIfAbsent("endpoints", endpoints);
+      }
     }
     return settings;
   }

@@ -187,7 +187,14 @@ final class LeasectlTest {
     for (var variables :
         List.of(
             Map.of("LEASEHOLD_ENDPOINTS", ours),
-            Map.of("LEASEHOLD_ENDPOINTS", "127.0.0.1:1", "ETCDCTL_ENDPOINTS", ours))) {
+            Map.of("LEASEHOLD_ENDPOINTS", "127.0.0.1:1", "ETCDCTL_ENDPOINTS", ours),
+            Map.of(
+                "LEASEHOLD_ENDPOINTS",
+                "127.0.0.1:1",
+                "ETCDCTL_ENDPOINTS",
+                ours,
+                "LEASECTL_ENDPOINTS",
+                ""))) {
       assertThat(runIn(variables, "", "lease", "list").out()).startsWith("found 1 leases");
     }
   }
