@@ -17,7 +17,7 @@ ARG RUNTIME_IMAGE=eclipse-temurin:25-jre
 FROM ${BUILD_IMAGE} AS sources
 COPY . /all
 RUN mkdir /poms /sources && cd /all \
- && tar -cf - mvnw leasectl leasehold* .mvn tools deploy/scripts deploy/leasehold-restart deploy/package/src/layout \
+ && tar -cf - LICENSE mvnw leasectl leasehold* .mvn tools deploy/scripts deploy/leasehold-restart deploy/package/src/layout \
     deploy/package/src/OnePlatform.java libs/api/src libs/raft-proto/src lease-server/src/main/routes $(find . -name pom.xml) | tar -xf - -C /poms \
  && tar -cf - */src/main libs/*/src/main clients/*/src/main | tar -xf - -C /sources
 

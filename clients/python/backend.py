@@ -32,9 +32,15 @@ def _read(*patterns: str) -> dict[str, bytes]:
     return {path.relative_to(HERE).as_posix(): path.read_bytes() for path in paths}
 
 
+def _license(directory: str) -> dict[str, bytes]:
+    # A source archive has its own copy, and a checkout one at its root.
+    paths = [path for path in (HERE / "LICENSE", HERE / "../../LICENSE") if path.is_file()]
+    return {f"{directory}LICENSE": path.read_bytes() for path in paths[:1]}
+
+
 def _wheel(directory: str, files: dict[str, bytes]) -> str:
     info, name = f"{NAME}.dist-info", f"{NAME}-py3-none-any.whl"
-    files |= {f"{info}/METADATA": METADATA.encode(), f"{info}/WHEEL": WHEEL.encode()}
+    files |= {f"{info}/METADATA": METADATA.encode(), f"{info}/WHEEL": WHEEL.encode()} | _license(f"{info}/")
     files[f"{info}/entry_points.txt"] = b"[pytest11]\nleasehold = leasehold.pytest_plugin\n"
     record = "".join(
         f"{path},sha256={base64.urlsafe_b64encode(hashlib.sha256(data).digest()).decode().rstrip('=')},{len(data)}\n"
@@ -58,7 +64,7 @@ def build_editable(wheel_directory: str, config_settings: object = None, metadat
 
 
 def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
-    files = _read("backend.py", "pyproject.toml", "README.md") | {"PKG-INFO": METADATA.encode()}
+    files = _read("backend.py", "pyproject.toml", "README.md") | {"PKG-INFO": METADATA.encode()} | _license("")
     with tarfile.open(Path(sdist_directory, f"{NAME}.tar.gz"), "w:gz") as archive:
         for path, data in files.items():
             entry = tarfile.TarInfo(f"{NAME}/{path}")

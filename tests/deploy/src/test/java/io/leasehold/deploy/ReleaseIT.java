@@ -6,9 +6,12 @@ import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.sockets.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -71,10 +74,32 @@ final class ReleaseIT {
 
   @Test
   void maven() {
+    String mvnw = SourceTree.path("mvnw").toString();
     assertLocks(
-        "mvn",
-        "mvn -B -q -Dmaven.repo.local=m2 test-compile $0 -Dexec.mainClass=Lock",
-        "org.codehaus.mojo:exec-maven-plugin:3.6.2:java");
+        mvnw,
+        "\"$0\" -B -q -Dmaven.repo.local=m2 test-compile org.codehaus.mojo:exec-maven-plugin:3.6.2:java -Dexec.mainClass=Lock",
+        mvnw);
+  }
+
+  @Test
+  void eachJarHasTheSourcesAndJavadocThatMavenCentralDemands() throws IOException {
+    try (Stream<Path> files = Files.walk(directory.resolve("maven"))) {
+      assertThat(files.map(Path::toString).filter(name -> name.endsWith(Packages.VERSION + ".jar")))
+          .isNotEmpty()
+          .allSatisfy(
+              jar -> {
+                assertThat(Path.of(jar.replaceFirst("\\.jar$", "-sources.jar"))).exists();
+                assertThat(Path.of(jar.replaceFirst("\\.jar$", "-javadoc.jar"))).exists();
+              });
+    }
+  }
+
+  @Test
+  void theClientsContainTheirLicences() {
+    assertThat(sh("python3 -m zipfile -l *.whl", "")).contains("dist-info/LICENSE");
+    assertThat(sh("tar -tf leasehold-$RELEASE.tgz", "")).contains("package/LICENSE");
+    assertThat(sh("python3 -m zipfile -l maven/io/leasehold/lease-client/*/*-$RELEASE.jar", ""))
+        .contains("licenses/Apache-2.0.txt", "licenses/protobuf.txt");
   }
 
   @Test
