@@ -131,7 +131,7 @@ final class LifeCycleRun {
         new Step("replace", 9, always, changes::replace),
         new Step("lost-disk", 6, voters(3), changes::loseDisks),
         new Step(
-            "lost-founder",
+            "lost-initial-member",
             30,
             () -> fleet.voters().size() >= 3 && fleet.member(0).wasOnlyVoter,
             () -> changes.replaceInPlace(fleet.member(0))),

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the {@link MembershipService} of other members for a member that joins. Blocks. */
+/** Calls the {@code MembershipService} of other members for a member that joins. Blocks. */
 public final class MembershipClient {
   static final long CALL_MILLIS_MAX = 1000;
 

@@ -8,13 +8,16 @@ import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a program compiled against the last release runs with the current jar. */
+/**
+ * Tests that the README's program, and one compiled against the last release, run with this jar.
+ */
 @Tag("tools")
 final class ReleasedProgramIT extends WithClient {
   private static final String PROGRAM = "ReleasedProgram";
@@ -27,14 +30,38 @@ final class ReleasedProgramIT extends WithClient {
     compile(
         root.resolve("tests/client/src/test/resources/released/" + PROGRAM + ".java"),
         root.resolve("clients/java/src/test/resources/api/last-release.jar"));
+    run(PROGRAM);
+  }
+
+  @Test
+  void theLockInTheReadmeRuns() throws Exception {
+    Path root = Path.of(System.getProperty("leasehold.root"));
+    String snippet = Files.readString(root.resolve("README.md")).split("```(java)?\n", -1)[1];
+    String source =
+        """
+        import io.leasehold.client.*;
+        import java.time.Duration;
+        public class Readme {
+          static String backup(long token) { return "backup-" + token; }
+          public static void main(String[] args) throws Exception { %s }
+        }
+        """
+            .formatted(snippet.replace("\"127.0.0.1:2379\"", "args[0]"));
+    compile(
+        Files.writeString(classes.resolve("Readme.java"), source),
+        Path.of(LeaseClient.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
+    run("Readme");
+  }
+
+  private void run(String program) throws Exception {
     URL[] compiled = {classes.toUri().toURL()};
     try (URLClassLoader loader = new URLClassLoader(compiled, LeaseClient.class.getClassLoader())) {
-      Method main = loader.loadClass(PROGRAM).getMethod("main", String[].class);
+      Method main = loader.loadClass(program).getMethod("main", String[].class);
       Object unused = main.invoke(null, (Object) new String[] {cluster.endpoints()});
     }
   }
 
-  private void compile(Path source, Path released) {
+  private void compile(Path source, Path client) {
     ByteArrayOutputStream problems = new ByteArrayOutputStream();
     int end =
         ToolProvider.getSystemJavaCompiler()
@@ -44,7 +71,7 @@ final class ReleasedProgramIT extends WithClient {
                 problems,
                 "-proc:none",
                 "-classpath",
-                released.toString(),
+                client.toString(),
                 "-d",
                 classes.toString(),
                 source.toString());
