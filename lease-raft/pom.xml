@@ -155,6 +155,13 @@
                     <exclude>META-INF/services/com.alipay.sofa.jraft.rpc.RaftRpcFactory</exclude>
                   </excludes>
                 </filter>
+                <!-- A second build shades the shaded jar, which has the licence already. -->
+                <filter>
+                  <artifact>io.leasehold:lease-raft</artifact>
+                  <excludes>
+                    <exclude>META-INF/licenses/**</exclude>
+                  </excludes>
+                </filter>
               </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
