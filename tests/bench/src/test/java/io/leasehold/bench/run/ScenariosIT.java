@@ -228,12 +228,13 @@ final class ScenariosIT {
     RunOptions options =
         CommandLine.populateCommand(new RunOptions(), "--warm-up", "0", "--seconds", "1");
     BenchCluster etcd = BenchCluster.start(BenchTarget.ETCD);
-    BenchProgress progress = new BenchProgress(System.out, false);
-    try (Runner runner = new Runner(options, BenchTarget.ETCD, () -> etcd, progress, System.out)) {
+    PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+    BenchProgress progress = new BenchProgress(out, false);
+    try (Runner runner = new Runner(options, BenchTarget.ETCD, () -> etcd, progress, out)) {
       runner.round(
           1, List.of(Scenarios.named("acquire-256"), PublishedScenarios.PYTHON), result -> {});
 
-      assertThat(runner.failures()).isZero();
+      assertThat(runner.failures()).as(printed.toString(StandardCharsets.UTF_8)).isZero();
       BenchMember leader = etcd.leader();
       assertThat(
               leader.leases().leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList())
