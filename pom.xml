@@ -493,6 +493,10 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
+            <!-- The default patterns would also take an integration test whose name begins with Test. -->
+            <includes>
+              <include>**/*Test.java</include>
+            </includes>
             <argLine>${test.jvm.args} ${test.native.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
