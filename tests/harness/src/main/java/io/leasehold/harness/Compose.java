@@ -184,6 +184,7 @@ public final class Compose implements Backend, AutoCloseable {
   @Override
   public void close() {
     removeAll(labels -> labels.entrySet().containsAll(files.labels().entrySet()));
+    files.release();
   }
 
   /** Removes the containers, volumes and networks of the test clusters whose labels match. */

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -26,30 +26,47 @@ final class ComposeFiles {
   private static final List<Integer> CLIENT_PORTS = List.of(2379, 22379, 32379, 42379, 52379);
 
   /** From 198.18.0.0/15, which is reserved for such tests and overlaps no real network. */
-  private final String subnet = "198.19." + ThreadLocalRandom.current().nextInt(256) + ".";
+  private final String subnet;
 
+  private final Loopback loopback;
   private final List<Machine> machines;
   private final Map<String, String> settings =
       new HashMap<>(Map.of("LEASEHOLD_LOG_FORMAT", "text"));
 
   /** Takes 3 or 5 members, and flags as names and values by turns. */
   ComposeFiles(int size, List<String> flags) {
-    // Not every system has other loopback addresses than the first.
-    machines =
-        IntStream.concat(IntStream.range(81, 100), IntStream.of(1))
-            .mapToObj(last -> machinesAt("127.0.0." + last, size))
-            .filter(some -> some.stream().allMatch(ComposeFiles::isFree))
-            .findFirst()
-            .orElseThrow(() -> new HarnessException("ports " + CLIENT_PORTS + " are taken"));
+    loopback = reserve(size);
+    machines = machinesAt(loopback.last(), size);
+    subnet = "198.19." + loopback.last() + ".";
     for (int i = 0; i < flags.size(); i += 2) {
       String name = flags.get(i).substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
       settings.put("LEASEHOLD_" + name, flags.get(i + 1));
     }
   }
 
-  private static List<Machine> machinesAt(String host, int size) {
+  private record Loopback(int last, Runnable release) {}
+
+  /** Free ports are not enough: another test's containers may be about to take them. */
+  private static Loopback reserve(int size) {
+    // Not every system has other loopback addresses than the first.
+    for (int last : IntStream.concat(IntStream.range(81, 100), IntStream.of(1)).toArray()) {
+      Optional<Runnable> release = FreePorts.reserveLoopback(last);
+      if (release.isPresent() && machinesAt(last, size).stream().allMatch(ComposeFiles::isFree)) {
+        return new Loopback(last, release.get());
+      }
+      release.ifPresent(Runnable::run);
+    }
+    throw new HarnessException("ports " + CLIENT_PORTS + " are taken");
+  }
+
+  /** Lets other tests use the address and the subnet. */
+  void release() {
+    loopback.release().run();
+  }
+
+  private static List<Machine> machinesAt(int last, int size) {
     return IntStream.range(0, size)
-        .mapToObj(i -> Machine.at("n" + (i + 1), host, CLIENT_PORTS.get(i)))
+        .mapToObj(i -> Machine.at("n" + (i + 1), "127.0.0." + last, CLIENT_PORTS.get(i)))
         .toList();
   }
 

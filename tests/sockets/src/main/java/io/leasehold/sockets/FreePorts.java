@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -63,14 +64,33 @@ public final class FreePorts {
   }
 
   private static synchronized boolean reserve(int first, int count) {
+    while (RESERVATIONS.stream().mapToLong(FileLock::size).sum() > RESERVED_PORTS_MAX) {
+      release(RESERVATIONS.remove());
+    }
+    return lock(first, count).map(RESERVATIONS::add).orElse(false);
+  }
+
+  /**
+   * Reserves the address 127.0.0.{@code last} against other tests, for programs with fixed ports.
+   * Returns the action that releases it, or nothing if it is reserved already.
+   */
+  public static Optional<Runnable> reserveLoopback(int last) {
+    return lock(last, 1).map(lock -> () -> release(lock));
+  }
+
+  private static Optional<FileLock> lock(int first, int count) {
     try {
-      while (RESERVATIONS.stream().mapToLong(FileLock::size).sum() > RESERVED_PORTS_MAX) {
-        RESERVATIONS.remove().release();
-      }
-      FileLock lock = PORTS.tryLock(first, count, false);
-      return lock != null && RESERVATIONS.add(lock);
+      return Optional.ofNullable(PORTS.tryLock(first, count, false));
     } catch (OverlappingFileLockException e) {
-      return false;
+      return Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void release(FileLock lock) {
+    try {
+      lock.release();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
