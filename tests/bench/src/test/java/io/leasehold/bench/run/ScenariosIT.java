@@ -222,7 +222,6 @@ final class ScenariosIT {
   /** Their expiry would slow down a later scenario, by far the most on etcd. */
   @Test
   @Timeout(240)
-  @Tag("long")
   void leasesThatLockScenariosLeaveOutlastTheRun() throws Exception {
     assumeThat(Server.present()).contains(Server.ETCD);
     RunOptions options =
