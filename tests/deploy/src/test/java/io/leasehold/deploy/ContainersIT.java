@@ -274,11 +274,12 @@ final class ContainersIT {
         echo a client ended
         """;
     try (ClientContainer clients = new ClientContainer(cluster, script)) {
-      Conditions.await(
-          "one client leads, the other holds the lock",
+      List<String> expected = List.of("candidate", "holds the lock");
+      Conditions.until(
           Duration.ofSeconds(60),
-          () -> clients.printed().containsAll(List.of("candidate", "holds the lock")));
+          () -> !clients.isRunning() || clients.printed().containsAll(expected));
       List<String> printed = clients.printed();
+      assertThat(printed).containsAll(expected);
       List<KeyValue> held = clientsKeys(cluster.leader());
       assertThat(held).hasSize(2).allMatch(key -> key.getLease() != 0);
 
