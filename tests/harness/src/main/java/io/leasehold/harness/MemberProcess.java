@@ -81,8 +81,10 @@ public class MemberProcess implements AutoCloseable {
   }
 
   private static ManagedChannel connect(Machine to, @Nullable SslContext tls) {
+    // The brackets of an IPv6 address are not allowed in a URI path.
+    String address = to.client().toString().replace("[", "%5B").replace("]", "%5D");
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forTarget("dns:///" + to.client()).maxInboundMessageSize(1 << 28);
+        NettyChannelBuilder.forTarget("dns:///" + address).maxInboundMessageSize(1 << 28);
     return (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
   }
 
