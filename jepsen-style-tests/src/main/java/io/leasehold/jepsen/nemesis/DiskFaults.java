@@ -3,6 +3,7 @@ package io.leasehold.jepsen.nemesis;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.cluster.LoopDisk;
+import io.leasehold.jepsen.cluster.Shim;
 import io.leasehold.jepsen.cluster.Syncs;
 import java.io.File;
 import java.io.IOException;
@@ -32,8 +33,14 @@ final class DiskFaults {
     hinder(fault, syncs -> syncs.delay(Duration.ofMillis(millis)));
   }
 
+  /**
+   * Counts once any victim's sync hangs. A leader that commits nothing holds further commands back,
+   * so a victim that has synced all entries may have nothing more to sync.
+   */
   static void hang(Fault fault) {
-    hinder(fault, Syncs::hang);
+    fault.happensIfGrows(
+        () -> fault.hit.stream().map(fault.cluster::shim).mapToLong(Shim::syncsHindered).sum());
+    fault.each(member -> Syncs.of(member).hang(), member -> Syncs.of(member).heal());
   }
 
   /**

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.harness.Cluster;
+import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunClock;
@@ -17,7 +18,9 @@ import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.cluster.Skips;
 import io.leasehold.jepsen.nemesis.Schedule.Step;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,6 +81,33 @@ final class NemesisIT {
       var unused = member.send(KVGrpc.getPutMethod(), put);
     }
     Thread.sleep(100);
+  }
+
+  @Test
+  @Tag("long")
+  void hangingDisksCountOnceASyncOfAnyVictimHangs() throws InterruptedException {
+    ClusterPlan plan =
+        ClusterPlan.of(home, ServerProgram.LEASEHOLD)
+            .withHooks(new FaultHooks(true, false, false, List.of()));
+    Skips.unless(FaultBackend.PROCESS, plan);
+    try (FaultCluster cluster = FaultBackend.PROCESS.open(plan)) {
+      cluster.start();
+      MemberProcess withoutSyncs = cluster.othersThan(cluster.leader()).get(0);
+      withoutSyncs.kill();
+      Fault ofOne = hang(cluster, List.of(withoutSyncs));
+      Fault ofAll = hang(cluster, cluster.regulars());
+
+      write(cluster);
+
+      Conditions.await("the fault of all counts", Duration.ofSeconds(20), ofAll::hasHappened);
+      assertThat(ofOne.hasHappened()).isFalse();
+    }
+  }
+
+  private static Fault hang(FaultCluster cluster, List<? extends MemberProcess> victims) {
+    Fault fault = new Fault(Effect.HANGING_DISK, cluster, victims, new Random(1), Duration.ZERO);
+    fault.inject();
+    return fault;
   }
 
   @Test
