@@ -84,7 +84,6 @@ final class NemesisIT {
   }
 
   @Test
-  @Tag("long")
   void hangingDisksCountOnceASyncOfAnyVictimHangs() throws InterruptedException {
     ClusterPlan plan =
         ClusterPlan.of(home, ServerProgram.LEASEHOLD)
@@ -101,6 +100,7 @@ final class NemesisIT {
 
       Conditions.await("the fault of all counts", Duration.ofSeconds(20), ofAll::hasHappened);
       assertThat(ofOne.hasHappened()).isFalse();
+      ofAll.heal();
     }
   }
 
