@@ -7,10 +7,11 @@
 #
 # Standard input has the command's process ID, and then these lines. If it ends without "done", leasectl is gone.
 #
-# TERM KILL    send TERM after so many seconds, and KILL after so many more, unless another such line comes
-# signal NAME  send this signal now
-# list         print the IDs of the command's processes
-# done         exit
+# TERM KILL [SINCE]  send TERM after so many seconds, and KILL after so many more, unless another such line comes. They
+#                    count from the uptime SINCE, in hundredths of a second: the line may have waited for a scan
+# signal NAME        send this signal now
+# list               print the IDs of the command's processes
+# done               exit
 # shellcheck disable=SC2154 # processes.sh sets child and found
 trap '' HUP INT QUIT TERM PIPE TSTP TTIN TTOU
 export LC_ALL=C
@@ -34,8 +35,8 @@ look() {
   esac
 }
 
-# Lets $1 seconds pass, which have three decimals or none. A sleep stands still while the machine is suspended, so none is
-# long.
+# Adds $1 seconds, which have three decimals or none, to the uptime $until, and waits for it. A sleep stands still while
+# the machine is suspended, so none is long.
 pass() {
   if ! look; then
     sleep "$1"
@@ -44,7 +45,7 @@ pass() {
   decimals=${1#*.}000
   [ "$1" != "${1#*.}" ] || decimals=000
   left=$((${1%.*} * 100 + 1${decimals%"${decimals#??}"} - 100))
-  until=$((now + left))
+  until=$((${until:-$now} + left))
   # What was slept counts in any case: in a container the file may stand still.
   while look && [ "$now" -lt "$until" ] && [ "$left" -gt 0 ]; do
     step=$((until - now < left ? until - now : left))
@@ -58,12 +59,14 @@ pass() {
 arm() {
   cancel
   (
+    until=$3
     pass "$1"
     # In the background, so that its scan does not delay KILL. A second TERM could interrupt the command's clean-up.
     [ -e "$directory/orphaned" ] || send TERM &
     pass "$2"
-    # Stops the work before the scan, which still needs the parents.
+    # Stops a group of any size at once. It is not killed yet, since its children are found through it.
     [ -n "$marker" ] || kill -STOP "-$child"
+    (kill_seen)
     while send KILL; do sleep 0.01; done
   ) </dev/null >/dev/null &
   timer=$!
@@ -76,14 +79,14 @@ trap 'cancel; rm -rf "$directory"' EXIT
 echo ready
 read -r child || exit 0
 adopt "$child"
-while read -r word argument; do
+while read -r word argument since; do
   case $word in
     done) exit 0 ;;
     signal) ask "$argument" ;;
     list) any_left; echo "$found" ;;
     *)
       is_open=$timer
-      arm "$word" "$argument"
+      arm "$word" "$argument" "$since"
       [ -n "$is_open" ] || echo go >&3
       # Remembers descendants while their parents live.
       [ -z "$marker" ] || scan

@@ -3,17 +3,21 @@
 # because it was seen before. From the first signal on, they include the sessions that su and its like have opened.
 # shellcheck disable=SC2154 # guard.sh sets directory and marker
 
+# Sets start and own to the start time and the session of the process $1. Fails if it is gone, or without /proc.
+inspect() {
+  IFS= read -r stat <"/proc/$1/stat" || return 1
+  # shellcheck disable=SC2086 # fields
+  set -- ${stat##*) }
+  own=$4
+  start=${20}
+}
+
 # Takes the first process, which still waits at the gate.
 adopt() {
   child=$1
   session=$1
   start=
-  if IFS= read -r stat <"/proc/$1/stat"; then
-    # shellcheck disable=SC2086 # fields
-    set -- ${stat##*) }
-    [ -z "$marker" ] || session=$4
-    start=${20}
-  fi
+  if inspect "$1" && [ -n "$marker" ]; then session=$own; fi
   echo "${child}_$start" >"$directory/seen"
 }
 
@@ -38,8 +42,11 @@ is_opened() { case "$opened|" in *"|${1:-none}|"*) ;; *) return 1 ;; esac; }
 
 belongs() {
   ! has "_seen_${pid}_$start" || return 0
-  [ -n "$marker" ] || { [ -n "$start" ] || [ "$group" = "$child" ]; return; }
-  is_opened "$own" || has "_found_$parent" || grep -qs "$marker=" "/proc/$pid/environ" || return 1
+  if [ -n "$marker" ]; then
+    is_opened "$own" || has "_found_$parent" || grep -qs "$marker=" "/proc/$pid/environ" || return 1
+  else
+    [ -n "$start" ] || [ "$group" = "$child" ] || return 1
+  fi
   echo "${pid}_$start" >>"$directory/seen" || :
 }
 
@@ -82,10 +89,17 @@ scan() {
   [ -n "$found" ]
 }
 
-# Notes the sessions in which programs such as su run their own command: that is no daemon. Fails if none is new.
+# Succeeds if the process $1 may run its own command in a new session: that is no daemon.
+opens_sessions() {
+  read -r name <"/proc/$1/comm" && case $name in su | runuser | sudo) ;; *) return 1 ;; esac
+}
+
+# Notes the sessions that such processes have opened. Fails if none is new.
 note_opened_sessions() {
-  # shellcheck disable=SC2046,SC2086 # lists
-  parents=$(grep -lsxE 'su|runuser|sudo' $(printf '/proc/%s/comm ' $found) | sed 's/[^0-9]//g' | tr '\n' '|')
+  parents=
+  for pid in $found; do
+    if opens_sessions "$pid"; then parents="$parents$pid|"; fi
+  done
   [ -n "$parents" ] || return 1
   new=$(stats "\) [^ZX] (${parents%|}) [^)]*$" | while read -r pid _ _ _ _ own; do
     [ "$pid" != "$own" ] || is_opened "$pid" || printf '|%s' "$pid"
@@ -107,4 +121,36 @@ send() {
 ask() {
   send "$1" || return
   for target in $targets; do kill -CONT "$target" || :; done
+}
+
+# Kills the process $1, whose session is $own, and its descendants. Spares daemons.
+kill_tree() {
+  [ "$1" = "$child" ] || [ "$own" = "$session" ] || is_opened "$own" || return
+  add "_visited_$1"
+  kill -STOP "$1"
+  # Where the kernel lists no children, a scan needs the parent to find them.
+  [ -e "/proc/$1/task/$1/children" ] || return
+  for file in "/proc/$1/task/"*/children; do
+    children=
+    read -r children <"$file"
+    for pid in $children; do
+      inspect "$pid" || continue
+      if [ "$pid" = "$own" ] && opens_sessions "$1"; then
+        opened="$opened|$own"
+        printf '|%s' "$own" >>"$directory/opened"
+      fi
+      kill_tree "$pid"
+    done
+  done
+  kill -KILL "$1"
+}
+
+# Kills the processes that were seen, and their descendants. It starts no program: on a busy machine, those of a scan
+# take longer than the lock has left. Needs a subshell, for its set.
+kill_seen() {
+  opened=
+  read -r opened <"$directory/opened"
+  while IFS=_ read -r pid seen; do
+    if ! has "_visited_$pid" && inspect "$pid" && [ "$start" = "$seen" ]; then kill_tree "$pid"; fi
+  done <"$directory/seen"
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.leasehold.cli.lock.Signals.Signal;
 import io.leasehold.cli.process.Child;
 import io.leasehold.cli.process.CommandLines;
+import io.leasehold.client.internal.time.Uptime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -25,6 +26,8 @@ import java.util.stream.Stream;
  * guard.sh. Any thread.
  */
 final class Guard {
+  private static final Uptime UPTIME = Uptime.of(Path.of("/proc/uptime"));
+
   private final Process shell;
   private final Child command;
 
@@ -89,9 +92,11 @@ final class Guard {
     return command.exit();
   }
 
-  /** Replaces the deadline. */
+  /** Replaces the deadline. It counts from now, also if the guard reads it later. */
   void endAfter(Duration untilTerm, Duration fromTermToKill) {
-    tell(seconds(untilTerm) + " " + seconds(fromTermToKill));
+    long uptimeNanos = UPTIME.nanos();
+    String since = uptimeNanos == Uptime.UNKNOWN ? "" : " " + uptimeNanos / Uptime.STEP_NANOS;
+    tell(seconds(untilTerm) + " " + seconds(fromTermToKill) + since);
   }
 
   private static String seconds(Duration duration) {

@@ -1,65 +1,149 @@
 package io.leasehold.cli.lock;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a command's guard script in isolation, with an uptime that the test controls. */
 @Timeout(60)
 final class GuardScriptTest {
-  /** What a shell reports of a process that TERM ended. */
   private static final int TERMINATED = 143;
+  private static final int KILLED = 137;
+
+  /** Sent at an uptime of 100 s: TERM is due at 3,700 s, and KILL at 7,300 s. */
+  private static final String DEADLINE = "3600.000 3600.000 10000";
+
+  /** Makes each scan hang once the file "busy" exists. */
+  private static final String SLOW_SCANS =
+      "sed() { while [ -e busy ]; do sleep 1; done; command sed \"$@\"; }\n";
 
   @TempDir Path home;
+  private final List<ProcessHandle> started = new ArrayList<>();
 
-  private static String script() throws Exception {
-    return Guard.script("processes.sh") + Guard.script("guard.sh");
+  @AfterEach
+  void stop() {
+    for (ProcessHandle process : started) {
+      List<ProcessHandle> descendants = process.descendants().toList();
+      process.destroyForcibly();
+      descendants.forEach(ProcessHandle::destroyForcibly);
+    }
   }
 
-  private void say(Path uptime, long seconds) throws IOException {
-    Path whole = Files.writeString(home.resolve("next"), seconds + ".08 5.00\n");
-    Files.move(whole, uptime, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  /** It has an hour left, and the machine is suspended for longer. */
-  @Test
-  void timeForWhichTheMachineWasSuspendedCounts() throws Exception {
-    Path uptime = home.resolve("uptime");
-    say(uptime, 100);
-    Path own = Files.createDirectory(home.resolve("guard"));
-    Process command = new ProcessBuilder("sleep", "7200").start();
-    Process guard =
-        new ProcessBuilder(
-                "sh", "-c", script(), "leasectl-guard", own.toString(), "MARKER", uptime.toString())
+  private Process start(String... words) throws IOException {
+    Process process =
+        new ProcessBuilder(words)
+            .directory(home.toFile())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
-    try (BufferedReader said = guard.inputReader(StandardCharsets.US_ASCII);
-        Writer told = guard.outputWriter(StandardCharsets.US_ASCII)) {
-      assertThat(said.readLine()).isEqualTo("ready");
-      told.write(command.pid() + "\n3600.000 10.000\n");
-      told.flush();
+    started.add(process.toHandle());
+    return process;
+  }
 
-      // Again and again: it is not known when the guard looks for the first time.
-      for (long seconds = 4000; !command.waitFor(100, TimeUnit.MILLISECONDS); seconds += 4000) {
-        say(uptime, seconds);
-      }
-      assertThat(command.exitValue()).isEqualTo(TERMINATED);
-      told.write("done\n");
-      told.flush();
-      assertThat(guard.waitFor()).isZero();
-    } finally {
-      command.destroyForcibly();
-      guard.destroyForcibly();
+  /** Returns once the guard has the deadline, and has seen the command's processes. */
+  private Process guard(Process command, String marker) throws IOException {
+    Files.createDirectory(home.resolve("guard"));
+    String script = SLOW_SCANS + Guard.script("processes.sh") + Guard.script("guard.sh");
+    Process guard = start("sh", "-c", script, "leasectl-guard", "guard", marker, "uptime");
+    assertThat(nextLine(guard)).isEqualTo("ready");
+    tell(guard, command.pid() + "\n" + DEADLINE + "\nlist");
+    assertThat(nextLine(guard)).isNotNull();
+    return guard;
+  }
+
+  private static void tell(Process process, String line) throws IOException {
+    process.outputWriter(US_ASCII).append(line).append('\n').flush();
+  }
+
+  private static String nextLine(Process process) throws IOException {
+    return process.inputReader(US_ASCII).readLine();
+  }
+
+  /** Returns the process whose ID the command prints next. */
+  private ProcessHandle nextProcess(Process command) throws IOException {
+    ProcessHandle process = ProcessHandle.of(Long.parseLong(nextLine(command))).orElseThrow();
+    started.add(process);
+    return process;
+  }
+
+  private void setUptime(long seconds) throws IOException {
+    Path whole = Files.writeString(home.resolve("next"), seconds + ".08 5.00\n");
+    Files.move(whole, home.resolve("uptime"), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  @Test
+  void timeForWhichTheMachineWasSuspendedCounts() throws Exception {
+    setUptime(100);
+    Process command = start("sleep", "7200");
+    Process guard = guard(command, "MARKER");
+    assertThat(command.isAlive()).isTrue();
+
+    setUptime(4000);
+
+    assertThat(command.waitFor()).isEqualTo(TERMINATED);
+    tell(guard, "done");
+    assertThat(guard.waitFor()).isZero();
+  }
+
+  @Test
+  void deadlineThatIsReadLateIsNotPostponed() throws Exception {
+    setUptime(7300);
+    Process command = start("sh", "-c", "trap '' TERM; echo ready; exec sleep 7200");
+    assertThat(nextLine(command)).isEqualTo("ready");
+
+    guard(command, "MARKER");
+
+    assertThat(command.waitFor()).isEqualTo(KILLED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"MARKER", ""})
+  @EnabledOnOs(OS.LINUX)
+  void killDoesNotWaitForAScan(String marker) throws Exception {
+    String script =
+        """
+        (MARKER=1 sleep 7200 & echo $!)
+        read -r _
+        env -i timeout 7200 sh -c 'echo $$; exec sleep 7200' &
+        read -r _
+        setsid sh -c 'echo $$; exec sleep 7200'
+        exit
+        """;
+    setUptime(100);
+    Process command = start("setsid", "sh", "-c", script);
+    ProcessHandle orphan = nextProcess(command);
+    Process guard = guard(command, marker);
+    Files.createFile(home.resolve("busy"));
+    tell(command, "");
+    ProcessHandle unseen = nextProcess(command);
+    tell(command, "");
+    ProcessHandle daemon = nextProcess(command);
+
+    tell(guard, "0.000 0.000");
+
+    assertThat(command.waitFor()).isEqualTo(KILLED);
+    while (isAlive(orphan) || isAlive(unseen)) {
+      TimeUnit.MILLISECONDS.sleep(10);
     }
+    assertThat(isAlive(daemon)).isTrue();
+  }
+
+  /** A zombie has no program. */
+  private static boolean isAlive(ProcessHandle process) {
+    return Files.exists(Path.of("/proc/" + process.pid() + "/exe"));
   }
 }
