@@ -19,6 +19,7 @@ directory=$1
 marker=$2
 uptime=${3:-/proc/uptime}
 timer=
+scanner=
 
 cancel() {
   [ -z "$timer" ] || { kill -KILL "$timer"; wait "$timer"; }
@@ -61,12 +62,13 @@ arm() {
   (
     until=$3
     pass "$1"
-    # In the background, so that its scan does not delay KILL. A second TERM could interrupt the command's clean-up.
-    [ -e "$directory/orphaned" ] || send TERM &
+    # A second TERM could interrupt the command's clean-up.
+    if [ -e "$directory/orphaned" ]; then signal=0; else signal=TERM; fi
+    send "$signal" && track &
     pass "$2"
-    # Stops a group of any size at once. It is not killed yet, since its children are found through it.
+    # Stops the work even if no scan has finished. The scan still needs the parents.
     [ -n "$marker" ] || kill -STOP "-$child"
-    (kill_seen)
+    (kill_tracked)
     while send KILL; do sleep 0.01; done
   ) </dev/null >/dev/null &
   timer=$!
@@ -75,7 +77,7 @@ arm() {
 mkfifo -m 600 "$directory/gate" || exit 1
 # Open in both directions, so that neither side waits for the other; closed when this process ends.
 exec 3<>"$directory/gate"
-trap 'cancel; rm -rf "$directory"' EXIT
+trap 'cancel; wait; rm -rf "$directory"' EXIT
 echo ready
 read -r child || exit 0
 adopt "$child"
@@ -88,8 +90,11 @@ while read -r word argument since; do
       is_open=$timer
       arm "$word" "$argument" "$since"
       [ -n "$is_open" ] || echo go >&3
-      # Remembers descendants while their parents live.
-      [ -z "$marker" ] || scan
+      # Remembers descendants while their parents live. In the background, so that the next deadline does not wait.
+      if [ -n "$marker" ] && { [ -z "$scanner" ] || ! kill -0 "$scanner"; }; then
+        scan &
+        scanner=$!
+      fi
       ;;
   esac
 done

@@ -3,12 +3,12 @@
 # because it was seen before. From the first signal on, they include the sessions that su and its like have opened.
 # shellcheck disable=SC2154 # guard.sh sets directory and marker
 
-# Sets start and own to the start time and the session of the process $1. Fails if it is gone, or without /proc.
+# Sets start and sid to the start time and the session of the process $1. Fails if it is gone, or without /proc.
 inspect() {
   IFS= read -r stat <"/proc/$1/stat" || return 1
   # shellcheck disable=SC2086 # fields
   set -- ${stat##*) }
-  own=$4
+  sid=$4
   start=${20}
 }
 
@@ -17,7 +17,7 @@ adopt() {
   child=$1
   session=$1
   start=
-  if inspect "$1" && [ -n "$marker" ]; then session=$own; fi
+  if inspect "$1" && [ -n "$marker" ]; then session=$sid; fi
   echo "${child}_$start" >"$directory/seen"
 }
 
@@ -42,11 +42,8 @@ is_opened() { case "$opened|" in *"|${1:-none}|"*) ;; *) return 1 ;; esac; }
 
 belongs() {
   ! has "_seen_${pid}_$start" || return 0
-  if [ -n "$marker" ]; then
-    is_opened "$own" || has "_found_$parent" || grep -qs "$marker=" "/proc/$pid/environ" || return 1
-  else
-    [ -n "$start" ] || [ "$group" = "$child" ] || return 1
-  fi
+  [ -n "$marker" ] || { [ -n "$start" ] || [ "$group" = "$child" ]; return; }
+  is_opened "$sid" || has "_found_$parent" || grep -qs "$marker=" "/proc/$pid/environ" || return 1
   echo "${pid}_$start" >>"$directory/seen" || :
 }
 
@@ -58,7 +55,7 @@ choose() {
   # A child may be listed before its parent.
   while [ "$found" != "$before" ]; do
     before=$found
-    while read -r pid parent group foreground start own; do
+    while read -r pid parent group foreground start sid; do
       if [ -z "$pid" ] || has "_found_$pid" || ! belongs; then continue; fi
       add "_found_$pid"
       found="$found $pid"
@@ -101,8 +98,8 @@ note_opened_sessions() {
     if opens_sessions "$pid"; then parents="$parents$pid|"; fi
   done
   [ -n "$parents" ] || return 1
-  new=$(stats "\) [^ZX] (${parents%|}) [^)]*$" | while read -r pid _ _ _ _ own; do
-    [ "$pid" != "$own" ] || is_opened "$pid" || printf '|%s' "$pid"
+  new=$(stats "\) [^ZX] (${parents%|}) [^)]*$" | while read -r pid _ _ _ _ leader; do
+    [ "$pid" != "$leader" ] || is_opened "$pid" || printf '|%s' "$pid"
   done)
   [ -n "$new" ] && printf %s "$new" >>"$directory/opened"
 }
@@ -110,47 +107,65 @@ note_opened_sessions() {
 # One scan can miss a process that starts another and exits.
 any_left() { scan "${1:-}" || scan "${1:-}"; }
 
-# Sends the signal $1 to all processes of the command. Fails if there are none.
+signal_targets() {
+  for target in $targets; do kill "-$1" "$target" || :; done
+}
+
+# Sends the signal $1 to all processes of the command; 0 only finds them. Fails if there are none.
 send() {
   any_left "$1" || return 1
   while note_opened_sessions && scan "$1"; do :; done
-  for target in $targets; do kill "-$1" "$target" || :; done
+  signal_targets "$1"
 }
 
 # Sends the signal $1, and continues the processes that are stopped, so that they act on it.
 ask() {
   send "$1" || return
-  for target in $targets; do kill -CONT "$target" || :; done
+  signal_targets CONT
 }
 
-# Kills the process $1, whose session is $own, and its descendants. Spares daemons.
-kill_tree() {
-  [ "$1" = "$child" ] || [ "$own" = "$session" ] || is_opened "$own" || return
-  add "_visited_$1"
-  kill -STOP "$1"
-  # Where the kernel lists no children, a scan needs the parent to find them.
-  [ -e "/proc/$1/task/$1/children" ] || return
+# Keeps the result of the latest scan in a file, until the command has ended.
+track() {
+  mkdir "$directory/scans" || return
+  while echo "$found:$targets" >"$directory/scans/next" && mv "$directory/scans/next" "$directory/scans/latest"; do
+    sleep 0.1
+    send 0 || break
+  done
+  rm -rf "$directory/scans"
+}
+
+# Kills the descendants that the stopped process $1 has got since the latest scan. Spares daemons.
+kill_new_children() {
   for file in "/proc/$1/task/"*/children; do
     children=
     read -r children <"$file"
     for pid in $children; do
-      inspect "$pid" || continue
-      if [ "$pid" = "$own" ] && opens_sessions "$1"; then
-        opened="$opened|$own"
-        printf '|%s' "$own" >>"$directory/opened"
+      if has "_found_$pid" || ! inspect "$pid"; then continue; fi
+      if [ "$pid" = "$sid" ] && opens_sessions "$1"; then
+        opened="$opened|$sid"
+        printf '|%s' "$sid" >>"$directory/opened"
       fi
-      kill_tree "$pid"
+      if [ "$sid" = "$session" ] || is_opened "$sid"; then kill_tree "$pid"; fi
     done
   done
+}
+
+kill_tree() {
+  kill -STOP "$1"
+  kill_new_children "$1"
   kill -KILL "$1"
 }
 
-# Kills the processes that were seen, and their descendants. It starts no program: on a busy machine, those of a scan
-# take longer than the lock has left. Needs a subshell, for its set.
-kill_seen() {
+# Kills what the latest scan has found, with built-ins alone: on a busy machine, the lock could end during another scan.
+# Run it in a subshell, since it fills a set.
+kill_tracked() {
+  IFS=: read -r found targets <"$directory/scans/latest" || return
+  signal_targets STOP
+  # Where the kernel lists no children, the next scan needs the parents to find them.
+  [ -e "/proc/$$/task/$$/children" ] || return
   opened=
   read -r opened <"$directory/opened"
-  while IFS=_ read -r pid seen; do
-    if ! has "_visited_$pid" && inspect "$pid" && [ "$start" = "$seen" ]; then kill_tree "$pid"; fi
-  done <"$directory/seen"
+  for pid in $found; do add "_found_$pid"; done
+  for pid in $found; do kill_new_children "$pid"; done
+  signal_targets KILL
 }

@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,7 +31,7 @@ final class GuardScriptTest {
 
   /** Makes each scan hang once the file "busy" exists. */
   private static final String SLOW_SCANS =
-      "sed() { while [ -e busy ]; do sleep 1; done; command sed \"$@\"; }\n";
+      "sed() { while [ -e busy ]; do : >hanging; sleep 1; done; command sed \"$@\"; }\n";
 
   @TempDir Path home;
   private final List<ProcessHandle> started = new ArrayList<>();
@@ -105,9 +106,11 @@ final class GuardScriptTest {
     Process command = start("sh", "-c", "trap '' TERM; echo ready; exec sleep 7200");
     assertThat(nextLine(command)).isEqualTo("ready");
 
-    guard(command, "MARKER");
+    Process guard = guard(command, "MARKER");
 
     assertThat(command.waitFor()).isEqualTo(KILLED);
+    tell(guard, "done");
+    assertThat(guard.waitFor()).isZero();
   }
 
   @ParameterizedTest
@@ -116,6 +119,7 @@ final class GuardScriptTest {
   void killDoesNotWaitForAScan(String marker) throws Exception {
     String script =
         """
+        trap '' TERM
         (MARKER=1 sleep 7200 & echo $!)
         read -r _
         env -i timeout 7200 sh -c 'echo $$; exec sleep 7200' &
@@ -126,20 +130,41 @@ final class GuardScriptTest {
     setUptime(100);
     Process command = start("setsid", "sh", "-c", script);
     ProcessHandle orphan = nextProcess(command);
-    Process guard = guard(command, marker);
+    guard(command, marker);
+    setUptime(3700);
+    await(() -> Files.exists(home.resolve("guard/scans/latest")));
     Files.createFile(home.resolve("busy"));
+    await(() -> Files.exists(home.resolve("hanging")));
     tell(command, "");
     ProcessHandle unseen = nextProcess(command);
     tell(command, "");
     ProcessHandle daemon = nextProcess(command);
 
-    tell(guard, "0.000 0.000");
+    setUptime(7300);
 
     assertThat(command.waitFor()).isEqualTo(KILLED);
-    while (isAlive(orphan) || isAlive(unseen)) {
+    await(() -> !isAlive(orphan) && !isAlive(unseen));
+    assertThat(isAlive(daemon)).isTrue();
+  }
+
+  @Test
+  void deadlinesDoNotWaitForAScan() throws Exception {
+    setUptime(100);
+    Process guard = guard(start("sleep", "7200"), "MARKER");
+    Files.createFile(home.resolve("busy"));
+
+    tell(guard, DEADLINE + "\n" + DEADLINE);
+    guard.getOutputStream().close();
+
+    // The guard has read its input to the end.
+    await(() -> Files.exists(home.resolve("guard/orphaned")));
+  }
+
+  /** Fails by the test's timeout. */
+  private static void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
       TimeUnit.MILLISECONDS.sleep(10);
     }
-    assertThat(isAlive(daemon)).isTrue();
   }
 
   /** A zombie has no program. */
