@@ -90,6 +90,7 @@ lint-clients: ## Check the format, style and types of the Python and Node client
 .PHONY: lint-scripts
 lint-scripts: ## Check the shell scripts and the workflow; needs shellcheck and actionlint.
 	git grep -lE '^#!.*(ba|/)sh$$' | xargs shellcheck --external-sources --source-path=deploy/scripts:deploy
+	shellcheck --shell=sh clients/leasectl/src/main/resources/io/leasehold/cli/*.sh
 	actionlint
 
 .PHONY: it-services
