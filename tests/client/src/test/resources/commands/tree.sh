@@ -11,7 +11,7 @@ setsid sleep 60 &
 echo $! >daemon
 (sh "$0" "$1" orphan &)
 /usr/bin/timeout 60 sh "$0" "$1" timeout &
-# su gives its command a new session. Only root needs no password.
-if [ "$(id -u)" -eq 0 ]; then su -s /bin/sh -c "sh $0 $1 su; :"; else sh "$0" "$1" su; fi &
+# Only root needs no password. su opens a session for any user but root, so setsid does that here.
+if [ "$(id -u)" -eq 0 ]; then su -s /bin/sh -c "exec setsid sh -c 'sh $0 $1 su; :'"; else sh "$0" "$1" su; fi &
 env -i /bin/sh "$0" "$1" foreground
 echo "not stopped"
