@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.leasehold.cli.lock.Signals.Signal;
 import io.leasehold.cli.process.Child;
 import io.leasehold.cli.process.CommandLines;
-import io.leasehold.client.internal.time.Uptime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,6 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  * guard.sh. Any thread.
  */
 final class Guard {
-  private static final Uptime UPTIME = Uptime.of(Path.of("/proc/uptime"));
+  private static final Pattern UPTIME = Pattern.compile("([1-9]\\d*)\\.(\\d\\d) ");
 
   private final Process shell;
   private final Child command;
@@ -94,9 +95,18 @@ final class Guard {
 
   /** Replaces the deadline. It counts from now, also if the guard reads it later. */
   void endAfter(Duration untilTerm, Duration fromTermToKill) {
-    long uptimeNanos = UPTIME.nanos();
-    String since = uptimeNanos == Uptime.UNKNOWN ? "" : " " + uptimeNanos / Uptime.STEP_NANOS;
-    tell(seconds(untilTerm) + " " + seconds(fromTermToKill) + since);
+    String since = uptime();
+    tell(seconds(untilTerm) + " " + seconds(fromTermToKill) + " " + since);
+  }
+
+  /** Returns the guard's clock, in hundredths of a second; empty where the system has none. */
+  private static String uptime() {
+    try {
+      Matcher uptime = UPTIME.matcher(Files.readString(Path.of("/proc/uptime"), US_ASCII));
+      return uptime.lookingAt() ? uptime.group(1) + uptime.group(2) : "";
+    } catch (IOException e) {
+      return "";
+    }
   }
 
   private static String seconds(Duration duration) {

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  * Reads for how long the machine has been up, suspensions included, from a file such as Linux's
  * {@code /proc/uptime}. Any thread.
  */
-public final class Uptime {
+final class Uptime {
   /** The file is missing or malformed. */
-  public static final long UNKNOWN = -1;
+  static final long UNKNOWN = -1;
 
   /** Linux truncates the uptime to hundredths of a second. */
-  public static final long STEP_NANOS = 10_000_000L;
+  static final long STEP_NANOS = 10_000_000L;
 
   private static final int DECIMALS = 2;
   private static final int BYTES_MAX = 64;
@@ -28,8 +28,7 @@ public final class Uptime {
     this.file = file;
   }
 
-  /** Opens the file, if it exists. */
-  public static Uptime of(Path path) {
+  static Uptime of(Path path) {
     try {
       return new Uptime(new RandomAccessFile(path.toFile(), "r"));
     } catch (IOException | SecurityException e) {
@@ -38,7 +37,7 @@ public final class Uptime {
   }
 
   /** Returns nanoseconds, rounded down to a step, or {@link #UNKNOWN}. */
-  public synchronized long nanos() {
+  synchronized long nanos() {
     if (file == null) {
       return UNKNOWN;
     }
