@@ -3,11 +3,12 @@
 # because it was seen before. From the first signal on, they include the sessions that su and its like have opened.
 # shellcheck disable=SC2154 # guard.sh sets directory and marker
 
-# Sets start and sid to the start time and the session of the process $1. Fails if it is gone, or without /proc.
+# Sets the group, sid (session) and start (time) of the process $1. Fails if it is gone, or without /proc.
 inspect() {
   IFS= read -r stat <"/proc/$1/stat" || return 1
   # shellcheck disable=SC2086 # fields
   set -- ${stat##*) }
+  group=$3
   sid=$4
   start=${20}
 }
@@ -39,6 +40,7 @@ add() { eval "$1=1"; }
 has() { eval "[ -n \"\${$1:-}\" ]"; }
 
 is_opened() { case "$opened|" in *"|${1:-none}|"*) ;; *) return 1 ;; esac; }
+is_in_session() { [ "$sid" = "$session" ] || is_opened "$sid"; }
 
 belongs() {
   ! has "_seen_${pid}_$start" || return 0
@@ -47,11 +49,21 @@ belongs() {
   echo "${pid}_$start" >>"$directory/seen" || :
 }
 
-# Prints the command's processes, a colon, and what gets the signal $1. Needs a subshell, for its sets.
+# A group also covers a process that is being started. Only the caller's own group is off limits.
+add_target() {
+  if [ -n "$marker" ] || { [ "$pid" = "$child" ] && [ "$group" != "$child" ]; }; then
+    targets="$targets $pid"
+  elif ! has "_group_$group"; then
+    add "_group_$group"
+    targets="$targets -$group"
+  fi
+}
+
+# Prints the three results of scan, with colons between them. Needs a subshell, for its sets.
 choose() {
   table=$(candidates)
   while read -r process; do add "_seen_$process"; done <"$directory/seen"
-  found='' targets='' before=none
+  found='' identities='' targets='' before=none
   # A child may be listed before its parent.
   while [ "$found" != "$before" ]; do
     before=$found
@@ -59,30 +71,26 @@ choose() {
       if [ -z "$pid" ] || has "_found_$pid" || ! belongs; then continue; fi
       add "_found_$pid"
       found="$found $pid"
+      identities="$identities ${pid}_$start"
       # The terminal has sent INT to its foreground.
-      [ "$1 $group" != "INT $foreground" ] || continue
-      # A group also covers a process that is being started. Only the caller's own group is off limits.
-      if [ -n "$marker" ] || { [ "$pid" = "$child" ] && [ "$group" != "$child" ]; }; then
-        targets="$targets $pid"
-      elif ! has "_group_$group"; then
-        add "_group_$group"
-        targets="$targets -$group"
-      fi
+      [ "$1 $group" = "INT $foreground" ] || add_target
     done <<TABLE
 $table
 TABLE
     [ -n "$marker" ] || break
   done
-  echo "$found:$targets"
+  echo "$found:$identities:$targets"
 }
 
-# Sets found to the command's processes, and targets to what gets the signal $1. Fails if there are none.
+# Sets found to the command's processes, identities to the same with their start times, and targets to what gets the
+# signal $1. Fails if there are none.
 scan() {
   opened=
   read -r opened <"$directory/opened"
-  targets=$(choose "${1:-}")
-  found=${targets%:*}
-  targets=${targets#*:}
+  results=$(choose "${1:-}")
+  IFS=: read -r found identities targets <<RESULTS
+$results
+RESULTS
   [ -n "$found" ]
 }
 
@@ -91,7 +99,7 @@ opens_sessions() {
   read -r name <"/proc/$1/comm" && case $name in su | runuser | sudo) ;; *) return 1 ;; esac
 }
 
-# Notes the sessions that such processes have opened. Fails if none is new.
+# Notes the sessions that su, runuser and sudo have opened. Fails if none is new.
 note_opened_sessions() {
   parents=
   for pid in $found; do
@@ -127,7 +135,7 @@ ask() {
 # Keeps the result of the latest scan in a file, until the command has ended.
 track() {
   mkdir "$directory/scans" || return
-  while echo "$found:$targets" >"$directory/scans/next" && mv "$directory/scans/next" "$directory/scans/latest"; do
+  while echo "$identities" >"$directory/scans/next" && mv "$directory/scans/next" "$directory/scans/latest"; do
     sleep 0.1
     send 0 || break
   done
@@ -145,7 +153,7 @@ kill_new_children() {
         opened="$opened|$sid"
         printf '|%s' "$sid" >>"$directory/opened"
       fi
-      if [ "$sid" = "$session" ] || is_opened "$sid"; then kill_tree "$pid"; fi
+      if is_in_session; then kill_tree "$pid"; fi
     done
   done
 }
@@ -156,16 +164,33 @@ kill_tree() {
   kill -KILL "$1"
 }
 
+# Fails if the process $pid no longer has the identity $1, or has become a daemon.
+is_unchanged() {
+  inspect "$pid" && [ "$1" = "${pid}_$start" ] && { [ "$pid" = "$child" ] || is_in_session; }
+}
+
 # Kills what the latest scan has found, with built-ins alone: on a busy machine, the lock could end during another scan.
-# Run it in a subshell, since it fills a set.
+# Run it in a subshell, since it fills sets.
 kill_tracked() {
-  IFS=: read -r found targets <"$directory/scans/latest" || return
-  signal_targets STOP
-  # Where the kernel lists no children, the next scan needs the parents to find them.
-  [ -e "/proc/$$/task/$$/children" ] || return
-  opened=
+  [ -r /proc/self/stat ] || return
+  read -r identities <"$directory/scans/latest" || return
+  # The work stops first: checking hundreds of processes takes longer than the lock has left.
+  for identity in $identities; do kill -STOP "${identity%_*}"; done
+  found='' targets='' opened=''
   read -r opened <"$directory/opened"
-  for pid in $found; do add "_found_$pid"; done
+  for identity in $identities; do
+    pid=${identity%_*}
+    if is_unchanged "$identity"; then
+      add "_found_$pid"
+      found="$found $pid"
+      add_target
+    else
+      kill -CONT "$pid"
+    fi
+  done
+  signal_targets STOP
+  # Where the kernel lists no children, the parents stay stopped: the next scan needs them to find the children.
+  [ -e "/proc/$$/task/$$/children" ] || return
   for pid in $found; do kill_new_children "$pid"; done
   signal_targets KILL
 }

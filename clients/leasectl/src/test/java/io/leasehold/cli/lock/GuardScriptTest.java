@@ -86,6 +86,16 @@ final class GuardScriptTest {
     Files.move(whole, home.resolve("uptime"), StandardCopyOption.ATOMIC_MOVE);
   }
 
+  /** Returns the file with the result of the last scan that has finished. */
+  private Path hangScansAfterTerm() throws IOException, InterruptedException {
+    Path latest = home.resolve("guard/scans/latest");
+    setUptime(3700);
+    await(() -> Files.exists(latest));
+    Files.createFile(home.resolve("busy"));
+    await(() -> Files.exists(home.resolve("hanging")));
+    return latest;
+  }
+
   @Test
   void timeForWhichTheMachineWasSuspendedCounts() throws Exception {
     setUptime(100);
@@ -131,10 +141,7 @@ final class GuardScriptTest {
     Process command = start("setsid", "sh", "-c", script);
     ProcessHandle orphan = nextProcess(command);
     guard(command, marker);
-    setUptime(3700);
-    await(() -> Files.exists(home.resolve("guard/scans/latest")));
-    Files.createFile(home.resolve("busy"));
-    await(() -> Files.exists(home.resolve("hanging")));
+    hangScansAfterTerm();
     tell(command, "");
     ProcessHandle unseen = nextProcess(command);
     tell(command, "");
@@ -144,7 +151,48 @@ final class GuardScriptTest {
 
     assertThat(command.waitFor()).isEqualTo(KILLED);
     await(() -> !isAlive(orphan) && !isAlive(unseen));
-    assertThat(isAlive(daemon)).isTrue();
+    assertSpared(daemon);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void killSparesAProcessThatHasBecomeADaemonSinceTheScan() throws Exception {
+    String script =
+        """
+        trap '' TERM
+        sh -c 'echo $$; read -r _; exec setsid sh -c "echo detached; exec sleep 7200"'
+        exit
+        """;
+    setUptime(100);
+    Process command = start("setsid", "sh", "-c", script);
+    ProcessHandle daemon = nextProcess(command);
+    guard(command, "MARKER");
+    hangScansAfterTerm();
+    tell(command, "");
+    assertThat(nextLine(command)).isEqualTo("detached");
+
+    setUptime(7300);
+
+    assertThat(command.waitFor()).isEqualTo(KILLED);
+    assertSpared(daemon);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void killSparesAProcessThatHasReusedAnIdSinceTheScan() throws Exception {
+    setUptime(100);
+    Process command = start("sh", "-c", "trap '' TERM; echo ready; exec sleep 7200");
+    assertThat(nextLine(command)).isEqualTo("ready");
+    guard(command, "MARKER");
+    Path latest = hangScansAfterTerm();
+    Process unrelated = start("sleep", "7200");
+    // As if the scan had found a process with this ID and an earlier start time.
+    Files.writeString(latest, unrelated.pid() + "_1 " + Files.readString(latest));
+
+    setUptime(7300);
+
+    assertThat(command.waitFor()).isEqualTo(KILLED);
+    assertSpared(unrelated.toHandle());
   }
 
   @Test
@@ -163,6 +211,15 @@ final class GuardScriptTest {
   /** Fails by the test's timeout. */
   private static void await(BooleanSupplier condition) throws InterruptedException {
     while (!condition.getAsBoolean()) {
+      TimeUnit.MILLISECONDS.sleep(10);
+    }
+  }
+
+  /** The guard stops all its targets before it kills one, and a stopped process is not asleep. */
+  private static void assertSpared(ProcessHandle sleeper) throws IOException, InterruptedException {
+    Path stat = Path.of("/proc/" + sleeper.pid() + "/stat");
+    while (!Files.readString(stat).contains("(sleep) S ")) {
+      assertThat(isAlive(sleeper)).as("the process is alive").isTrue();
       TimeUnit.MILLISECONDS.sleep(10);
     }
   }
