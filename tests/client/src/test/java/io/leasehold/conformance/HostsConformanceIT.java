@@ -80,6 +80,7 @@ final class HostsConformanceIT {
   }
 
   @Test
+  @Tag("long")
   void theFormerReleaseGetsThemInSingleCalls() {
     OptionalPrograms.assume(Files.isDirectory(Distribution.FORMER), "run tools/former-release");
     try (LoopbackCluster former =

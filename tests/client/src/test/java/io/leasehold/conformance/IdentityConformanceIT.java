@@ -188,6 +188,7 @@ final class IdentityConformanceIT {
   }
 
   @Test
+  @Tag("long")
   void aClientUsesAnAdvertisedAddressOnlyWithoutEndpointsAndOnlyInItsOwnCluster() {
     try (LoopbackCluster own = LoopbackCluster.start(home.resolve("own"), "256m", 1);
         LoopbackCluster other = LoopbackCluster.start(home.resolve("other"), "256m", 1);

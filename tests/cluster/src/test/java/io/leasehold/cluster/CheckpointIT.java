@@ -39,6 +39,7 @@ final class CheckpointIT {
 
   /** The two clusters run side by side: each scenario is a minute of waiting. */
   @Test
+  @Tag("long")
   void unrenewedLeaseEndsInTimeAcrossLeaderKillsAndAfterARestartOfAllMembers() throws Exception {
     ExecutorService pool = Executors.newFixedThreadPool(2);
     try {

@@ -267,6 +267,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("long")
   void theLeadershipMovesThroughAFollower() throws Exception {
     try (Browser browser = Browser.start(home.resolve("browser"));
         LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"))) {

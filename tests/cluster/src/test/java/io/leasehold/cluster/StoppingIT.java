@@ -58,6 +58,7 @@ final class StoppingIT {
 
   @Test
   @Tag("tools")
+  @Tag("long")
   void watchesOfEtcdctlSurviveAGracefulRestartOfEachMember() {
     Etcdctl.assumeInstalled();
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {

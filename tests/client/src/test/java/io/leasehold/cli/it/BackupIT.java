@@ -112,6 +112,7 @@ final class BackupIT {
   }
 
   @Test
+  @Tag("long")
   void survivorOfALostMajorityStartsANewClusterAndTheOthersJoinIt() {
     try (LoopbackCluster cluster =
             LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"));
@@ -280,6 +281,7 @@ final class BackupIT {
   }
 
   @Test
+  @Tag("long")
   void recoverDetectsQuorumDespiteAuthAndLostMembersCanBeRemoved() {
     try (LoopbackCluster cluster =
         LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"))) {

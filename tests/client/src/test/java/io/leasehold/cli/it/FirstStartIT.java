@@ -51,6 +51,7 @@ final class FirstStartIT {
   }
 
   @Test
+  @Tag("long")
   void leasectlSaysForWhomAnInitialMemberWaits() {
     try (ChildProcess alone = ChildProcess.start(Map.of(), member("http", 1))) {
       alone.awaitOutput("waiting for n2, n3");
