@@ -14,7 +14,7 @@
 #
 # Put the members' namespace for NAMESPACE; docs/run/security.md has the details. Apply rollout-guard.yaml first.
 #
-# To use another image: kustomize edit set image leasehold=registry.example/leasehold:0.4.0
+# To use another image: kustomize edit set image leasehold=registry.example/leasehold:0.5.0
 resources:
   - leasehold.yaml
   - users.yaml

@@ -146,7 +146,7 @@ spec:
                     app.kubernetes.io/name: leasehold
       containers:
         - name: leasehold
-          image: leasehold:0.4.0
+          image: leasehold:0.5.0
           env:
             - name: POD_NAME
               valueFrom:

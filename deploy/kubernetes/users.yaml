@@ -25,7 +25,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: users
-          image: leasehold:0.4.0
+          image: leasehold:0.5.0
           command:
             - sh
             - -euc
