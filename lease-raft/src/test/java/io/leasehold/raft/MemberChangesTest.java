@@ -49,11 +49,11 @@ class MemberChangesTest {
       String leader = cluster.awaitLeader();
       assertThat(cluster.change(new MemberChange.Remove(cluster.memberId(leader))).answer())
           .isEqualTo(Answer.DONE);
-      cluster.awaitFatalLine(leader, "was removed");
+      cluster.awaitRemoval(leader);
       String other = cluster.follower();
       assertThat(cluster.change(new MemberChange.Remove(cluster.memberId(other))).answer())
           .isEqualTo(Answer.DONE);
-      cluster.awaitFatalLine(other, "was removed");
+      cluster.awaitRemoval(other);
       assertThat(cluster.member(cluster.awaitLeader()).members().list()).hasSize(3);
       cluster.grant(101);
 
@@ -80,7 +80,7 @@ class MemberChangesTest {
         String former = "n" + i;
         cluster.grant(i);
         cluster.join("n" + (3 + i), false, former);
-        cluster.awaitFatalLine(former, "was removed");
+        cluster.awaitRemoval(former);
       }
       cluster.awaitVoters("n4", "n5", "n6");
       cluster.awaitSameState();

@@ -153,7 +153,7 @@ class MovedMemberTest {
   private static void replaceBothOthersWhileN3IsDown(LocalCluster cluster) {
     replaceN1WhileN3IsDown(cluster);
     cluster.join("n5", false, "n2");
-    cluster.awaitFatalLine("n2", "was removed");
+    cluster.awaitRemoval("n2");
     cluster.awaitVoters("n3", "n4", "n5");
   }
 
@@ -161,7 +161,7 @@ class MovedMemberTest {
     cluster.names().forEach(cluster::awaitMembersOnRecord);
     cluster.stop("n3");
     cluster.join("n4", false, "n1");
-    cluster.awaitFatalLine("n1", "was removed");
+    cluster.awaitRemoval("n1");
     cluster.awaitVoters("n2", "n3", "n4");
   }
 

@@ -85,7 +85,7 @@ class VotersOverTimeTest {
       cluster.stop("n3");
       cluster.makeLeader("n1");
       cluster.join("n4", false, "n2");
-      cluster.awaitFatalLine("n2", "was removed");
+      cluster.awaitRemoval("n2");
       cluster.grantEach(1, 60);
       cluster.stop("n1");
 
@@ -148,7 +148,7 @@ class VotersOverTimeTest {
     try (LocalCluster cluster = LocalCluster.started(root, 1)) {
       cluster.grant(1);
       cluster.join("n2", false, "n1");
-      cluster.awaitFatalLine("n1", "was removed");
+      cluster.awaitRemoval("n1");
       cluster.awaitVoters("n2");
       cluster.assertGrants(2);
       assertThat(cluster.replica("n2").state().leases().get(1)).isNotNull();

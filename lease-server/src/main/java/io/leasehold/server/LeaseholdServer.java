@@ -2,6 +2,8 @@ package io.leasehold.server;
 
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.admin.AdminPort;
@@ -35,7 +37,6 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,11 +70,10 @@ public final class LeaseholdServer implements AutoCloseable {
    * Starts a member and returns once its ports are open. It may not have a leader yet. Health
    * probes are answered meanwhile.
    *
-   * @param fatal receives a one-line reason why this member must stop at once; {@link #halt} does
-   *     that
+   * @param fatal receives the reason why this member must stop at once; {@link #halt} does that
    */
   public static LeaseholdServer start(
-      ServerConfig config, Environment environment, Consumer<String> fatal) throws StartException {
+      ServerConfig config, Environment environment, FatalErrorHandler fatal) throws StartException {
     return start(config, new RaftEngineStarter(environment), environment, fatal);
   }
 
@@ -82,7 +82,7 @@ public final class LeaseholdServer implements AutoCloseable {
       ServerConfig config,
       MemberEngine.Starter starter,
       Environment environment,
-      Consumer<String> fatal)
+      FatalErrorHandler fatal)
       throws StartException {
     List<SocketAddress> clientAddresses = addresses("--listen-client-urls", config.listenClient());
     List<SocketAddress> adminAddresses = addresses("--listen-metrics-urls", config.listenMetrics());
@@ -142,7 +142,7 @@ public final class LeaseholdServer implements AutoCloseable {
       ServerConfig config,
       MemberEngine.Starter starter,
       Environment environment,
-      Consumer<String> fatal,
+      FatalErrorHandler fatal,
       MemberTls tls,
       List<SocketAddress> clientAddresses,
       AdminPort adminPort,
@@ -398,7 +398,7 @@ public final class LeaseholdServer implements AutoCloseable {
             + " "
             + all
             + ": cannot listen: "
-            + cause.getMessage()
+            + Exceptions.message(cause)
             + "; check that the address belongs to this machine and that the port is free and allowed for this user");
   }
 }

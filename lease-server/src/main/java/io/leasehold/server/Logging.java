@@ -47,7 +47,7 @@ public final class Logging {
 
   /*
    * The Raft library is verbose at info and warn, and logs each failed connection as an error. Its
-   * errors matter, but their stack traces do not: the member logs fatal errors itself, in one line.
+   * errors matter, but their stack traces do not: the member logs fatal errors itself.
    */
   private static void quietenLibraries(LoggerContext context, ServerConfig.LogFormat format) {
     Logger raft = context.getLogger("com.alipay.sofa");

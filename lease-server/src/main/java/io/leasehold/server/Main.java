@@ -1,7 +1,7 @@
 package io.leasehold.server;
 
 import io.leasehold.raft.Environment;
-import io.leasehold.raft.FatalErrorHandler;
+import io.leasehold.raft.FatalError;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.config.SettingsReport;
 import io.leasehold.server.config.Usage;
@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Exit codes: 0 after a graceful stop, 1 when the member could not start or had to stop, 2 when
  * the settings are wrong, 4 when the member was removed from its cluster. Each error is reported as
- * one line on standard error.
+ * one line on standard error. The stack trace of an unexpected exception is logged before that
+ * line.
  */
 public final class Main {
   static final int EXIT_OK = 0;
@@ -127,11 +128,10 @@ public final class Main {
     try {
       server = LeaseholdServer.start(config, Environment.ofProcess(), Main::fail);
     } catch (StartException e) {
-      fail(String.valueOf(e.getMessage()));
+      fail(e.error());
       return;
-    } catch (RuntimeException e) {
-      LoggerFactory.getLogger(Main.class).debug("start failed", e);
-      exit(EXIT_FAILED, "cannot start: " + e + "; --log-level debug shows the stack trace");
+    } catch (RuntimeException | Error e) {
+      fail(FatalError.of("cannot start", e));
       return;
     }
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "stop"));
@@ -149,8 +149,25 @@ public final class Main {
     new CountDownLatch(1).await();
   }
 
-  private static void fail(String why) {
-    exit(FatalErrorHandler.isRemoval(why) ? EXIT_REMOVED : EXIT_FAILED, why);
+  /** Reports a fatal error and halts the process. */
+  static void fail(FatalError error) {
+    int code =
+        switch (error.kind()) {
+          case EXPECTED, UNEXPECTED -> EXIT_FAILED;
+          case REMOVED -> EXIT_REMOVED;
+        };
+    halt(code, () -> report(error));
+  }
+
+  private static void report(FatalError error) {
+    try {
+      Throwable cause = error.unexpectedCause();
+      if (cause != null) {
+        LoggerFactory.getLogger(Main.class).error("stopping after an unexpected exception", cause);
+      }
+    } finally {
+      print(error.line());
+    }
   }
 
   /** Handles a signal: stops gracefully, or forcibly after a timeout. */
@@ -182,12 +199,20 @@ public final class Main {
    * Halts rather than exits: after a failure nothing in this process can be trusted, least of all a
    * blocking shutdown hook. The engine's files are crash-safe.
    */
-  private static void exit(int code, List<String> lines) {
+  private static void halt(int code, Runnable report) {
     if (isFailing.compareAndSet(false, true)) {
-      lines.forEach(Main::print);
-      System.err.flush();
-      Runtime.getRuntime().halt(code);
+      try {
+        report.run();
+        System.err.flush();
+      } finally {
+        // The report itself may run out of memory.
+        Runtime.getRuntime().halt(code);
+      }
     }
+  }
+
+  private static void exit(int code, List<String> lines) {
+    halt(code, () -> lines.forEach(Main::print));
   }
 
   private static void exit(int code, String line) {

@@ -3,13 +3,13 @@ package io.leasehold.server;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.leasehold.raft.ClusterMembers;
+import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.tls.port.TlsPort;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -44,13 +44,13 @@ public interface MemberEngine {
      * Starts an engine. Blocks.
      *
      * @param peerServices additional services on the peer port
-     * @param fatal receives a one-line reason why this member must stop at once
+     * @param fatal receives the reason why this member must stop at once
      */
     MemberEngine start(
         ServerConfig config,
         Function<Replica, List<BindableService>> peerServices,
         ReplicaObserver observer,
-        Consumer<String> fatal)
+        FatalErrorHandler fatal)
         throws StartException;
   }
 }

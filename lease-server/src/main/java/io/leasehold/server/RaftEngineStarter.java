@@ -5,7 +5,9 @@ import io.grpc.Channel;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.raft.directory.DataDirectory;
@@ -23,7 +25,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,18 +45,18 @@ final class RaftEngineStarter implements MemberEngine.Starter {
       ServerConfig config,
       Function<Replica, List<BindableService>> peerServices,
       ReplicaObserver observer,
-      Consumer<String> fatal)
+      FatalErrorHandler fatal)
       throws StartException {
     RaftMemberConfig memberConfig = memberConfig(config);
     PeerTls tls = peerTls(config);
     try {
       RaftMember member =
-          RaftMember.start(memberConfig, environment, tls, peerServices, observer, fatal::accept);
+          RaftMember.start(memberConfig, environment, tls, peerServices, observer, fatal);
       markVariables(config);
       return new RaftEngine(member, tls);
-    } catch (io.leasehold.raft.RaftStartException e) {
+    } catch (RaftStartException e) {
       tls.close();
-      throw new StartException(String.valueOf(e.getMessage()));
+      throw new StartException(e.error());
     } catch (RuntimeException e) {
       tls.close();
       throw e;

@@ -1,5 +1,6 @@
 package io.leasehold.server;
 
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.directory.NativeLibraries;
 import io.leasehold.raft.time.SystemWallClock;
 import io.leasehold.server.auth.KeyFileException;
@@ -32,13 +33,13 @@ final class StartCheck {
     try {
       NativeLibraries.prepare(config.dataDirectory());
     } catch (IOException e) {
-      problems.add(String.valueOf(e.getMessage()));
+      problems.add(Exceptions.message(e));
     }
     ports(config).forEach(port -> problems.addAll(TlsPort.problems(port)));
     try {
       var unused = Tokens.of(config.auth().tokens(), new SystemWallClock());
     } catch (KeyFileException e) {
-      problems.add("--auth-token: " + e.getMessage());
+      problems.add("--auth-token: " + Exceptions.message(e));
     }
     Path audit = config.auth().auditLog();
     String problem = audit == null ? null : whyNotWritable(audit);
@@ -107,7 +108,8 @@ final class StartCheck {
       try (ServerSocket socket = new ServerSocket()) {
         socket.bind(new InetSocketAddress(url.host(), port));
       } catch (IOException e) {
-        problems.add("cannot currently listen on " + url + " on this machine: " + e.getMessage());
+        problems.add(
+            "cannot currently listen on " + url + " on this machine: " + Exceptions.message(e));
       }
     }
     return problems;

@@ -15,6 +15,8 @@ import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.raft.FatalError;
+import io.leasehold.server.config.ServerConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,6 +29,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the server as a separate process, on the real engine. */
 final class MainTest {
@@ -90,6 +94,35 @@ final class MainTest {
     assertThat(process.waitFor()).isEqualTo(2);
     assertThat(errors())
         .isEqualTo("leasehold: --nmae: unknown option; did you mean --name?" + "\n");
+  }
+
+  /** Stops with an error of the given kind, whose line reads like a removal. */
+  static final class Fail {
+    static final String LINE = "key a was removed from the cluster for good";
+
+    private Fail() {}
+
+    public static void main(String[] arguments) {
+      Logging.configure("error", ServerConfig.LogFormat.valueOf(arguments[1]));
+      FatalError.Kind kind = FatalError.Kind.valueOf(arguments[0]);
+      Main.fail(
+          new StartException(new FatalError(kind, LINE, new IllegalStateException())).error());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"EXPECTED, 1", "REMOVED, 4"})
+  void expectedErrorIsOneLineAndItsKindDecidesTheExitCode(String kind, int code) throws Exception {
+    assertThat(run(List.of(), Fail.class, kind, "TEXT").waitFor()).isEqualTo(code);
+    assertThat(errors().lines()).containsExactly("leasehold: " + Fail.LINE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"TEXT, java.lang.IllegalStateException", "JSON, stack_trace"})
+  void unexpectedExceptionIsTracedBeforeTheFinalLine(String format, String start) throws Exception {
+    assertThat(run(List.of(), Fail.class, "UNEXPECTED", format).waitFor()).isEqualTo(1);
+    assertThat(errors()).containsSubsequence(start, "at " + Fail.class.getName() + ".main(");
+    assertThat(errors().lines()).last().isEqualTo("leasehold: " + Fail.LINE);
   }
 
   /** What the JVM goes by: it has several settings for this, of which one has its way. */

@@ -1,5 +1,6 @@
 package io.leasehold.testkit;
 
+import io.leasehold.raft.Exceptions;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -20,6 +21,6 @@ public final class ClusterException extends RuntimeException {
   /** Returns an exception with the cause of a future's failure. */
   static ClusterException of(CompletionException failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-    return new ClusterException(String.valueOf(cause.getMessage()), cause);
+    return new ClusterException(Exceptions.message(cause), cause);
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.testkit;
 
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.LeaseholdServer;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,7 @@ final class LocalMember {
   private final Environment environment;
   private final ConditionWaiter changes;
   private volatile @Nullable LeaseholdServer server;
-  private volatile @Nullable String failure;
+  private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
   private volatile boolean isPaused;
   private volatile boolean isIsolated;
 
@@ -66,7 +68,7 @@ final class LocalMember {
   }
 
   boolean isRunning() {
-    return server != null && failure == null;
+    return server != null && failure.get() == null;
   }
 
   boolean isPaused() {
@@ -85,14 +87,14 @@ final class LocalMember {
   /** Returns the replica, or null while the member is dead. */
   @Nullable Replica replica() {
     LeaseholdServer running = server;
-    return running == null || failure != null ? null : running.engine().replica();
+    return running == null || failure.get() != null ? null : running.engine().replica();
   }
 
   /** Describes the member's state and its leader, for messages. */
   String condition() {
     Replica replica = replica();
     if (replica == null) {
-      return name + " is dead" + (failure == null ? "" : ": " + failure);
+      return name + " is dead" + (failure.get() == null ? "" : ": " + failure.get());
     }
     Leadership leadership = replica.log().leadership();
     String role =
@@ -115,7 +117,7 @@ final class LocalMember {
 
   /** Starts the member. Blocks until its port is open. */
   void start() {
-    failure = null;
+    failure.set(null);
     try {
       LeaseholdServer started =
           LeaseholdServer.start(ServerConfig.of(arguments, Map.of()), environment, this::failed);
@@ -129,9 +131,10 @@ final class LocalMember {
   }
 
   /** Handles a fatal error of the member, on which a real process would exit. */
-  private void failed(String why) {
-    LOG.error("{} fails: {}", name, why);
-    failure = why;
+  void failed(FatalError error) {
+    LOG.error("{} fails: {}", name, error.line(), error.unexpectedCause());
+    // Later errors are effects of the first.
+    failure.compareAndSet(null, error.line());
     changes.changed();
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.testkit;
 
+import io.leasehold.raft.Exceptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -87,7 +88,7 @@ final class PortRelay implements PortRelays.Ready {
       return key;
     } catch (IOException e) {
       opened.close();
-      throw new IOException("port " + fromPort + " of loopback: " + e.getMessage(), e);
+      throw new IOException("port " + fromPort + " of loopback: " + Exceptions.message(e), e);
     }
   }
 

@@ -4,6 +4,8 @@ import io.leasehold.cli.Leasectl;
 import io.leasehold.cli.command.Terminal;
 import io.leasehold.cli.time.Clocks;
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.FatalError;
 import io.leasehold.server.LeaseholdServer;
 import io.leasehold.server.Logging;
 import io.leasehold.server.StartException;
@@ -89,10 +91,10 @@ public final class MemberHost {
         exitCode.complete(new Leasectl(Map.of(), terminal, Clocks.system()).run(words));
       }
     } catch (ConfigurationException | StartException | InterruptedException e) {
-      fail(String.valueOf(e.getMessage()));
+      fail(FatalError.of(Exceptions.message(e)));
     } catch (RuntimeException | Error e) {
       e.printStackTrace(System.err);
-      fail(e.toString());
+      fail(FatalError.of(e.toString()));
     }
     isOver = true;
     log.close();
@@ -114,9 +116,13 @@ public final class MemberHost {
     }
   }
 
-  private void fail(String why) {
+  private void fail(FatalError error) {
     if (!exitCode.isDone()) {
-      log.println("leasehold: " + why);
+      Throwable cause = error.unexpectedCause();
+      if (cause != null) {
+        cause.printStackTrace(log);
+      }
+      log.println("leasehold: " + error.line());
       exitCode.complete(FAILED);
     }
   }

@@ -1,6 +1,7 @@
 package io.leasehold.raft.directory;
 
 import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.Exceptions;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -83,7 +84,7 @@ public final class ClusterFile {
         IdentityFile.replace(file, text);
       }
     } catch (IOException e) {
-      throw new DataDirectoryException(file + ": cannot be written: " + e.getMessage(), e);
+      throw new DataDirectoryException(file + ": cannot be written: " + Exceptions.message(e), e);
     }
   }
 

@@ -2,6 +2,7 @@ package io.leasehold.raft.directory;
 
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.time.RandomSource;
+import io.leasehold.raft.Exceptions;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
@@ -428,7 +429,8 @@ public final class DataDirectory implements AutoCloseable {
       return IdentityFile.read(root);
     } catch (IdentityFile.NewerFormatException e) {
       throw new DataDirectoryException(
-          root + ": written by a newer version, " + e.getMessage() + "; start that version", e);
+          root + ": written by a newer version, " + Exceptions.message(e) + "; start that version",
+          e);
     } catch (FileSystemException e) {
       throw new DataDirectoryException(
           root.resolve(IdentityFile.FILE) + ": cannot be read: " + reason(e), e);
@@ -490,12 +492,12 @@ public final class DataDirectory implements AutoCloseable {
 
   private static String reason(IOException e) {
     if (e instanceof AccessDeniedException) {
-      return "access denied to " + e.getMessage();
+      return "access denied to " + Exceptions.message(e);
     }
     if (e instanceof NoSuchFileException) {
-      return e.getMessage() + " does not exist";
+      return Exceptions.message(e) + " does not exist";
     }
-    return String.valueOf(e.getMessage()).replaceAll("\\s*\\R\\s*", " ");
+    return Exceptions.message(e).replaceAll("\\s*\\R\\s*", " ");
   }
 
   private static String whyNotWritable(Path directory, Path root) {

@@ -1,5 +1,7 @@
 package io.leasehold.raft.directory;
 
+import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.FatalErrorHandler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +55,7 @@ public final class Quarantine {
     try {
       IdentityFile.replace(root.resolve(FILE), why + "\n");
     } catch (IOException e) {
-      LOG.warn("{}: cannot be written: {}", root.resolve(FILE), e.getMessage());
+      LOG.warn("{}: cannot be written: {}", root.resolve(FILE), Exceptions.message(e));
     }
     return line(root, why);
   }
@@ -71,7 +73,7 @@ public final class Quarantine {
   private void stopWith(Supplier<String> line) {
     if (isStopping.compareAndSet(false, true)) {
       try {
-        workers.execute(() -> fatal.fail(line.get()));
+        workers.execute(() -> fatal.fail(FatalError.of(line.get())));
       } catch (RejectedExecutionException e) {
         LOG.debug("the member is stopping anyway", e);
       }

@@ -1,6 +1,7 @@
 package io.leasehold.raft.directory;
 
 import io.leasehold.core.state.MemberRecord;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +56,7 @@ public final class VotingRight {
           Files.readAllLines(file).stream().map(String::strip).mapToLong(Long::parseLong).toArray(),
           count);
     } catch (IOException | NumberFormatException e) {
-      throw new DataDirectoryException(file + ": cannot be read: " + e.getMessage(), e);
+      throw new DataDirectoryException(file + ": cannot be read: " + Exceptions.message(e), e);
     }
   }
 
@@ -69,7 +70,7 @@ public final class VotingRight {
     try {
       IdentityFile.replace(mark, position.term() + "\n" + position.index() + "\n");
     } catch (IOException e) {
-      throw new DataDirectoryException(mark + ": cannot be written: " + e.getMessage(), e);
+      throw new DataDirectoryException(mark + ": cannot be written: " + Exceptions.message(e), e);
     }
     recorded = position;
   }
@@ -155,7 +156,7 @@ public final class VotingRight {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {
-      LOG.warn("{}: cannot be written: {}", file, e.getMessage());
+      LOG.warn("{}: cannot be written: {}", file, Exceptions.message(e));
     }
   }
 }

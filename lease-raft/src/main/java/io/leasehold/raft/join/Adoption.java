@@ -1,10 +1,12 @@
 package io.leasehold.raft.join;
 
 import io.leasehold.core.member.Membership;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.MemberIdentity;
+import io.leasehold.raft.member.MembershipService;
 import io.leasehold.raft.proto.v1.KnownMember;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import java.util.ArrayList;
@@ -21,7 +23,7 @@ record Adoption(JoinContext join) {
   void refused(String peer, RegisterReply reply, OtherClusters others) throws RaftStartException {
     ClusterIdentity formed = ClusterIdentity.of(reply.getCluster());
     if (formed == null) {
-      throw new RaftStartException(reply.getDetail());
+      throw refusal(reply);
     }
     boolean isOfAnother = formed.id() != join.cluster.id();
     // As in etcd, a member that is added needs no token: "member add" prints none.
@@ -36,7 +38,7 @@ record Adoption(JoinContext join) {
     if (!mayAdopt && isOfAnother) {
       others.add(peer, reply, formed);
     } else if (!mayAdopt) {
-      throw new RaftStartException(reply.getDetail());
+      throw refusal(reply);
     } else if (reply.getLacksLeader()) {
       // It may be left over from a cluster that was recovered without it.
       join.report(
@@ -44,13 +46,19 @@ record Adoption(JoinContext join) {
     } else if (reply.getIsMember() || formed.hasMembersOf(join.cluster)) {
       // A member of an earlier release does not report the member list.
       adopt(new MemberIdentity(formed, join.config.name(), reply.getMemberId(), members(reply)));
-      throw new RaftStartException(reply.getDetail());
+      throw refusal(reply);
     } else if (!mayBeAdded && isOfAnother) {
       others.add(peer, reply, formed);
     } else if (!mayBeAdded || join.elapsedNanos() > ADDED_NANOS) {
       // Until then, the queried member may not know yet that this one was added.
-      throw new RaftStartException(mayBeAdded ? notAdded(formed) : reply.getDetail());
+      throw mayBeAdded ? new RaftStartException(notAdded(formed)) : refusal(reply);
     }
+  }
+
+  private static RaftStartException refusal(RegisterReply reply) {
+    return new RaftStartException(
+        MembershipService.isRemoval(reply) ? FatalError.Kind.REMOVED : FatalError.Kind.EXPECTED,
+        reply.getDetail());
   }
 
   /**

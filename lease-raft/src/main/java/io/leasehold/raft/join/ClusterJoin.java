@@ -1,6 +1,8 @@
 package io.leasehold.raft.join;
 
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
@@ -177,10 +179,16 @@ public final class ClusterJoin implements MembershipService.Self {
       directory.markRegistered(config.ownAddress().url());
       confirmed.run();
       new RemovalCheck(join, registration).run();
-    } catch (RaftStartException | DataDirectoryException e) {
-      if (!Thread.currentThread().isInterrupted()) {
-        fatal.fail(String.valueOf(e.getMessage()));
-      }
+    } catch (RaftStartException e) {
+      failUnlessStopping(fatal, e.error());
+    } catch (DataDirectoryException e) {
+      failUnlessStopping(fatal, new FatalError(FatalError.Kind.EXPECTED, Exceptions.message(e), e));
+    }
+  }
+
+  private static void failUnlessStopping(FatalErrorHandler fatal, FatalError error) {
+    if (!Thread.currentThread().isInterrupted()) {
+      fatal.fail(error);
     }
   }
 }

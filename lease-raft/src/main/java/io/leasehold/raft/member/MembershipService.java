@@ -11,7 +11,6 @@ import io.leasehold.core.member.Membership;
 import io.leasehold.core.member.Membership.Role;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.Leadership;
 import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.ReplicatedState;
@@ -36,6 +35,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipService.class);
+
+  /**
+   * Marks a removal in {@code RegisterReply.detail}. Other releases send and expect these exact
+   * words.
+   */
+  private static final String REMOVED = " was removed from the cluster for good";
 
   /** Shorter than the deadline of a registration, which a silent former address must not fail. */
   private static final long COPY_MILLIS = 600;
@@ -233,8 +238,13 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   public static String removed(String name) {
     return "member "
         + name
-        + FatalErrorHandler.REMOVED
+        + REMOVED
         + "; to bring it back, add it as a new member with an empty data directory";
+  }
+
+  /** Returns whether a refusal reports that the caller was removed from the cluster. */
+  public static boolean isRemoval(RegisterReply refusal) {
+    return refusal.getDetail().contains(REMOVED);
   }
 
   /** Rejects a caller, reporting this cluster's identity and whether the caller is a member. */

@@ -5,6 +5,7 @@ import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.directory.ClusterFile;
 import io.leasehold.raft.directory.ClusterIdentity;
@@ -113,7 +114,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
     try {
       directory = DataDirectory.reopen(dataDirectory);
     } catch (DataDirectoryException e) {
-      throw new RaftStartException(String.valueOf(e.getMessage()), e);
+      throw new RaftStartException(Exceptions.message(e), e);
     }
     OfflineLogReplay log = null;
     try {
@@ -130,7 +131,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
       }
       discardReplay(directory);
       directory.close();
-      throw new RaftStartException(directory.root() + ": " + e.getMessage(), e);
+      throw new RaftStartException(directory.root() + ": " + Exceptions.message(e), e);
     }
   }
 
@@ -163,7 +164,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
     try {
       return new VotingRight(directory);
     } catch (DataDirectoryException e) {
-      throw new RaftStartException(String.valueOf(e.getMessage()), e);
+      throw new RaftStartException(Exceptions.message(e), e);
     }
   }
 
@@ -198,7 +199,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
           cluster.id(),
           Long.MAX_VALUE);
     } catch (StateStoreException e) {
-      throw new RaftStartException(directory.root() + ": " + e.getMessage(), e);
+      throw new RaftStartException(directory.root() + ": " + Exceptions.message(e), e);
     }
   }
 

@@ -15,6 +15,7 @@ import io.leasehold.net.NettyEventLoops;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftStartException;
@@ -233,7 +234,7 @@ public final class RaftMember implements AutoCloseable {
       DataDirectory.check(config.dataDirectory(), config.name(), identity(config).cluster().id());
       return null;
     } catch (DataDirectoryException e) {
-      return e.getMessage();
+      return Exceptions.message(e);
     }
   }
 
@@ -267,7 +268,7 @@ public final class RaftMember implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new RaftStartException("interrupted while the member was starting");
     } catch (StateStoreException | IOException | DataDirectoryException e) {
-      throw new RaftStartException(String.valueOf(e.getMessage()), e);
+      throw new RaftStartException(Exceptions.message(e), e);
     } finally {
       if (running != null) {
         running.close();
@@ -487,7 +488,7 @@ public final class RaftMember implements AutoCloseable {
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }
-    return String.valueOf(cause.getMessage());
+    return Exceptions.message(cause);
   }
 
   private static ThreadFactory threads(String name) {

@@ -5,6 +5,7 @@ import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.directory.ClusterFile;
 import io.leasehold.raft.directory.ClusterIdentity;
@@ -80,7 +81,7 @@ public record RestoredMember(
       directory = DataDirectory.open(root, name, cluster.id(), random);
     } catch (IOException | DataDirectoryException | StateStoreException e) {
       // The files may be those of another process.
-      throw new RaftStartException(String.valueOf(e.getMessage()), e);
+      throw new RaftStartException(Exceptions.message(e), e);
     }
     try {
       try (directory) {
@@ -109,7 +110,7 @@ public record RestoredMember(
       }
     } catch (IOException | DataDirectoryException | StateStoreException e) {
       empty(root);
-      throw new RaftStartException(String.valueOf(e.getMessage()), e);
+      throw new RaftStartException(Exceptions.message(e), e);
     } catch (RuntimeException e) {
       empty(root);
       throw e;
@@ -142,7 +143,7 @@ public record RestoredMember(
         }
       }
     } catch (IOException e) {
-      throw new RaftStartException(root + " cannot be used: " + e.getMessage(), e);
+      throw new RaftStartException(root + " cannot be used: " + Exceptions.message(e), e);
     }
   }
 

@@ -7,6 +7,7 @@ import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.state.StateStore;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.EngineMetric;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.storage.backup.BackupStateCopy;
 import io.leasehold.raft.storage.db.DamagedValueException;
@@ -86,7 +87,7 @@ public final class RocksStateStore implements AutoCloseable {
     try {
       Database.verify(files);
     } catch (RocksDBException e) {
-      throw new StateStoreException(files + ": " + e.getMessage(), e);
+      throw new StateStoreException(files + ": " + Exceptions.message(e), e);
     }
   }
 

@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -27,7 +28,7 @@ final class ForeignClock implements NanoClock {
     try {
       CLOCK_GETTIME = new Linking().clockGettime();
     } catch (ReflectiveOperationException e) {
-      throw new LinkageError(String.valueOf(e.getMessage()), e);
+      throw new LinkageError(Objects.requireNonNullElse(e.getMessage(), e.toString()), e);
     }
   }
 

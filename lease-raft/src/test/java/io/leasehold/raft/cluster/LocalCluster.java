@@ -18,6 +18,7 @@ import io.leasehold.raft.ClusterMembers.Answer;
 import io.leasehold.raft.ClusterMembers.ChangeResult;
 import io.leasehold.raft.CountingObserver;
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.Leadership;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
@@ -75,6 +76,7 @@ public final class LocalCluster implements AutoCloseable {
   private final Map<String, Integer> ports = new ConcurrentHashMap<>();
   private final Map<String, RaftMember> running = new ConcurrentHashMap<>();
   private final List<String> fatalLines = new CopyOnWriteArrayList<>();
+  private final Map<String, FatalError.Kind> fatalKinds = new ConcurrentHashMap<>();
   private volatile boolean autoReplaces;
 
   public LocalCluster(Path root, int members, int snapshotEntries) {
@@ -223,7 +225,10 @@ public final class LocalCluster implements AutoCloseable {
                         secured.getOrDefault(name, PeerTls.plainText()),
                         replica -> List.of(),
                         new CountingObserver(),
-                        line -> fatalLines.add(name + ": " + line)));
+                        error -> {
+                          fatalKinds.put(name, error.kind());
+                          fatalLines.add(name + ": " + error.line());
+                        }));
                 started.complete(null);
               } catch (RaftStartException | RuntimeException e) {
                 started.completeExceptionally(e);
@@ -388,6 +393,12 @@ public final class LocalCluster implements AutoCloseable {
     await(name + " stops with: " + text).until(() -> fatalLines.stream().anyMatch(fits));
     stop(name);
     return fatalLines.stream().filter(fits).findFirst().orElseThrow();
+  }
+
+  /** Waits until a member reports that it was removed, and stops it. */
+  public void awaitRemoval(String name) {
+    awaitFatalLine(name, " was removed from the cluster for good");
+    assertThat(fatalKinds).containsEntry(name, FatalError.Kind.REMOVED);
   }
 
   public RaftMember member(String name) {

@@ -11,6 +11,7 @@ import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.NettyEventLoops;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.server.http.HttpConnection;
 import io.leasehold.server.http.HttpService;
 import io.leasehold.server.http.PageService;
@@ -82,7 +83,7 @@ public final class AdminPort implements AutoCloseable {
     for (SocketAddress address : addresses) {
       ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
       if (!bound.isSuccess()) {
-        throw new IOException(String.valueOf(bound.cause().getMessage()), bound.cause());
+        throw new IOException(Exceptions.message(bound.cause()), bound.cause());
       }
       listening.add(bound.channel());
     }

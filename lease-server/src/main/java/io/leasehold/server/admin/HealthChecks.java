@@ -3,6 +3,7 @@ package io.leasehold.server.admin;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.route.RequestRouter;
 import java.util.List;
@@ -105,7 +106,7 @@ public final class HealthChecks {
       replica.state().openKeys().close();
       return null;
     } catch (StateStoreException e) {
-      return String.valueOf(e.getMessage());
+      return Exceptions.message(e);
     }
   }
 

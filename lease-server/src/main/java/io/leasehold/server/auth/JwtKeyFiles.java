@@ -2,6 +2,7 @@ package io.leasehold.server.auth;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.jwk.Curve;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.tls.SigningKeys;
 import io.leasehold.tls.TlsException;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class JwtKeyFiles {
     try {
       return Files.readAllBytes(file);
     } catch (IOException e) {
-      throw new KeyFileException(file, "cannot be read: " + e.getMessage());
+      throw new KeyFileException(file, "cannot be read: " + Exceptions.message(e));
     }
   }
 }

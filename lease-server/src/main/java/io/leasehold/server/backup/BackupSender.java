@@ -4,6 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
 import io.leasehold.backup.BackupWriter;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.time.WallClock;
@@ -95,7 +96,7 @@ public final class BackupSender implements AutoCloseable {
       stream.complete();
       LOG.info("sent the backup of revision {}", state.summary().revision());
     } catch (IOException e) {
-      LOG.warn("a backup was aborted: {}", e.getMessage());
+      LOG.warn("a backup was aborted: {}", Exceptions.message(e));
       stream.fail((threads.isShutdown() ? EtcdError.STOPPED : EtcdError.TIMED_OUT).status());
     } catch (RuntimeException e) {
       LOG.error("a backup failed", e);

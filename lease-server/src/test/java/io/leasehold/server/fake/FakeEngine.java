@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.ClusterMembers;
+import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.server.MemberEngine;
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Runs a fake replica with a real peer port on loopback. */
@@ -60,7 +60,7 @@ public final class FakeEngine implements MemberEngine {
     return (ServerConfig config,
         Function<Replica, List<BindableService>> peerServices,
         ReplicaObserver observer,
-        Consumer<String> fatal) -> start(cluster.replica(config.name()), peerServices, peerPorts);
+        FatalErrorHandler fatal) -> start(cluster.replica(config.name()), peerServices, peerPorts);
   }
 
   private static FakeEngine start(

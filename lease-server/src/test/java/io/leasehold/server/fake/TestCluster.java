@@ -127,7 +127,7 @@ public final class TestCluster implements AutoCloseable {
                 FakeEngine.starter(replicas, peerPorts),
                 environment,
                 why -> {
-                  throw new AssertionError(why);
+                  throw new AssertionError(why.line(), why.cause());
                 }));
       } catch (ConfigurationException | StartException e) {
         throw new AssertionError(name + " does not start", e);

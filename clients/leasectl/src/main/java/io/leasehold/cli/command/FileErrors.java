@@ -6,6 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /** Describes failed file operations, for which the JDK often reports only the path. Stateless. */
 final class FileErrors {
@@ -35,6 +36,6 @@ final class FileErrors {
     }
     return e instanceof FileSystemException failure && failure.getReason() != null
         ? failure.getReason()
-        : String.valueOf(e.getMessage());
+        : Objects.requireNonNullElse(e.getMessage(), e.toString());
   }
 }

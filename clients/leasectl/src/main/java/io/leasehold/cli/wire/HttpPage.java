@@ -6,6 +6,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.OptionalDouble;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
@@ -36,7 +37,7 @@ public record HttpPage(int code, String body) {
         return new HttpPage(code, new String(body, StandardCharsets.UTF_8));
       }
     } catch (IOException | IllegalArgumentException e) {
-      return new HttpPage(0, String.valueOf(e.getMessage()));
+      return new HttpPage(0, Objects.requireNonNullElse(e.getMessage(), e.toString()));
     }
   }
 

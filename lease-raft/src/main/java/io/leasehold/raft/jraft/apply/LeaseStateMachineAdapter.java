@@ -23,6 +23,8 @@ import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.EntryListener;
+import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.raft.codec.CorruptEntryException;
@@ -34,6 +36,7 @@ import io.leasehold.raft.jraft.snapshot.Snapshots;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -226,9 +229,9 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
         }
       }
     } catch (CorruptEntryException | RuntimeException | Error e) {
-      fatal.fail("cannot apply log entry " + index + ": " + e.getMessage());
+      fatal.fail(FatalError.of("cannot apply log entry " + index, e));
       iterator.setErrorAndRollback(
-          1, new Status(RaftError.ESTATEMACHINE, "entry %d: %s", index, e.getMessage()));
+          1, new Status(RaftError.ESTATEMACHINE, "entry %d: %s", index, Exceptions.message(e)));
     }
   }
 
@@ -309,8 +312,8 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
       try {
         commit(meta.getLastIncludedIndex(), meta.getLastIncludedTerm());
       } catch (RuntimeException e) {
-        fatal.fail("cannot write the state before a snapshot: " + e.getMessage());
-        done.run(new Status(RaftError.EIO, "%s", e.getMessage()));
+        fatal.fail(FatalError.of("cannot write the state before a snapshot", e));
+        done.run(new Status(RaftError.EIO, "%s", Exceptions.message(e)));
         return;
       }
       waiters.applied(meta.getLastIncludedIndex());
@@ -320,6 +323,16 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
 
   @Override
   public boolean onSnapshotLoad(SnapshotReader reader) {
+    try {
+      return load(reader);
+    } catch (RuntimeException | Error e) {
+      // JRaft would only log the exception, without its stack trace, and keep the member running.
+      fatal.fail(FatalError.of(reader.getPath() + ": cannot load the snapshot", e));
+      return false;
+    }
+  }
+
+  private boolean load(SnapshotReader reader) {
     long before = store.appliedIndex();
     long index = reader.load().getLastIncludedIndex();
     observableIndex.reaches(index);
@@ -334,7 +347,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
       keyChanges.reset(machine.revision());
       notifyListener(told -> told.skipped(store.appliedTerm()), store.appliedIndex());
     }
-    orFail(roles::snapshotLoaded);
+    roles.snapshotLoaded();
     waiters.applied(store.appliedIndex());
     return true;
   }
@@ -368,15 +381,17 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
     try {
       change.run();
     } catch (RuntimeException | Error e) {
-      fatal.fail("cannot change this member's role: " + e);
+      fatal.fail(FatalError.of("cannot change this member's role", e));
       throw e;
     }
   }
 
   @Override
   public void onError(RaftException error) {
+    Status status = error.getStatus();
+    String reason = Objects.requireNonNullElse(status.getErrorMsg(), status.getRaftError().name());
     fatal.fail(
-        "the Raft log failed: "
-            + fault.describe(String.valueOf(error.getStatus().getErrorMsg()), ""));
+        new FatalError(
+            FatalError.Kind.EXPECTED, "the Raft log failed: " + fault.describe(reason, ""), error));
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.raft.jraft.lead;
 
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.FatalErrorHandler;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,7 @@ final class LessorThread {
         }
       }
     } catch (RuntimeException | Error e) {
-      fatal.fail("the lessor of term " + lessor.term() + " failed: " + e);
+      fatal.fail(FatalError.of("the lessor of term " + lessor.term() + " failed", e));
       throw e;
     }
   }

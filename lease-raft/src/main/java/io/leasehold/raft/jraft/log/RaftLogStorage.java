@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.directory.LogResetMarker;
 import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
@@ -95,7 +96,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
         db.flush(options);
       }
     } catch (RocksDBException e) {
-      throw new StateStoreException(path + ": cannot flush the log: " + e.getMessage(), e);
+      throw new StateStoreException(path + ": cannot flush the log: " + Exceptions.message(e), e);
     }
   }
 
@@ -178,7 +179,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
       }
       return path + UNKNOWN;
     } catch (RocksDBException e) {
-      return path + ": " + e.getMessage();
+      return path + ": " + Exceptions.message(e);
     }
   }
 
@@ -204,7 +205,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
       handles.forEach(ColumnFamilyHandle::close);
       return opened.getName() + ": the log could not be opened; restart the member";
     } catch (RocksDBException e) {
-      return path + ": " + e.getMessage();
+      return path + ": " + Exceptions.message(e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft.log;
 
+import io.leasehold.raft.Exceptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ public final class StorageFault {
       Files.write(file, new byte[PROBE_BYTES]);
       return null;
     } catch (IOException e) {
-      return "cannot write to " + folder + ": " + e.getMessage();
+      return "cannot write to " + folder + ": " + Exceptions.message(e);
     } finally {
       try {
         Files.deleteIfExists(file);

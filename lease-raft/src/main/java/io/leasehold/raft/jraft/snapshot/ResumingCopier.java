@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.google.protobuf.ByteString;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.Exceptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -111,7 +112,7 @@ final class ResumingCopier extends SnapshotCopier {
   private void fail(int code, Throwable why) {
     LOG.warn("cannot fetch the snapshot from {}: {}", source, why.toString());
     // JRaft takes the text for a format, twice.
-    setError(code, "%s", String.valueOf(why.getMessage()).replace('%', ' '));
+    setError(code, "%s", Exceptions.message(why).replace('%', ' '));
     try {
       cancellation.pause(retryMillis);
     } catch (CancellationException e) {
@@ -259,7 +260,8 @@ final class ResumingCopier extends SnapshotCopier {
       storage.check(folder);
     } catch (StateStoreException e) {
       kept.clear();
-      throw new DamagedSourceException("the leader's snapshot is damaged: " + e.getMessage());
+      throw new DamagedSourceException(
+          "the leader's snapshot is damaged: " + Exceptions.message(e));
     }
   }
 

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.Exceptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -121,7 +122,7 @@ public final class SnapshotAudit implements Replicator.ReplicatorStateListener {
     } catch (StateStoreException e) {
       LOG.error(
           "the state is damaged on this member's disk: {}; transferring leadership. Check the disk, and replace this member",
-          e.getMessage());
+          Exceptions.message(e));
       return false;
     }
   }

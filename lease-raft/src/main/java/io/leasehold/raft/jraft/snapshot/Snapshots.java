@@ -8,6 +8,8 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.io.IOException;
@@ -105,8 +107,8 @@ public final class Snapshots {
       checksums = checksumsNow;
       return Status.OK();
     } catch (IOException | StateStoreException e) {
-      fatal.fail(folder + ": cannot write a snapshot: " + e.getMessage());
-      return new Status(RaftError.EIO, "%s: %s", folder, e.getMessage());
+      fatal.fail(FatalError.of(folder + ": cannot write a snapshot", e));
+      return new Status(RaftError.EIO, "%s: %s", folder, Exceptions.message(e));
     } catch (RuntimeException | Error e) {
       LOG.error("{}: cannot write a snapshot; will retry when the next one is due", folder, e);
       return new Status(RaftError.EINTERNAL, "%s: %s", folder, e);
@@ -136,12 +138,13 @@ public final class Snapshots {
         sync(file); // just downloaded, so not synced yet
         if (!found.equals(expected)) {
           fatal.fail(
-              file
-                  + ": damaged on this member's disk: checksum "
-                  + found
-                  + " instead of "
-                  + expected
-                  + "; move the data directory aside and start the member once with --replace-member");
+              FatalError.of(
+                  file
+                      + ": damaged on this member's disk: checksum "
+                      + found
+                      + " instead of "
+                      + expected
+                      + "; move the data directory aside and start the member once with --replace-member"));
           return false;
         }
       }
@@ -153,7 +156,7 @@ public final class Snapshots {
           store.appliedIndex());
       return true;
     } catch (IOException | StateStoreException e) {
-      fatal.fail(folder + ": cannot load the snapshot: " + e.getMessage());
+      fatal.fail(FatalError.of(folder + ": cannot load the snapshot", e));
       return false;
     }
   }

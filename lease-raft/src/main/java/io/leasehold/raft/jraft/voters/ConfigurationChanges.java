@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.member.VoterChanges;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -84,7 +85,7 @@ final class ConfigurationChanges implements VoterChanges {
       current.changePeers(next, status -> ended(status, done));
     } catch (IllegalArgumentException e) {
       // JRaft rejects a configuration in which a member is both a voter and a learner.
-      ended(new Status(RaftError.EINVAL, "%s", String.valueOf(e.getMessage())), done);
+      ended(new Status(RaftError.EINVAL, "%s", Exceptions.message(e)), done);
     }
   }
 

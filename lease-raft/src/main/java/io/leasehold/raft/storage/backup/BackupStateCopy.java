@@ -5,6 +5,7 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.storage.db.Database;
 import io.leasehold.raft.storage.db.DatabaseSnapshot;
@@ -245,6 +246,6 @@ public final class BackupStateCopy implements StateCopy {
   }
 
   private static StateStoreException failure(Path dir, String what, RocksDBException cause) {
-    return new StateStoreException(dir + ": " + what + ": " + cause.getMessage(), cause);
+    return new StateStoreException(dir + ": " + what + ": " + Exceptions.message(cause), cause);
   }
 }

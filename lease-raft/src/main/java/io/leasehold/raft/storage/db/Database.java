@@ -1,6 +1,7 @@
 package io.leasehold.raft.storage.db;
 
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.Exceptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -415,7 +416,7 @@ public final class Database implements DatabaseView, AutoCloseable {
   }
 
   private static StateStoreException failure(Path path, String what, Throwable cause) {
-    String reason = String.valueOf(cause.getMessage()).replaceAll("\\s*\\R\\s*", " ");
+    String reason = Exceptions.message(cause).replaceAll("\\s*\\R\\s*", " ");
     return new StateStoreException(path + ": " + what + ": " + reason, cause);
   }
 

@@ -1,6 +1,7 @@
 package io.leasehold.raft.storage.db;
 
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.Exceptions;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -120,7 +121,7 @@ public final class RowBatch {
       }
       row.addTo(spilled);
     } catch (RocksDBException e) {
-      throw new StateStoreException("cannot build a write batch: " + e.getMessage(), e);
+      throw new StateStoreException("cannot build a write batch: " + Exceptions.message(e), e);
     }
   }
 

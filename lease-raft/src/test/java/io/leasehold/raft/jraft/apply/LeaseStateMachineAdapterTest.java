@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.leasehold.core.command.Command;
@@ -27,6 +28,7 @@ import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.CountingObserver;
 import io.leasehold.raft.EntryListener;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.codec.EntryCodec;
 import io.leasehold.raft.jraft.log.StorageFault;
 import io.leasehold.raft.jraft.snapshot.Snapshots;
@@ -45,13 +47,14 @@ class LeaseStateMachineAdapterTest {
   private static final long TERM = 3;
 
   @TempDir Path root;
-  private final List<String> fatalLines = new ArrayList<>();
+  private final List<FatalError> fatalErrors = new ArrayList<>();
   private final CountingObserver observer = new CountingObserver();
   private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
   private final CommittedKeyChanges keyChanges = new CommittedKeyChanges();
   @AutoClose private RocksStateStore store;
   private LeaseStateMachine machine;
   private LeaseStateMachineAdapter log;
+  private Runnable beforeApply = () -> {};
 
   @BeforeEach
   void open() {
@@ -61,12 +64,12 @@ class LeaseStateMachineAdapterTest {
         new LeaseStateMachineAdapter(
             System::nanoTime,
             new LocalState(
-                machine, store, keyChanges, new Snapshots(store, Runnable::run, fatalLines::add)),
+                machine, store, keyChanges, new Snapshots(store, Runnable::run, fatalErrors::add)),
             observableIndex,
             new AppliedWaiters(),
             new NoRoles(),
             observer,
-            fatalLines::add,
+            fatalErrors::add,
             new StorageFault(root));
   }
 
@@ -75,11 +78,44 @@ class LeaseStateMachineAdapterTest {
     Entries entries =
         new Entries(7, grant(1), ByteBuffer.wrap(new byte[] {(byte) 0xff, 1, 2}), grant(2));
     log.onApply(entries);
-    assertThat(fatalLines).hasSize(1);
-    assertThat(fatalLines.get(0)).contains("log entry 8");
+    assertThat(fatalErrors).hasSize(1);
+    assertThat(fatalErrors.get(0).line()).contains("log entry 8");
+    assertThat(fatalErrors.get(0).kind()).isEqualTo(FatalError.Kind.EXPECTED);
     assertThat(entries.error).isNotNull();
     assertThat(machine.leases().get(2)).isNull();
     assertThat(store.appliedIndex()).isLessThan(8);
+  }
+
+  @Test
+  void exceptionWithoutAMessageIsReportedWithItsClassAndTrace() {
+    RuntimeException bug = new IllegalStateException();
+    beforeApply =
+        () -> {
+          throw bug;
+        };
+    Entries entries = new Entries(7, grant(1));
+    log.onApply(entries);
+    assertThat(fatalErrors)
+        .containsExactly(
+            new FatalError(
+                FatalError.Kind.UNEXPECTED,
+                "cannot apply log entry 7: java.lang.IllegalStateException",
+                bug));
+    assertThat(entries.error.getErrorMsg()).isEqualTo("entry 7: java.lang.IllegalStateException");
+  }
+
+  @Test
+  void exceptionWhileASnapshotLoadsStopsTheMember() {
+    RuntimeException bug = new IllegalStateException();
+    SnapshotReader reader =
+        new LocalSnapshotReader(null, null, null, new RaftOptions(), root.toString()) {
+          @Override
+          public SnapshotMeta load() {
+            throw bug;
+          }
+        };
+    assertThat(log.onSnapshotLoad(reader)).isFalse();
+    assertThat(fatalErrors).extracting(FatalError::unexpectedCause).containsExactly(bug);
   }
 
   @Test
@@ -92,7 +128,7 @@ class LeaseStateMachineAdapterTest {
     assertThat(machine.leases().get(1)).isNull();
     assertThat(machine.leases().get(3)).isNotNull();
     assertThat(machine.stateHash()).isNotEqualTo(hash);
-    assertThat(fatalLines).isEmpty();
+    assertThat(fatalErrors).isEmpty();
   }
 
   @Test
@@ -140,7 +176,7 @@ class LeaseStateMachineAdapterTest {
     Entries entries = new Entries(1, grant(1), grant(2));
     log.onApply(entries);
     assertThat(entries.error).isNull();
-    assertThat(fatalLines).isEmpty();
+    assertThat(fatalErrors).isEmpty();
     assertThat(store.appliedIndex()).isEqualTo(2);
   }
 
@@ -172,7 +208,7 @@ class LeaseStateMachineAdapterTest {
       }
       other.commit(40, TERM);
       SnapshotWriter writer = storage.create();
-      new Snapshots(other, Runnable::run, fatalLines::add).save(writer, status -> {});
+      new Snapshots(other, Runnable::run, fatalErrors::add).save(writer, status -> {});
       writer.saveMeta(
           SnapshotMeta.newBuilder().setLastIncludedIndex(40).setLastIncludedTerm(TERM).build());
       writer.close();
@@ -323,9 +359,11 @@ class LeaseStateMachineAdapterTest {
     }
   }
 
-  private static final class NoRoles implements LeaseStateMachineAdapter.Roles {
+  private final class NoRoles implements LeaseStateMachineAdapter.Roles {
     @Override
-    public void entriesCommitted(long index, long term, List<LoggedCommand> commands) {}
+    public void entriesCommitted(long index, long term, List<LoggedCommand> commands) {
+      beforeApply.run();
+    }
 
     @Override
     public void entriesApplied(long index, long term) {}

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ class SnapshotsTest {
   private static final long INDEX = 40;
 
   @TempDir Path root;
-  private final List<String> fatalLines = new ArrayList<>();
+  private final List<FatalError> fatalErrors = new ArrayList<>();
 
   @Test
   void snapshotReplacesAnOlderState() throws IOException {
@@ -42,7 +43,7 @@ class SnapshotsTest {
       target.records().forEachLease((id, ttl, end, owner) -> leases.add(id));
       assertThat(leases).containsExactly(7L);
     }
-    assertThat(fatalLines).isEmpty();
+    assertThat(fatalErrors).isEmpty();
   }
 
   @Test
@@ -77,9 +78,9 @@ class SnapshotsTest {
       assertThat(load(target, storage)).isFalse();
       assertThat(target.appliedIndex()).isZero();
     }
-    assertThat(fatalLines).hasSize(1);
-    assertThat(fatalLines.get(0)).contains(damaged.toString()).contains("damaged");
-    assertThat(fatalLines.get(0).lines()).hasSize(1);
+    assertThat(fatalErrors).hasSize(1);
+    assertThat(fatalErrors.get(0).line()).contains(damaged.toString()).contains("damaged");
+    assertThat(fatalErrors.get(0).line().lines()).hasSize(1);
   }
 
   @Test
@@ -88,7 +89,7 @@ class SnapshotsTest {
         new LocalSnapshotStorage(root.resolve("snapshots").toString(), "", new RaftOptions());
     assertThat(storage.init(null)).isTrue();
     try (RocksStateStore source = RocksStateStore.open(root.resolve("source"))) {
-      Snapshots snapshots = new Snapshots(source, Runnable::run, fatalLines::add);
+      Snapshots snapshots = new Snapshots(source, Runnable::run, fatalErrors::add);
       source.records().putLease(7, 60_000, 0);
       source.commit(INDEX, 2);
       Map<String, String> before = tablesOfNext(snapshots, storage);
@@ -122,17 +123,17 @@ class SnapshotsTest {
             }
           };
       List<Status> saved = new ArrayList<>();
-      new Snapshots(source, Runnable::run, fatalLines::add).save(failing, saved::add);
+      new Snapshots(source, Runnable::run, fatalErrors::add).save(failing, saved::add);
       new Snapshots(
               source,
               task -> {
                 throw new RejectedExecutionException();
               },
-              fatalLines::add)
+              fatalErrors::add)
           .save(failing, saved::add);
       assertThat(saved).hasSize(2).noneMatch(Status::isOk);
     }
-    assertThat(fatalLines).isEmpty();
+    assertThat(fatalErrors).isEmpty();
   }
 
   private static String only(Set<String> names) {
@@ -165,7 +166,7 @@ class SnapshotsTest {
       source.commit(INDEX, 2);
       SnapshotWriter writer = storage.create();
       List<Status> saved = new ArrayList<>();
-      new Snapshots(source, Runnable::run, fatalLines::add).save(writer, saved::add);
+      new Snapshots(source, Runnable::run, fatalErrors::add).save(writer, saved::add);
       assertThat(saved).hasSize(1).allMatch(Status::isOk);
       writer.saveMeta(
           SnapshotMeta.newBuilder().setLastIncludedIndex(INDEX).setLastIncludedTerm(2).build());
@@ -175,7 +176,7 @@ class SnapshotsTest {
   }
 
   private boolean load(RocksStateStore target, LocalSnapshotStorage storage) throws IOException {
-    Snapshots snapshots = new Snapshots(target, Runnable::run, fatalLines::add);
+    Snapshots snapshots = new Snapshots(target, Runnable::run, fatalErrors::add);
     long before = target.appliedIndex();
     try (SnapshotReader reader = storage.open()) {
       boolean isTrusted = snapshots.load(reader, reader.load().getLastIncludedIndex(), () -> {});
