@@ -5,31 +5,27 @@ import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.directory.ClusterIdentity;
-import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter;
+import io.leasehold.raft.jraft.apply.LocalState;
 import io.leasehold.raft.jraft.health.EngineHealth;
-import io.leasehold.raft.jraft.lead.LeadershipTracker;
+import io.leasehold.raft.jraft.health.NodeProgress;
 import io.leasehold.raft.jraft.node.NodeInternals;
-import io.leasehold.raft.jraft.node.RaftNode;
 import io.leasehold.raft.jraft.snapshot.SnapshotTrigger;
-import io.leasehold.raft.member.Refusals;
 import io.leasehold.raft.propose.ProposalBatcher;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.storage.db.RocksSettings;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ReplicaMaintenance} with JRaft's node and the store. */
 record JraftMaintenance(
-    RaftNode node,
+    ReplicaContext context,
+    NodeParts raft,
     JraftState state,
-    LeadershipTracker leadership,
+    NodeProgress progress,
     EngineHealth health,
     SnapshotTrigger snapshotTrigger,
     ProposalBatcher proposals,
-    ClusterIdentity cluster,
-    Supplier<@Nullable String> reasonWithheld,
-    Refusals peerRefusals)
+    ClusterIdentity cluster)
     implements ReplicaMaintenance {
   @Override
   public void defragment() {
@@ -38,7 +34,7 @@ record JraftMaintenance(
 
   @Override
   public void flushLargeMemtables() {
-    node.flushLargeMemtable();
+    raft.node.flushLargeMemtable();
     if (metric(EngineMetric.ROCKSDB_MEMTABLE_BYTES) > RocksSettings.IDLE_MEMTABLE_BYTES_MAX) {
       state.local().store().flushSoon();
     }
@@ -70,31 +66,31 @@ record JraftMaintenance(
 
   @Override
   public boolean leadsInRaft() {
-    return node.isLeader();
+    return raft.node.isLeader();
   }
 
   @Override
   public boolean followsLeader() {
-    return leadership.followsLeader();
+    return raft.leadership.followsLeader();
   }
 
   @Override
   public @Nullable String withheldVote() {
-    return reasonWithheld.get();
+    return context.votingRight().reasonWithheld(progress.heldIndex(), raft.voters.names());
   }
 
   @Override
   public List<String> refusals() {
-    return peerRefusals.current();
+    return context.refusals().current();
   }
 
   @Override
   public Status status() {
-    LeaseStateMachineAdapter.Applied applied = state.stateMachine().applied();
+    LocalState.Applied applied = state.local().applied();
     return new Status(
-        Math.max(leadership.leadership().term(), applied.term()),
-        Math.max(node.index(NodeInternals::lastIndex), applied.index()),
-        Math.max(node.index(NodeInternals::committedIndex), applied.index()),
+        Math.max(raft.leadership.leadership().term(), applied.term()),
+        Math.max(raft.node.index(NodeInternals::lastIndex), applied.index()),
+        Math.max(raft.node.index(NodeInternals::committedIndex), applied.index()),
         applied.index(),
         snapshotTrigger.index(),
         applied.stateHash(),
@@ -104,8 +100,8 @@ record JraftMaintenance(
 
   @Override
   public LogPosition lastEntry() {
-    LeaseStateMachineAdapter.Applied applied = state.stateMachine().applied();
-    LogPosition last = node.lastEntry();
+    LocalState.Applied applied = state.local().applied();
+    LogPosition last = raft.node.lastEntry();
     return last.term() == 0 || last.index() <= applied.index()
         ? new LogPosition(applied.term(), applied.index())
         : last;
@@ -116,11 +112,11 @@ record JraftMaintenance(
     return switch (metric) {
       case PROPOSALS_QUEUED -> proposals.queued();
       case PROPOSAL_ENTRIES_IN_FLIGHT -> proposals.inFlight();
-      case LOG_WRITE_MICROS -> node.logWriteMicros();
+      case LOG_WRITE_MICROS -> raft.node.logWriteMicros();
       case DISK_FREE_BYTES -> state.directory().space().freeBytes();
       case SNAPSHOTS_SAVED -> state.local().snapshots().saved();
       case SNAPSHOTS_LOADED -> state.local().snapshots().loaded();
-      case SNAPSHOT_FILES_DAMAGED -> node.damagedSnapshotFiles();
+      case SNAPSHOT_FILES_DAMAGED -> raft.node.damagedSnapshotFiles();
       default -> state.local().store().metric(metric);
     };
   }

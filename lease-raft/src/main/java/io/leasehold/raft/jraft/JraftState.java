@@ -68,27 +68,27 @@ record JraftState(
 
   @Override
   public List<MemberRecord> members() {
-    return stateMachine.applied().members();
+    return local.applied().members();
   }
 
   @Override
   public List<AlarmRecord> alarms() {
-    return stateMachine.applied().alarms();
+    return local.applied().alarms();
   }
 
   @Override
   public AuthState auth() {
-    return stateMachine.auth();
+    return local.auth();
   }
 
   @Override
   public int clusterVersion() {
-    return stateMachine.applied().clusterVersion();
+    return local.applied().clusterVersion();
   }
 
   @Override
   public Incarnation incarnation() {
-    Incarnation incarnation = stateMachine.applied().incarnation();
+    Incarnation incarnation = local.applied().incarnation();
     // After a crash, the state may lack the entry that the directory has seen applied.
     long id = incarnation.isBound() ? incarnation.id() : directory.incarnation();
     return new Incarnation(id, incarnation.predecessors()).after(formerClusterId);
@@ -96,12 +96,12 @@ record JraftState(
 
   @Override
   public long stateHash() {
-    return stateMachine.applied().stateHash();
+    return local.applied().stateHash();
   }
 
   @Override
   public long revision() {
-    return stateMachine.applied().revision();
+    return local.applied().revision();
   }
 
   @Override

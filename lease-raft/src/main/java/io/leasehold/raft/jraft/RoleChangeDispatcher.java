@@ -7,6 +7,7 @@ import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DataDirectoryException;
 import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter;
+import io.leasehold.raft.jraft.apply.LocalState;
 import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
 import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.lead.LessorLifecycle;
@@ -14,7 +15,6 @@ import io.leasehold.raft.jraft.snapshot.SnapshotTrigger;
 import io.leasehold.raft.jraft.voters.RaftMembership;
 import io.leasehold.raft.member.Roster;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,28 +33,26 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
   private final RaftMembership membership;
   private final CommitIndexNotifier commitNotices;
   private final SnapshotTrigger snapshotTrigger;
-  private final Supplier<LeaseStateMachineAdapter.Applied> applied;
+  private final LocalState local;
 
   /** The last leader that this member followed. */
   private @Nullable PeerAddress followed;
 
   RoleChangeDispatcher(
-      Roster roster,
       DataDirectory directory,
-      LeadershipTracker leadership,
-      LessorLifecycle lessors,
-      RaftMembership membership,
-      CommitIndexNotifier commitNotices,
-      SnapshotTrigger snapshotTrigger,
-      Supplier<LeaseStateMachineAdapter.Applied> applied) {
-    this.roster = roster;
+      StateParts applied,
+      NodeParts raft,
+      WritePath writes,
+      LeaderParts leader,
+      SnapshotTrigger snapshotTrigger) {
+    this.roster = applied.roster;
     this.directory = directory;
-    this.leadership = leadership;
-    this.lessors = lessors;
-    this.membership = membership;
-    this.commitNotices = commitNotices;
+    this.leadership = raft.leadership;
+    this.lessors = leader.lessors;
+    this.membership = leader.membership;
+    this.commitNotices = writes.commitNotices;
     this.snapshotTrigger = snapshotTrigger;
-    this.applied = applied;
+    this.local = applied.local;
   }
 
   @Override
@@ -115,13 +113,13 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
     if (membership.applied() && leader != null) {
       leadership.leaderIsNamed(roster.nameOf(leader));
     }
-    markDirectory(applied.get());
+    markDirectory(local.applied());
   }
 
   /**
    * A failure stops the member: after a restart, it could follow a leader of another incarnation.
    */
-  private void markDirectory(LeaseStateMachineAdapter.Applied state) {
+  private void markDirectory(LocalState.Applied state) {
     try {
       if (state.clusterVersion() > directory.clusterVersion()) {
         directory.requireClusterVersion(state.clusterVersion());

@@ -33,6 +33,7 @@ import io.leasehold.raft.join.ClusterJoin;
 import io.leasehold.raft.join.MembershipClient;
 import io.leasehold.raft.join.OtherClusterException;
 import io.leasehold.raft.jraft.JraftReplica;
+import io.leasehold.raft.jraft.ReplicaContext;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.PeerLinkContext;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
@@ -69,7 +70,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -138,8 +138,6 @@ public final class RaftMember implements AutoCloseable {
     NanoClock clock = environment.clock();
 
     this.refusals = new Refusals(clock);
-    AtomicReference<@Nullable JraftReplica> opened = new AtomicReference<>();
-    this.roster = new Roster(member, config.initialCluster(), () -> memberships(opened.get()));
     try {
       directory.space().awaitSpace(timer);
       // Written before the directory's identity: without this file only the initial addresses are
@@ -148,22 +146,23 @@ public final class RaftMember implements AutoCloseable {
       this.votingRight = new VotingRight(directory);
       this.replica =
           new JraftReplica(
-              config,
-              roster,
-              directory,
-              votingRight,
-              refusals,
-              environment,
-              timer,
-              workers,
-              observer,
-              fatal);
+              new ReplicaContext(
+                  config,
+                  directory,
+                  votingRight,
+                  refusals,
+                  environment,
+                  timer,
+                  workers,
+                  observer,
+                  fatal),
+              member);
 
     } catch (DataDirectoryException | InterruptedException | RuntimeException e) {
       release();
       throw e;
     }
-    opened.set(replica);
+    this.roster = replica.roster();
     this.traffic = new PeerTraffic(peer -> observerOf(roster.at(peer), observer));
     LogProgress log = replica.progress();
     replica.stickiness().abstainWhile(() -> votingRight.isShort(log));
@@ -339,7 +338,8 @@ public final class RaftMember implements AutoCloseable {
             addresses,
             replica.stickiness(),
             replica.leaderLease(),
-            replica::setReplicators,
+            replica.replicators(),
+            replica.heartbeats(),
             replica.appends(),
             traffic,
             environment.clock(),
@@ -477,10 +477,6 @@ public final class RaftMember implements AutoCloseable {
 
   private static PeerObserver observerOf(@Nullable Membership member, ReplicaObserver observer) {
     return member == null ? PeerObserver.NONE : observer.peer(member.id());
-  }
-
-  private static List<Membership> memberships(@Nullable JraftReplica replica) {
-    return replica == null ? List.of() : replica.memberships();
   }
 
   private static String rootCause(Throwable error) {

@@ -11,15 +11,10 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.event.EntryEvents;
-import io.leasehold.core.member.Membership;
-import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LeaseStateMachine;
-import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.EntryListener;
@@ -30,6 +25,7 @@ import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.raft.codec.CorruptEntryException;
 import io.leasehold.raft.codec.EntryCodec;
 import io.leasehold.raft.codec.EntryCodec.LoggedEntry;
+import io.leasehold.raft.jraft.apply.LocalState.Applied;
 import io.leasehold.raft.jraft.log.StorageFault;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.snapshot.Snapshots;
@@ -59,18 +55,6 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
    * Both the batch and the responses are held in memory.
    */
   private static final long BYTES_PER_COMMIT_MAX = 8 << 20;
-
-  /** A point-in-time view of the applied state, for other threads. */
-  public record Applied(
-      long index,
-      long term,
-      long stateHash,
-      long revision,
-      List<MemberRecord> members,
-      List<Membership> memberships,
-      List<AlarmRecord> alarms,
-      int clusterVersion,
-      Incarnation incarnation) {}
 
   /** Observes changes to this member's role and log. Apply thread. */
   public interface Roles {
@@ -111,6 +95,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
   private static final long SLOW_NANOS = 200_000_000;
 
   private final NanoClock clock;
+  private final LocalState local;
   private final LeaseStateMachine machine;
   private final RocksStateStore store;
   private final CommittedKeyChanges keyChanges;
@@ -121,15 +106,8 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
   private final ReplicaObserver observer;
   private final FatalErrorHandler fatal;
   private final StorageFault fault;
-  private volatile Applied applied;
   private volatile EntryListener listener = EntryListener.NONE;
   private volatile Consumer<EntryEvents> eventListener = events -> {};
-
-  /**
-   * Published before the matching state is committed, so a reader finds permissions at least as
-   * recent as its key view.
-   */
-  private volatile AuthState auth;
 
   /**
    * @param observableIndex advanced before applied entries become visible to readers of the store
@@ -145,6 +123,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
       FatalErrorHandler fatal,
       StorageFault fault) {
     this.clock = clock;
+    this.local = local;
     this.machine = local.machine();
     this.store = local.store();
     this.keyChanges = local.keyChanges();
@@ -155,20 +134,8 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
     this.observer = observer;
     this.fatal = fatal;
     this.fault = fault;
-    machine.reload();
-    this.auth = machine.auth();
-    this.applied = view();
     observableIndex.reaches(store.appliedIndex());
-  }
-
-  /** Returns the users, roles and limits as applied here. Any thread. */
-  public AuthState auth() {
-    return auth;
-  }
-
-  /** Returns the last applied state. Any thread. */
-  public Applied applied() {
-    return applied;
+    waiters.applied(store.appliedIndex());
   }
 
   /** Sets the listener for applied entries. Any thread. */
@@ -279,29 +246,17 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
 
   private void commit(long index, long term) {
     observableIndex.reaches(index);
-    auth = machine.auth();
+    local.publishAuth(machine.auth());
     store.commit(index, term);
-    Applied before = applied;
-    applied = view();
+    Applied before = local.applied();
+    local.publishApplied();
+    Applied applied = local.applied();
     if (!applied.members().equals(before.members())
         || !applied.memberships().equals(before.memberships())) {
       // After a crash, these records decide who may vote before any leader has the log applied.
       store.flushSoon();
     }
     keyChanges.committed();
-  }
-
-  private Applied view() {
-    return new Applied(
-        store.appliedIndex(),
-        store.appliedTerm(),
-        machine.stateHash(),
-        machine.revision(),
-        machine.members(),
-        machine.memberships(),
-        machine.alarms(),
-        machine.clusterVersion(),
-        machine.incarnation());
   }
 
   @Override
@@ -337,13 +292,13 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
     long index = reader.load().getLastIncludedIndex();
     observableIndex.reaches(index);
     // The new keys must not be readable under the old permissions.
-    if (!snapshots.load(reader, index, () -> auth = store.records().auth())) {
+    if (!snapshots.load(reader, index, () -> local.publishAuth(store.records().auth()))) {
       return false;
     }
     if (store.appliedIndex() != before) {
       machine.reload();
-      auth = machine.auth();
-      applied = view();
+      local.publishAuth(machine.auth());
+      local.publishApplied();
       keyChanges.reset(machine.revision());
       notifyListener(told -> told.skipped(store.appliedTerm()), store.appliedIndex());
     }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,11 +25,11 @@ public final class DiskSpaceGuard {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceGuard.class);
   private static final long CHECK_MILLIS = 1_000;
 
+  private final Replicators replicators;
   private final DiskSpace own;
   private final Supplier<List<PeerId>> others;
   private final BooleanSupplier leads;
   private final PeriodicCheck check;
-  private volatile @Nullable Replicators replicators;
   private volatile boolean refuses;
 
   /**
@@ -39,16 +38,16 @@ public final class DiskSpaceGuard {
    * @param executor may wait for the disk
    */
   public DiskSpaceGuard(
-      DiskSpace own, Supplier<List<PeerId>> others, BooleanSupplier leads, Executor executor) {
+      DiskSpace own,
+      Replicators replicators,
+      Supplier<List<PeerId>> others,
+      BooleanSupplier leads,
+      Executor executor) {
+    this.replicators = replicators;
     this.leads = leads;
     this.own = own;
     this.others = others;
     this.check = new PeriodicCheck(executor, () -> true, this::check);
-  }
-
-  /** Sets the replicators, which report the followers' disk space. */
-  public void setReplicators(Replicators by) {
-    replicators = by;
   }
 
   public void start(Pulse pulse) {
@@ -69,12 +68,11 @@ public final class DiskSpaceGuard {
 
   void check() {
     own.check();
-    Replicators by = replicators;
     int lacking = own.isShort() ? 1 : 0;
     int withSpace = 1 - lacking;
     List<PeerId> followers = others.get();
     for (PeerId follower : followers) {
-      Replicators.Space space = by == null ? Replicators.Space.UNKNOWN : by.space(follower);
+      Replicators.Space space = replicators.space(follower);
       lacking += space == Replicators.Space.LACKING ? 1 : 0;
       withSpace += space == Replicators.Space.ENOUGH ? 1 : 0;
     }

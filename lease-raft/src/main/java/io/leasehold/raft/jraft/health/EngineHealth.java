@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Any thread.
  */
 public final class EngineHealth implements LeaderWatchdog.Engine {
+  private final Replicators replicators;
   private final RaftNode node;
   private final Roster roster;
   private final Voters voters;
@@ -41,7 +42,6 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
   private final NodeProgress own;
   private final int electionTimeoutMillis;
   private final PeriodicCheck watchdog;
-  private volatile @Nullable Replicators replicators;
   private volatile @Nullable RaftLinkService links;
 
   /**
@@ -51,11 +51,13 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
       NodeProgress progress,
       Roster roster,
       Voters voters,
+      Replicators replicators,
       LeadershipTracker leadership,
       LeadershipTransfer transfer,
       NanoClock clock,
       int electionTimeoutMillis,
       Executor workers) {
+    this.replicators = replicators;
     this.node = progress.node();
     this.roster = roster;
     this.voters = voters;
@@ -72,10 +74,6 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
             this::appliedIndex,
             this::committedIndex);
     this.watchdog = new PeriodicCheck(workers, () -> true, new LeaderWatchdog(this)::check);
-  }
-
-  public void setReplicators(Replicators by) {
-    replicators = by;
   }
 
   public void start(Pulse pulse, RaftLinkService inbound) {
@@ -128,9 +126,8 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
   public void pingLeader() {
     String name = leadership.leadership().leader();
     Membership leader = name == null ? null : roster.named(name);
-    Replicators by = replicators;
-    if (leader != null && by != null && leader.id() != roster.own().id()) {
-      by.ping(MembershipSteps.peer(leader));
+    if (leader != null && leader.id() != roster.own().id()) {
+      replicators.ping(MembershipSteps.peer(leader));
     }
   }
 
@@ -138,12 +135,11 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
   public List<PeerId> silentMajority() {
     RaftLinkService inbound = links;
     Set<PeerAddress> heard = inbound == null ? Set.of() : inbound.takeSenders();
-    Replicators by = replicators;
     List<PeerId> others = voters.others();
     // A member of an earlier release sends no pings, and one that is down has no version.
     List<PeerId> silent =
         others.stream()
-            .filter(peer -> by != null && by.version(peer) >= ClusterVersion.INCARNATIONS)
+            .filter(peer -> replicators.version(peer) >= ClusterVersion.INCARNATIONS)
             .filter(peer -> !heard.contains(RaftSettings.address(peer)))
             .toList();
     return silent.size() >= majority() ? silent : List.of();
@@ -176,14 +172,12 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
 
   @Override
   public boolean waitsForDisks() {
-    Replicators by = replicators;
     long idle = otherDisks().filter(DiskReport::isIdle).count() + (own.isWriting() ? 0 : 1);
-    return idle < majority() || (by != null && by.isSendingSnapshot());
+    return idle < majority() || replicators.isSendingSnapshot();
   }
 
   private Stream<DiskReport> otherDisks() {
-    Replicators by = replicators;
-    return by == null ? Stream.empty() : by.disks(voters.others());
+    return replicators.disks(voters.others());
   }
 
   private int majority() {

@@ -13,7 +13,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,10 +33,10 @@ public final class CommitIndexNotifier implements AppendListener {
   /** No entry of the term that this member leads is known to be committed. */
   private static final long NONE = Long.MAX_VALUE;
 
+  private final Replicators replicators;
   private final PeerId self;
   private final ObservableCommitIndex observableIndex;
   private final ProposalBatcher proposals;
-  private volatile @Nullable Replicators replicators;
   private volatile Map<Endpoint, Follower> followers = Map.of();
   private volatile Led led = new Led(0, NONE, 0);
 
@@ -63,15 +62,14 @@ public final class CommitIndexNotifier implements AppendListener {
    * @param proposals the source of the next entries
    */
   public CommitIndexNotifier(
-      PeerId self, ObservableCommitIndex observableIndex, ProposalBatcher proposals) {
+      PeerId self,
+      Replicators replicators,
+      ObservableCommitIndex observableIndex,
+      ProposalBatcher proposals) {
+    this.replicators = replicators;
     this.self = self;
     this.observableIndex = observableIndex;
     this.proposals = proposals;
-  }
-
-  /** Sets the replicators that send to followers. */
-  public void setReplicators(Replicators by) {
-    replicators = by;
   }
 
   /** Sets the other voters and the learners; those that stay keep their progress. */
@@ -199,20 +197,19 @@ public final class CommitIndexNotifier implements AppendListener {
     }
 
     void notifyIfDue() {
-      Replicators by = replicators;
       Led inTerm = led;
       long due;
       synchronized (this) {
         due = Math.min(storedIndex, inTerm.committedIndex());
         // The term of an entry before this term's first entry is unknown here.
-        if (by == null || due <= notifiedIndex || due < inTerm.firstIndex()) {
+        if (due <= notifiedIndex || due < inTerm.firstIndex()) {
           return;
         }
         notifiedIndex = due;
       }
       observableIndex.reaches(due);
       try {
-        by.sendOneWay(peer, notice(inTerm.term(), due));
+        replicators.sendOneWay(peer, notice(inTerm.term(), due));
       } catch (RuntimeException e) {
         // Not fatal for the apply thread: the next notice or heartbeat carries the index.
         LOG.warn("cannot send the commit index to {}", peer, e);

@@ -46,7 +46,9 @@ public final class HeartbeatRounds {
     }
   }
 
+  private final Replicators replicators;
   private final Supplier<Round> beginning;
+  private final Supplier<List<Electorate>> electorates;
   private final Executor executor;
   private final ScheduledExecutorService timer;
   private final int timeoutMillis;
@@ -57,39 +59,28 @@ public final class HeartbeatRounds {
    */
   private final Set<PeerId> sending = ConcurrentHashMap.newKeySet();
 
-  private volatile Supplier<List<Electorate>> electorates = List::of;
-  private volatile @Nullable Replicators replicators;
-
   /**
    * @param beginning called before each round, when the one before is over; its term is the one
    *     that this member leads, or {@link #UNPROVEN}
+   * @param electorates the voter sets, which each round reads anew; a majority of each must
+   *     respond. Without any, nothing is proved
    * @param executor may wait for JRaft's locks
    * @param timeoutMillis a round that has no result by then fails, so that a missing response does
    *     not block all later rounds
    */
   HeartbeatRounds(
       Supplier<Round> beginning,
+      Supplier<List<Electorate>> electorates,
+      Replicators replicators,
       Executor executor,
       ScheduledExecutorService timer,
       int timeoutMillis) {
+    this.replicators = replicators;
     this.beginning = beginning;
+    this.electorates = electorates;
     this.executor = executor;
     this.timer = timer;
     this.timeoutMillis = timeoutMillis;
-  }
-
-  /** Sets the replicators that send to followers. */
-  public void setReplicators(Replicators by) {
-    replicators = by;
-  }
-
-  /**
-   * Sets the source of the voters, which each round reads anew.
-   *
-   * @param needed the voter sets; a majority of each must respond. Without any, nothing is proved
-   */
-  public void votersAre(Supplier<List<Electorate>> needed) {
-    electorates = needed;
   }
 
   /** Returns whether this member and the followers of some endpoints are a majority now. */
@@ -117,9 +108,8 @@ public final class HeartbeatRounds {
 
   private void run(Consumer<Round> done) {
     Round round = beginning.get();
-    Replicators by = replicators;
     List<Electorate> asked = electorates.get();
-    if (round.term() == UNPROVEN || by == null || asked.isEmpty()) {
+    if (round.term() == UNPROVEN || asked.isEmpty()) {
       done.accept(FAILED);
       return;
     }
@@ -137,29 +127,29 @@ public final class HeartbeatRounds {
               done.accept(isProven ? round : FAILED);
             });
     for (PeerId other : others) {
-      ask(by, other, count);
+      ask(other, count);
     }
     if (count.isOwnIncluded) {
       count.answered(null, true);
     }
   }
 
-  private void ask(Replicators by, PeerId other, Count count) {
+  private void ask(PeerId other, Count count) {
     if (!sending.add(other)) {
       count.answered(other, false);
       return;
     }
     try {
-      executor.execute(() -> send(by, other, count));
+      executor.execute(() -> send(other, count));
     } catch (RejectedExecutionException e) {
       sending.remove(other);
       count.answered(other, false); // the member stops
     }
   }
 
-  private void send(Replicators by, PeerId other, Count count) {
+  private void send(PeerId other, Count count) {
     try {
-      by.sendHeartbeat(other, new Answer(other, count));
+      replicators.sendHeartbeat(other, new Answer(other, count));
     } catch (RuntimeException e) {
       LOG.warn("cannot send a heartbeat to {}", other, e);
       count.answered(other, false);

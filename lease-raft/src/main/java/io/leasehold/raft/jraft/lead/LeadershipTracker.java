@@ -3,6 +3,7 @@ package io.leasehold.raft.jraft.lead;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.raft.Leadership;
+import io.leasehold.raft.jraft.rpc.HeartbeatListener;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +49,7 @@ public final class LeadershipTracker {
   /**
    * @param currentTerm the term this member is in, as {@link LeaderLease} has it
    * @param leadsByNode returns whether JRaft's node leads, without waiting for its lock
+   * @param electorates the voter sets that must confirm this member's leadership
    * @param workers may wait for JRaft's locks
    */
   public LeadershipTracker(
@@ -55,6 +58,8 @@ public final class LeadershipTracker {
       LeaderStickiness stickiness,
       LongSupplier currentTerm,
       BooleanSupplier leadsByNode,
+      Supplier<List<HeartbeatRounds.Electorate>> electorates,
+      Replicators replicators,
       Executor workers,
       ScheduledExecutorService timer,
       int electionTimeoutMillis) {
@@ -65,16 +70,17 @@ public final class LeadershipTracker {
     this.leadsByNode = leadsByNode;
     this.electionNanos = electionTimeoutMillis * 1_000_000L;
     this.rounds =
-        new HeartbeatRounds(() -> lease.begin(ledTerm()), workers, timer, electionTimeoutMillis);
+        new HeartbeatRounds(
+            () -> lease.begin(ledTerm()),
+            electorates,
+            replicators,
+            workers,
+            timer,
+            electionTimeoutMillis);
   }
 
-  /** Sets the replicators that send to followers. */
-  public void setReplicators(Replicators by) {
-    rounds.setReplicators(by);
-    by.onHeartbeatAcknowledged(this::acknowledged);
-  }
-
-  private void acknowledged(Endpoint follower, long term, long sentNanos) {
+  /** As {@link HeartbeatListener#acknowledged}. */
+  public void acknowledged(Endpoint follower, long term, long sentNanos) {
     if (leadsStill(term) && lease.acknowledged(follower, term, sentNanos, rounds::isMajority)) {
       stickiness.leadershipProven(lease.window().nanos());
       // JRaft counts its interval from the answer, so on a slow network heartbeats are too rare.
@@ -89,11 +95,6 @@ public final class LeadershipTracker {
     if (lease.isRoundDue() && isRenewing.compareAndSet(false, true)) {
       confirm(term, isConfirmed -> isRenewing.set(false));
     }
-  }
-
-  /** Returns the rounds by which this member proves that it leads. */
-  public HeartbeatRounds rounds() {
-    return rounds;
   }
 
   public Leadership leadership() {

@@ -41,6 +41,7 @@ public final class LeadershipTransfer {
   /** Between the heartbeats that ask a candidate for its durable index. */
   private static final long POLL_MILLIS = 5;
 
+  private final Replicators replicators;
   private final Supplier<@Nullable Node> node;
   private final Executor workers;
   private final ScheduledExecutorService timer;
@@ -48,7 +49,6 @@ public final class LeadershipTransfer {
   private final LongSupplier lastIndex;
   private final Runnable proposeNoOp;
   private final Consumer<CompletionStage<?>> holdProposalsUntil;
-  private volatile @Nullable Replicators replicators;
 
   /**
    * @param node supplies no node while this member is not participating in Raft
@@ -58,12 +58,14 @@ public final class LeadershipTransfer {
    */
   public LeadershipTransfer(
       Supplier<@Nullable Node> node,
+      Replicators replicators,
       Executor workers,
       ScheduledExecutorService timer,
       IntSupplier answerMillis,
       LongSupplier lastIndex,
       Runnable proposeNoOp,
       Consumer<CompletionStage<?>> holdProposalsUntil) {
+    this.replicators = replicators;
     this.node = node;
     this.workers = workers;
     this.timer = timer;
@@ -71,11 +73,6 @@ public final class LeadershipTransfer {
     this.lastIndex = lastIndex;
     this.proposeNoOp = proposeNoOp;
     this.holdProposalsUntil = holdProposalsUntil;
-  }
-
-  /** Sets the replicators that send heartbeats to followers. */
-  public void setReplicators(Replicators by) {
-    replicators = by;
   }
 
   /**
@@ -90,11 +87,10 @@ public final class LeadershipTransfer {
   /** As {@link #start(List)}, but only if so many candidates make progress. */
   public boolean start(List<PeerId> candidates, int needed) {
     Node current = node.get();
-    Replicators by = replicators;
-    if (current == null || by == null || candidates.size() < needed || !current.isLeader(false)) {
+    if (current == null || candidates.size() < needed || !current.isLeader(false)) {
       return false;
     }
-    Search search = new Search(current, by, needed);
+    Search search = new Search(current, needed);
     execute(proposeNoOp);
     later(search::end, answerMillis.getAsInt());
     candidates.forEach(candidate -> execute(() -> search.ask(candidate)));
@@ -144,7 +140,6 @@ public final class LeadershipTransfer {
   /** Polls the candidates' durable indexes and picks the successor. Worker threads. */
   private final class Search {
     private final Node leader;
-    private final Replicators by;
     private final int needed;
     private final long newIndex = lastIndex.getAsLong() + 1;
     private final Map<PeerId, Long> durableIndexes = new ConcurrentHashMap<>();
@@ -152,9 +147,8 @@ public final class LeadershipTransfer {
     private final AtomicBoolean isHolding = new AtomicBoolean();
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
-    Search(Node leader, Replicators by, int needed) {
+    Search(Node leader, int needed) {
       this.leader = leader;
-      this.by = by;
       this.needed = needed;
     }
 
@@ -167,7 +161,7 @@ public final class LeadershipTransfer {
         return;
       }
       try {
-        by.sendHeartbeat(
+        replicators.sendHeartbeat(
             candidate,
             new RpcResponseClosureAdapter<AppendEntriesResponse>() {
               @Override
@@ -189,9 +183,9 @@ public final class LeadershipTransfer {
       // Release 0.2 reports no durable index.
       durableIndexes.put(
           candidate,
-          by.version(candidate) < ClusterVersion.INCARNATIONS
+          replicators.version(candidate) < ClusterVersion.INCARNATIONS
               ? response.getLastLogIndex()
-              : by.disks(List.of(candidate)).mapToLong(DiskReport::durableIndex).sum());
+              : replicators.disks(List.of(candidate)).mapToLong(DiskReport::durableIndex).sum());
       if (reached(newIndex).size() >= needed) {
         // JRaft stops renewals while the successor catches up, and gives it only an election
         // timeout.

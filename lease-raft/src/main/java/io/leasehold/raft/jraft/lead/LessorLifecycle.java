@@ -2,18 +2,15 @@ package io.leasehold.raft.jraft.lead;
 
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
-import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.lessor.LessorConfig;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
-import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.text.Words;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.ReplicaObserver;
-import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,14 +24,15 @@ import org.slf4j.LoggerFactory;
  * Creates a lessor when this member becomes leader, and discards it when leadership ends. On the
  * apply thread, unless noted otherwise.
  */
-public final class LessorLifecycle implements LeaseChangeListener {
+public final class LessorLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(LessorLifecycle.class);
 
   private static final Command NO_OP = Command.SetClusterVersion.noOp();
   private static final long NO_OP_PAUSE_MILLIS = 50;
 
   private final LessorConfig config;
-  private final Supplier<LeaseTable> leases;
+  private final LeaseTable leases;
+  private final LeaseChangeForwarder changes;
   private final CommandLog log;
   private final Supplier<@Nullable Command> firstCommand;
   private final IntSupplier clusterVersion;
@@ -64,7 +62,8 @@ public final class LessorLifecycle implements LeaseChangeListener {
    *     is none
    */
   public record State(
-      Supplier<LeaseTable> leases,
+      LeaseTable leases,
+      LeaseChangeForwarder changes,
       IntSupplier clusterVersion,
       Supplier<@Nullable Command> firstCommand) {}
 
@@ -79,6 +78,7 @@ public final class LessorLifecycle implements LeaseChangeListener {
       FatalErrorHandler fatal) {
     this.config = config;
     this.leases = state.leases();
+    this.changes = state.changes();
     this.log = log;
     this.firstCommand = state.firstCommand();
     this.clusterVersion = state.clusterVersion();
@@ -128,6 +128,7 @@ public final class LessorLifecycle implements LeaseChangeListener {
       formerThread = thread;
       thread = null;
     }
+    changes.forwardTo(null);
     leadership.follows(0, null);
   }
 
@@ -194,10 +195,10 @@ public final class LessorLifecycle implements LeaseChangeListener {
     long begunNanos = clock.nanoTime();
     awaitFormerThread();
     LessorThread newThread = new LessorThread(clock, fatal);
-    Lessor promoted =
-        new Lessor(term, config, leases.get(), clock, log, observer, newThread::wakeUp);
+    Lessor promoted = new Lessor(term, config, leases, clock, log, observer, newThread::wakeUp);
     promoted.promote();
     lessor = promoted;
+    changes.forwardTo(promoted);
     thread = newThread;
     newThread.start(promoted);
     leadership.leads(promoted);
@@ -207,7 +208,7 @@ public final class LessorLifecycle implements LeaseChangeListener {
     LOG.info(
         "became leader at term {}: took over {} in {} ms",
         term,
-        Words.count(leases.get().size(), "lease"),
+        Words.count(leases.size(), "lease"),
         tookNanos / 1_000_000);
   }
 
@@ -233,26 +234,5 @@ public final class LessorLifecycle implements LeaseChangeListener {
                     () -> proposeFirstEntry(term), NO_OP_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
           }
         });
-  }
-
-  @Override
-  public void granted(Lease granted) {
-    if (lessor != null) {
-      lessor.granted(granted);
-    }
-  }
-
-  @Override
-  public void revoked(List<Lease> ended) {
-    if (lessor != null) {
-      lessor.revoked(ended);
-    }
-  }
-
-  @Override
-  public void checkpointed(List<Lease> changed) {
-    if (lessor != null) {
-      lessor.checkpointed(changed);
-    }
   }
 }

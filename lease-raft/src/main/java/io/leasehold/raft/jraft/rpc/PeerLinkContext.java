@@ -14,7 +14,6 @@ import io.leasehold.tls.port.PeerTls;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
@@ -30,7 +29,8 @@ import java.util.function.IntSupplier;
  * @param routes resolves the addresses of peers
  * @param stickiness decides whether this member may request votes
  * @param lease released before another member is asked to campaign
- * @param replicators receives the replicators once they are known
+ * @param replicators started together with the links
+ * @param heartbeats observes acknowledged heartbeats
  * @param appends observes requests sent to followers
  * @param timer handles timeouts and broken links
  * @param callbacks runs callbacks for which JRaft supplies no executor
@@ -46,7 +46,8 @@ public record PeerLinkContext(
     PeerRoutes routes,
     LeaderStickiness stickiness,
     LeaderLease lease,
-    Consumer<Replicators> replicators,
+    Replicators replicators,
+    HeartbeatListener heartbeats,
     AppendListener appends,
     PeerTraffic traffic,
     NanoClock clock,

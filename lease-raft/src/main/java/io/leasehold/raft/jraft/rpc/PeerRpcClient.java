@@ -18,6 +18,7 @@ import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -42,19 +43,17 @@ final class PeerRpcClient implements RpcClient {
 
   private final Map<Endpoint, PeerLinks> links = new ConcurrentHashMap<>();
   private volatile @Nullable PeerLinkContext transport;
-  private volatile @Nullable Replicators replicators;
+  private volatile @Nullable ReplicatorGroup group;
 
   private volatile boolean stopped;
-  private final SnapshotTransfers transfers = new SnapshotTransfers(this::snapshotAnswered);
+  private final SnapshotTransfers transfers =
+      new SnapshotTransfers(follower -> replicators().restartIfAwaitingSnapshot(follower));
 
   @Override
   public boolean init(RpcOptions options) {
     PeerLinkContext ours = ((MemberNodeOptions) options).transport();
     transport = ours;
-    Replicators byJraft = replicators;
-    if (byJraft != null) {
-      ours.replicators().accept(byJraft);
-    }
+    ours.replicators().start(Objects.requireNonNull(group), new FollowerLinks());
     for (PeerAddress other : ours.others()) {
       PeerLinks unused = links(new Endpoint(other.host(), other.port()));
     }
@@ -102,8 +101,7 @@ final class PeerRpcClient implements RpcClient {
 
   @Override
   public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
-    Replicators byJraft = replicators;
-    if (byJraft != null && byJraft.isRestoring()) {
+    if (replicators().isRestoring()) {
       return false;
     }
     return createIfAbsent ? links(endpoint).isConnected() : checkConnection(endpoint);
@@ -118,48 +116,47 @@ final class PeerRpcClient implements RpcClient {
   }
 
   @Override
-  public void registerConnectEventListener(ReplicatorGroup group) {
+  public void registerConnectEventListener(ReplicatorGroup nodeGroup) {
     // JRaft calls this before it initialises the client.
-    replicators =
-        new Replicators(
-            group,
-            new Replicators.Links() {
-              @Override
-              public void ping(Endpoint peer) {
-                links(peer).sendOneWay(PingRequest.newBuilder().setSendTimestamp(0).build());
-              }
+    group = nodeGroup;
+  }
 
-              @Override
-              public void sendOneWay(Endpoint follower, AppendEntriesRequest request) {
-                PeerLinks toPeer = links.get(follower);
-                if (toPeer != null) {
-                  toPeer.sendOneWay(request);
-                }
-              }
+  private final class FollowerLinks implements Replicators.Links {
+    @Override
+    public void ping(Endpoint peer) {
+      links(peer).sendOneWay(PingRequest.newBuilder().setSendTimestamp(0).build());
+    }
 
-              @Override
-              public Replicators.Space space(Endpoint follower) {
-                PeerLinks toPeer = links.get(follower);
-                return toPeer == null ? Replicators.Space.UNKNOWN : toPeer.space();
-              }
+    @Override
+    public void sendOneWay(Endpoint follower, AppendEntriesRequest request) {
+      PeerLinks toPeer = links.get(follower);
+      if (toPeer != null) {
+        toPeer.sendOneWay(request);
+      }
+    }
 
-              @Override
-              public @Nullable DiskReport disk(Endpoint peer) {
-                PeerLinks toPeer = links.get(peer);
-                return toPeer == null ? null : toPeer.disk();
-              }
+    @Override
+    public Replicators.Space space(Endpoint follower) {
+      PeerLinks toPeer = links.get(follower);
+      return toPeer == null ? Replicators.Space.UNKNOWN : toPeer.space();
+    }
 
-              @Override
-              public boolean isSendingSnapshot() {
-                return transfers.isInProgress(requireTransport().clock());
-              }
+    @Override
+    public @Nullable DiskReport disk(Endpoint peer) {
+      PeerLinks toPeer = links.get(peer);
+      return toPeer == null ? null : toPeer.disk();
+    }
 
-              @Override
-              public int version(Endpoint follower) {
-                PeerLinks toPeer = links.get(follower);
-                return toPeer == null ? ClusterVersion.NONE : toPeer.version();
-              }
-            });
+    @Override
+    public boolean isSendingSnapshot() {
+      return transfers.isInProgress(requireTransport().clock());
+    }
+
+    @Override
+    public int version(Endpoint follower) {
+      PeerLinks toPeer = links.get(follower);
+      return toPeer == null ? ClusterVersion.NONE : toPeer.version();
+    }
   }
 
   @Override
@@ -217,7 +214,6 @@ final class PeerRpcClient implements RpcClient {
         // followers from voting.
         throw new RemotingException("this member no longer leads");
       }
-      Replicators byJraft = replicators;
       long sentNanos = ours.clock().nanoTime();
       answered =
           ObservedAppend.sent(
@@ -225,11 +221,7 @@ final class PeerRpcClient implements RpcClient {
               append,
               callback,
               ours.appends(),
-              term -> {
-                if (byJraft != null) {
-                  byJraft.heartbeats().acknowledged(endpoint, term, sentNanos);
-                }
-              });
+              term -> ours.heartbeats().acknowledged(endpoint, term, sentNanos));
     } else if (request instanceof RequestVoteRequest vote) {
       if (!ours.stickiness().mayAskForVotes(vote.getTerm(), vote.getPreVote())) {
         throw new RemotingException("the leader is assumed alive: not requesting votes");
@@ -277,7 +269,9 @@ final class PeerRpcClient implements RpcClient {
             endpoint,
             to ->
                 new PeerLinks(
-                    PeerLinkContext.address(to), requireTransport(), () -> replicateTo(endpoint)));
+                    PeerLinkContext.address(to),
+                    requireTransport(),
+                    () -> replicators().connected(endpoint)));
     if (stopped) {
       // JRaft still calls while it stops: a link created after shutdown must not connect.
       toPeer.close();
@@ -285,18 +279,8 @@ final class PeerRpcClient implements RpcClient {
     return toPeer;
   }
 
-  private void snapshotAnswered(Endpoint endpoint) {
-    Replicators byJraft = replicators;
-    if (byJraft != null) {
-      byJraft.restartIfAwaitingSnapshot(endpoint);
-    }
-  }
-
-  private void replicateTo(Endpoint endpoint) {
-    Replicators byJraft = replicators;
-    if (byJraft != null) {
-      byJraft.connected(endpoint);
-    }
+  private Replicators replicators() {
+    return requireTransport().replicators();
   }
 
   private PeerLinkContext requireTransport() {

@@ -2,6 +2,7 @@ package io.leasehold.raft.jraft.rpc;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.core.ReplicatorGroupImpl;
 import com.alipay.sofa.jraft.core.ReplicatorType;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.ReplicatorOptions;
@@ -62,16 +63,8 @@ public final class Replicators {
     }
   }
 
-  /** Learns of a heartbeat that a follower has accepted in the heartbeat's term. Must not block. */
-  @FunctionalInterface
-  public interface HeartbeatListener {
-    /** Reports the heartbeat; {@code sentNanos} was read before it was sent. */
-    void acknowledged(Endpoint follower, long term, long sentNanos);
-  }
-
-  private volatile HeartbeatListener heartbeats = (follower, term, sentNanos) -> {};
-  private final ReplicatorGroup group;
-  private final Links links;
+  private volatile ReplicatorGroup group;
+  private volatile Links links;
   private final ThreadLocal<Boolean> restoring = ThreadLocal.withInitial(() -> false);
 
   public Replicators(ReplicatorGroup group, Links links) {
@@ -79,12 +72,18 @@ public final class Replicators {
     this.links = links;
   }
 
-  public void onHeartbeatAcknowledged(HeartbeatListener listener) {
-    heartbeats = listener;
+  /** Returns the replicators of a node that has not started: every follower is disconnected. */
+  public static Replicators beforeStart() {
+    return new Replicators(new ReplicatorGroupImpl(), (follower, request) -> {});
   }
 
-  HeartbeatListener heartbeats() {
-    return heartbeats;
+  /**
+   * Switches to the replicators and links of the starting node. JRaft creates them only while it
+   * initialises the node, for which it needs the finished state machine.
+   */
+  void start(ReplicatorGroup nodeGroup, Links nodeLinks) {
+    group = nodeGroup;
+    links = nodeLinks;
   }
 
   /** As {@link Links#sendOneWay}. Takes none of JRaft's locks. */

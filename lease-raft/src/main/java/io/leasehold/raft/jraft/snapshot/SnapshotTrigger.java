@@ -23,25 +23,26 @@ public final class SnapshotTrigger {
   private final long entries;
   private final AtomicBoolean isInProgress = new AtomicBoolean();
   private final AtomicLong index = new AtomicLong();
-  private volatile BooleanSupplier isPostponed = () -> false;
+  private final BooleanSupplier isPostponed;
 
   /**
    * @param node supplies no node while this member is not participating in Raft
+   * @param isPostponed no snapshot is taken while it holds
    * @param executor may wait for JRaft's locks
    * @param entries the number of entries between snapshots
    * @param appliedIndex the applied index at startup
    */
   public SnapshotTrigger(
-      Supplier<@Nullable Node> node, Executor executor, long entries, long appliedIndex) {
+      Supplier<@Nullable Node> node,
+      BooleanSupplier isPostponed,
+      Executor executor,
+      long entries,
+      long appliedIndex) {
     this.node = node;
+    this.isPostponed = isPostponed;
     this.executor = executor;
     this.entries = entries;
     index.set(appliedIndex);
-  }
-
-  /** Takes no snapshot while a condition holds. */
-  public void postponeWhile(BooleanSupplier condition) {
-    isPostponed = condition;
   }
 
   /** Returns the index at which the last snapshot started. Any thread. */

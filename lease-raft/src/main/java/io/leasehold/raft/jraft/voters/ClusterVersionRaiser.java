@@ -6,7 +6,7 @@ import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.time.RandomSource;
-import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter.Applied;
+import io.leasehold.raft.jraft.apply.LocalState.Applied;
 import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.Roster;
@@ -30,32 +30,29 @@ public final class ClusterVersionRaiser {
 
   private static final long CHECK_MILLIS = 1_000;
 
+  private final Replicators replicators;
   private final Roster roster;
   private final Supplier<Applied> applied;
   private final RandomSource random;
   private final LeadershipTracker leadership;
   private final CommandLog log;
   private final PeriodicCheck check;
-  private volatile @Nullable Replicators replicators;
 
   public ClusterVersionRaiser(
       Roster roster,
       Supplier<Applied> applied,
       RandomSource random,
+      Replicators replicators,
       LeadershipTracker leadership,
       CommandLog log,
       Executor workers) {
+    this.replicators = replicators;
     this.roster = roster;
     this.applied = applied;
     this.random = random;
     this.leadership = leadership;
     this.log = log;
     this.check = new PeriodicCheck(workers, this::isDue, this::check);
-  }
-
-  /** Sets the replicators, which report the followers' versions. */
-  public void setReplicators(Replicators by) {
-    replicators = by;
   }
 
   public void start(Pulse pulse) {
@@ -86,22 +83,21 @@ public final class ClusterVersionRaiser {
 
   private void check() {
     Lessor led = leadership.lessor();
-    Replicators by = replicators;
-    if (led == null || by == null) {
+    if (led == null) {
       return;
     }
     Command first = firstCommand();
     if (first != null) {
       log.propose(first, led.term(), result -> {});
     } else if (applied.get().clusterVersion() < ClusterVersion.NEWEST
-        && roster.present().stream().allMatch(member -> understandsNewest(member, by))) {
+        && roster.present().stream().allMatch(this::understandsNewest)) {
       LOG.info("all members support cluster version {}", ClusterVersion.NEWEST);
       log.propose(new Command.SetClusterVersion(ClusterVersion.NEWEST), led.term(), result -> {});
     }
   }
 
-  private boolean understandsNewest(Membership member, Replicators by) {
+  private boolean understandsNewest(Membership member) {
     return member.id() == roster.own().id()
-        || by.version(MembershipSteps.peer(member)) >= ClusterVersion.NEWEST;
+        || replicators.version(MembershipSteps.peer(member)) >= ClusterVersion.NEWEST;
   }
 }

@@ -9,7 +9,7 @@ import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.Membership;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter.Applied;
+import io.leasehold.raft.jraft.apply.LocalState.Applied;
 import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.rpc.Replicators;
@@ -38,6 +38,7 @@ final class MembershipReconciler {
 
   private static final long CHECK_MILLIS = 200;
 
+  private final Replicators replicators;
   private final Roster roster;
   private final Supplier<Applied> applied;
 
@@ -50,7 +51,6 @@ final class MembershipReconciler {
   private final Executor workers;
   private final LearnerProgress progress;
   private final PeriodicCheck check;
-  private volatile @Nullable Replicators replicators;
 
   /** Whether a member is between being a learner and being a voter. */
   private volatile boolean isPromoting;
@@ -70,10 +70,12 @@ final class MembershipReconciler {
       Supplier<Applied> applied,
       Supplier<@Nullable Node> node,
       ConfigurationChanges changes,
+      Replicators replicators,
       LeadershipTracker leadership,
       CommandLog log,
       Runnable resign,
       Executor workers) {
+    this.replicators = replicators;
     this.roster = roster;
     this.applied = applied;
 
@@ -86,11 +88,6 @@ final class MembershipReconciler {
     this.workers = workers;
     this.progress = new LearnerProgress(() -> applied.get().index());
     this.check = new PeriodicCheck(workers, this::isDue, this::check);
-  }
-
-  /** Sets the replicators that send heartbeats to learners. */
-  void setReplicators(Replicators by) {
-    replicators = by;
   }
 
   void start(Pulse pulse) {
@@ -118,8 +115,7 @@ final class MembershipReconciler {
   private void check() {
     Lessor led = leadership.lessor();
     Node current = node.get();
-    Replicators by = replicators;
-    if (led == null || current == null || by == null) {
+    if (led == null || current == null) {
       return;
     }
     if (changes.isBusy()) {
@@ -159,7 +155,7 @@ final class MembershipReconciler {
                 progress.level(),
                 RaftSettings.peer(roster.own().raftAddress()))
             .next();
-    progress.ask(by, learners);
+    progress.ask(replicators, learners);
     if (step != null) {
       take(step, led.term());
     }

@@ -5,9 +5,10 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.member.Membership;
-import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter.Applied;
+import io.leasehold.raft.jraft.apply.LocalState.Applied;
 import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
 import io.leasehold.raft.jraft.lead.LeadershipTracker;
+import io.leasehold.raft.jraft.lead.LeadershipTransfer;
 import io.leasehold.raft.jraft.node.RaftNode;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.Roster;
@@ -24,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exposes the current voters and members, and on the leader reconciles Raft's configuration with
+ * Tracks changes of the voters and members, and on the leader reconciles Raft's configuration with
  * the member list in the replicated state. Changes are reported on the apply thread; any thread may
  * query.
  */
@@ -34,6 +35,7 @@ public final class RaftMembership {
   /** JRaft does not report that a configuration was appended, truncated or installed. */
   private static final long CONFIGURATION_CHECK_MILLIS = 200;
 
+  private final Replicators replicators;
   private final Supplier<Applied> applied;
   private final RaftNode node;
 
@@ -52,34 +54,42 @@ public final class RaftMembership {
   /** The members last published. Apply thread. */
   private List<Membership> known = List.of();
 
-  private volatile @Nullable Replicators replicators;
-
   /**
    * @param applied returns the members in the applied state
    * @param log appends membership records
-   * @param resign transfers leadership
    * @param workers may wait for JRaft's locks
    */
   public RaftMembership(
       Roster roster,
       Supplier<Applied> applied,
       RaftNode node,
+      Voters voters,
+      Replicators replicators,
       LeadershipTracker leadership,
       CommitIndexNotifier commitNotices,
       CommandLog log,
-      Runnable resign,
+      LeadershipTransfer transfer,
       Executor workers) {
+    this.replicators = replicators;
 
     this.applied = applied;
     this.node = node;
 
     this.commitNotices = commitNotices;
     this.workers = workers;
-    this.voters = new Voters(roster, node::get, node::configuration);
+    this.voters = voters;
     this.changes = new ConfigurationChanges(node::get, voters);
     this.reconciler =
         new MembershipReconciler(
-            roster, applied, node::get, changes, leadership, log, resign, workers);
+            roster,
+            applied,
+            node::get,
+            changes,
+            replicators,
+            leadership,
+            log,
+            () -> transfer.start(voters.others()),
+            workers);
     this.configurationCheck =
         new PeriodicCheck(
             workers,
@@ -87,11 +97,6 @@ public final class RaftMembership {
                 node.configuration().isEmpty()
                     || !node.configuration().getId().equals(configurationId),
             this::configured);
-    leadership.rounds().votersAre(voters::electorates);
-  }
-
-  public Voters voters() {
-    return voters;
   }
 
   /** Returns the component that changes voters on the leader. */
@@ -115,25 +120,18 @@ public final class RaftMembership {
     configurationCheck.stop();
   }
 
-  /** Sets the replicators that send to followers. */
-  public void setReplicators(Replicators by) {
-    replicators = by;
-    reconciler.setReplicators(by);
-  }
-
   /**
    * On becoming leader, checks whether a previous leader left a change incomplete.
    *
    * @param isResumed whether a leadership transfer failed, after which replication must restart
    */
   public void leads(boolean isResumed) {
-    Replicators by = replicators;
-    if (isResumed && by != null) {
+    if (isResumed) {
       // Not on this thread: it may wait for the node's lock, whose holder may wait for this thread.
       workers.execute(
           () -> {
-            voters.others().forEach(by::restore);
-            voters.learners().forEach(by::restoreLearner);
+            voters.others().forEach(replicators::restore);
+            voters.learners().forEach(replicators::restoreLearner);
           });
     }
     reconciler.checkSoon();

@@ -28,7 +28,8 @@ public final class Voters {
    * @param node supplies no node while this member is not participating in Raft
    * @param configuration takes no lock
    */
-  Voters(Roster roster, Supplier<@Nullable Node> node, Supplier<ConfigurationEntry> configuration) {
+  public Voters(
+      Roster roster, Supplier<@Nullable Node> node, Supplier<ConfigurationEntry> configuration) {
     this.roster = roster;
     this.node = node;
     this.configuration = configuration;
@@ -40,7 +41,7 @@ public final class Voters {
   }
 
   /** Returns the configurations of which each needs a majority to prove leadership. */
-  List<Electorate> electorates() {
+  public List<Electorate> electorates() {
     ConfigurationEntry entry = configuration.get();
     return Stream.of(entry.getConf(), entry.getOldConf())
         .filter(voters -> !voters.isEmpty())

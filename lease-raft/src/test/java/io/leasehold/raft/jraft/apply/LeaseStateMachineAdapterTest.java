@@ -53,6 +53,7 @@ class LeaseStateMachineAdapterTest {
   private final CommittedKeyChanges keyChanges = new CommittedKeyChanges();
   @AutoClose private RocksStateStore store;
   private LeaseStateMachine machine;
+  private LocalState local;
   private LeaseStateMachineAdapter log;
   private Runnable beforeApply = () -> {};
 
@@ -60,11 +61,13 @@ class LeaseStateMachineAdapterTest {
   void open() {
     store = RocksStateStore.open(root.resolve("state"));
     machine = new LeaseStateMachine(store.records(), store.keys(), LessorListener.NONE, keyChanges);
+    local =
+        new LocalState(
+            machine, store, keyChanges, new Snapshots(store, Runnable::run, fatalErrors::add));
     log =
         new LeaseStateMachineAdapter(
             System::nanoTime,
-            new LocalState(
-                machine, store, keyChanges, new Snapshots(store, Runnable::run, fatalErrors::add)),
+            local,
             observableIndex,
             new AppliedWaiters(),
             new NoRoles(),
@@ -134,9 +137,9 @@ class LeaseStateMachineAdapterTest {
   @Test
   void otherThreadsSeeAConsistentState() {
     log.onApply(new Entries(1, grant(1)));
-    assertThat(log.applied().index()).isEqualTo(1);
-    assertThat(log.applied().term()).isEqualTo(TERM);
-    assertThat(log.applied().stateHash()).isEqualTo(machine.stateHash());
+    assertThat(local.applied().index()).isEqualTo(1);
+    assertThat(local.applied().term()).isEqualTo(TERM);
+    assertThat(local.applied().stateHash()).isEqualTo(machine.stateHash());
   }
 
   @Test
@@ -146,7 +149,7 @@ class LeaseStateMachineAdapterTest {
     log.onApply(new Entries(1, put("a"), put("b"), compact(3)));
     assertThat(told)
         .containsExactly("changed 2 readable at 3", "changed 3 readable at 3", "compacted 3");
-    assertThat(log.applied().revision()).isEqualTo(3);
+    assertThat(local.applied().revision()).isEqualTo(3);
   }
 
   @Test

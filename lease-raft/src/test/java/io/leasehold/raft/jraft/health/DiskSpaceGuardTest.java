@@ -74,10 +74,7 @@ class DiskSpaceGuardTest {
     PeerId one = new PeerId("127.0.0.1", 1);
     PeerId two = new PeerId("127.0.0.1", 2);
     try (DataDirectory directory = DataDirectory.open(root, "n1", 5, () -> 7)) {
-      DiskSpaceGuard guard =
-          new DiskSpaceGuard(
-              directory.space(), () -> List.of(one, two), () -> leads, Runnable::run);
-      guard.setReplicators(
+      Replicators replicators =
           new Replicators(
               Reflection.newProxy(
                   ReplicatorGroup.class,
@@ -94,7 +91,10 @@ class DiskSpaceGuardTest {
                 public Replicators.Space space(Endpoint follower) {
                   return follower.equals(one.getEndpoint()) ? first : second;
                 }
-              }));
+              });
+      DiskSpaceGuard guard =
+          new DiskSpaceGuard(
+              directory.space(), replicators, () -> List.of(one, two), () -> leads, Runnable::run);
       guard.check();
       return guard;
     }

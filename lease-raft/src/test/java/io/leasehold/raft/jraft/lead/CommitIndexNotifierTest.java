@@ -31,7 +31,7 @@ class CommitIndexNotifierTest {
       new ProposalBatcher((entry, term, done) -> entries.add(done));
   private long term = TERM;
   private final CommitIndexNotifier notices =
-      new CommitIndexNotifier(SELF, observableIndex, proposals);
+      new CommitIndexNotifier(SELF, group.replicators(), observableIndex, proposals);
 
   @Test
   void followersWithTheEntriesAreNotifiedAfterProposersAreAnswered() {
@@ -138,18 +138,6 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void nothingIsSentBeforeReplicatorsAreSet() {
-    notices.followersAre(List.of(ONE));
-    notices.startOver(TERM);
-    applied(FIRST);
-    stored(ONE, 7);
-    applied(7);
-    notices.setReplicators(group.replicators());
-    applied(7);
-    assertThat(told()).containsExactly("1 of 7");
-  }
-
-  @Test
   void indexOfAnotherTermIsNotSentInThisTerm() {
     begin(ONE);
     notices.startOver(TERM + 1);
@@ -209,7 +197,6 @@ class CommitIndexNotifierTest {
   }
 
   private void begin(PeerId... followers) {
-    notices.setReplicators(group.replicators());
     notices.followersAre(List.of(followers));
     notices.startOver(TERM);
     applied(FIRST);

@@ -35,14 +35,22 @@ class HeartbeatRoundsTest {
   private boolean holds;
   private long ledTerm = TERM;
   private long begunNanos;
+  private List<Electorate> electorates = List.of();
   private final HeartbeatRounds rounds =
-      new HeartbeatRounds(this::beginning, this::execute, timer, LONG_MILLIS);
+      new HeartbeatRounds(
+          this::beginning,
+          () -> electorates,
+          group.replicators(),
+          this::execute,
+          timer,
+          LONG_MILLIS);
 
   @Test
   void answerThatNeverComesDoesNotKeepTheNextRoundFromBeginning() {
-    HeartbeatRounds impatient = new HeartbeatRounds(this::beginning, this::execute, timer, 1);
-    impatient.setReplicators(group.replicators());
-    impatient.votersAre(() -> List.of(new Electorate(List.of(new PeerId("127.0.0.1", 1)), true)));
+    HeartbeatRounds impatient =
+        new HeartbeatRounds(
+            this::beginning, () -> electorates, group.replicators(), this::execute, timer, 1);
+    electorates = List.of(new Electorate(List.of(new PeerId("127.0.0.1", 1)), true));
     AtomicLong result = new AtomicLong();
     impatient.join(round -> result.set(round.term()));
     await("the round is over").until(() -> result.get() == UNPROVEN);
@@ -112,9 +120,7 @@ class HeartbeatRoundsTest {
     PeerId b = new PeerId("127.0.0.1", 1);
     PeerId c = new PeerId("127.0.0.1", 2);
     PeerId x = new PeerId("127.0.0.1", 3);
-    rounds.setReplicators(group.replicators());
-    rounds.votersAre(
-        () -> List.of(new Electorate(List.of(b, c), true), new Electorate(List.of(b, x), true)));
+    electorates = List.of(new Electorate(List.of(b, c), true), new Electorate(List.of(b, x), true));
     rounds.join(this::note);
     assertThat(group.sent()).containsExactly(b, c, x);
     answer(false, TERM); // b
@@ -192,10 +198,9 @@ class HeartbeatRoundsTest {
   }
 
   private void begin(int others, boolean isOwnIncluded) {
-    rounds.setReplicators(group.replicators());
     List<PeerId> peers =
         IntStream.rangeClosed(1, others).mapToObj(port -> new PeerId("127.0.0.1", port)).toList();
-    rounds.votersAre(() -> List.of(new Electorate(peers, isOwnIncluded)));
+    electorates = List.of(new Electorate(peers, isOwnIncluded));
   }
 
   private void answer(boolean isSuccess, long term) {

@@ -106,17 +106,15 @@ class LeadershipTransferTest {
   }
 
   private LeadershipTransfer transfer() {
-    LeadershipTransfer transfer =
-        new LeadershipTransfer(
-            fake::node,
-            Runnable::run,
-            timer,
-            () -> LONG_MILLIS,
-            () -> lastIndex,
-            () -> lastIndex += canAppend ? 1 : 0,
-            end -> hold = end.toCompletableFuture());
-    transfer.setReplicators(group.replicators());
-    return transfer;
+    return new LeadershipTransfer(
+        fake::node,
+        group.replicators(),
+        Runnable::run,
+        timer,
+        () -> LONG_MILLIS,
+        () -> lastIndex,
+        () -> lastIndex += canAppend ? 1 : 0,
+        end -> hold = end.toCompletableFuture());
   }
 
   /** The timer has no thread of its own. */

@@ -14,6 +14,7 @@ import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.CountingObserver;
+import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
 import io.leasehold.raft.leaderlease.VoteWindow;
@@ -42,16 +43,20 @@ class LessorLifecycleTest {
           new LeaderStickiness(() -> 0, 0),
           () -> 0,
           () -> true,
+          List::of,
+          Replicators.beforeStart(),
           Runnable::run,
           timer,
           ELECTION_MILLIS);
   private final Deque<CommandLog.Callback> proposed = new ConcurrentLinkedDeque<>();
   private final CountingObserver observer = new CountingObserver();
   private @Nullable Command firstCommand;
+  private final LeaseChangeForwarder changes = new LeaseChangeForwarder();
   private final LessorLifecycle lessors =
       new LessorLifecycle(
           LessorConfig.of(TimeUnit.MILLISECONDS.toNanos(ELECTION_MILLIS), 1),
-          new LessorLifecycle.State(() -> leases, () -> ClusterVersion.NEWEST, () -> firstCommand),
+          new LessorLifecycle.State(
+              leases, changes, () -> ClusterVersion.NEWEST, () -> firstCommand),
           (command, term, callback) -> proposed.add(callback),
           leadership,
           () -> 0,
@@ -105,11 +110,11 @@ class LessorLifecycleTest {
     lessors.begin(5);
     Lease lease = new Lease(7, 1000, 0);
     leases.put(lease);
-    lessors.granted(lease);
+    changes.granted(lease);
     assertThat(promoted().remainingMillis(7, 0)).isBetween(1000L, 2000L);
     lessors.end("a test says so");
     assertThat(leadership.lessor()).isNull();
-    lessors.revoked(List.of(lease));
+    changes.revoked(List.of(lease));
   }
 
   @Test

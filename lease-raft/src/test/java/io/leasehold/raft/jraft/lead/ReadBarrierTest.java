@@ -50,6 +50,8 @@ class ReadBarrierTest {
           new LeaderStickiness(() -> 0, 0),
           () -> TERM,
           () -> true,
+          () -> List.of(new HeartbeatRounds.Electorate(List.of(OTHER), true)),
+          group.replicators(),
           Runnable::run,
           timer,
           ELECTION_MILLIS);
@@ -172,10 +174,6 @@ class ReadBarrierTest {
   }
 
   private void lead() {
-    leadership.rounds().setReplicators(group.replicators());
-    leadership
-        .rounds()
-        .votersAre(() -> List.of(new HeartbeatRounds.Electorate(List.of(OTHER), true)));
     leadership.leads(
         new Lessor(
             TERM,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import com.alipay.sofa.jraft.core.ReplicatorGroupImpl;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
@@ -46,6 +47,7 @@ class PeerRpcClientTest {
 
   @Test
   void leaderWhoseTransferCouldNotBeSentKeepsItsLease() {
+    client.registerConnectEventListener(new ReplicatorGroupImpl());
     assertThat(client.init(new MemberNodeOptions(transport()))).isTrue();
     lease.lead(TERM);
     TimeoutNowRequest request =
@@ -73,7 +75,8 @@ class PeerRpcClientTest {
         PeerRoutes.DIRECT,
         new LeaderStickiness(() -> 0, LENGTH),
         lease,
-        replicators -> {},
+        Replicators.beforeStart(),
+        (follower, term, sentNanos) -> {},
         new PeerLinksTest.IgnoredAppends(),
         PeerTraffic.UNOBSERVED,
         () -> 0,

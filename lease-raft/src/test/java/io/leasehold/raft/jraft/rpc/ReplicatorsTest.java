@@ -3,6 +3,7 @@ package io.leasehold.raft.jraft.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReplicatorGroupImpl;
@@ -12,6 +13,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReplicatorGroupOptions;
 import com.alipay.sofa.jraft.rpc.RaftClientService;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.google.common.reflect.Reflection;
 import java.util.ArrayList;
@@ -32,6 +35,26 @@ class ReplicatorsTest {
     replicators().restore(PEER);
     assertThat(calls).containsExactly("addReplicator while restoring", "checkReplicator locked");
     assertThat(replicators().isRestoring()).isFalse();
+  }
+
+  @Test
+  void followersAreDisconnectedUntilTheNodeStarts() {
+    Replicators early = Replicators.beforeStart();
+    early.sendOneWay(PEER, AppendEntriesRequest.getDefaultInstance());
+    early.sendHeartbeat(
+        PEER,
+        new RpcResponseClosureAdapter<>() {
+          @Override
+          public void run(Status status) {
+            calls.add(status.getRaftError().name());
+          }
+        });
+    assertThat(early.space(PEER)).isEqualTo(Replicators.Space.UNKNOWN);
+    assertThat(early.disks(List.of(PEER))).isEmpty();
+    assertThat(early.isSendingSnapshot()).isFalse();
+    early.start(new ReplicatorGroupImpl(), (follower, request) -> calls.add("sent"));
+    early.sendOneWay(PEER, AppendEntriesRequest.getDefaultInstance());
+    assertThat(calls).containsExactly("EHOSTDOWN", "sent");
   }
 
   @Test

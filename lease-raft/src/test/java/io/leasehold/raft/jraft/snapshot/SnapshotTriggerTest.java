@@ -13,8 +13,9 @@ class SnapshotTriggerTest {
 
   private final FakeNode fake = new FakeNode();
   private Node node = fake.node();
+  private boolean isPostponed;
   private final SnapshotTrigger turns =
-      new SnapshotTrigger(() -> node, Runnable::run, ENTRIES, 100);
+      new SnapshotTrigger(() -> node, () -> isPostponed, Runnable::run, ENTRIES, 100);
 
   @Test
   void snapshotIsTakenAfterTheConfiguredEntryCount() {
@@ -28,10 +29,10 @@ class SnapshotTriggerTest {
 
   @Test
   void snapshotIsPostponedWhileAFollowerCopiesOne() {
-    turns.postponeWhile(() -> true);
+    isPostponed = true;
     turns.applied(150);
     assertThat(fake.asked).isEmpty();
-    turns.postponeWhile(() -> false);
+    isPostponed = false;
     turns.applied(151);
     assertThat(fake.asked).containsExactly("snapshot");
   }

@@ -1,0 +1,53 @@
+package io.leasehold.raft.jraft;
+
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.command.LoggedCommand;
+import io.leasehold.core.log.CommandLog;
+import io.leasehold.core.log.ProposalResult;
+import io.leasehold.raft.jraft.apply.EntryAppender;
+import io.leasehold.raft.jraft.health.DiskSpaceGuard;
+import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
+import io.leasehold.raft.propose.ProposalBatcher;
+import io.leasehold.raft.time.WallClock;
+
+/** Proposes commands to JRaft's log in batches, unless disk space is short. Any thread. */
+final class WritePath implements CommandLog {
+  final EntryAppender appender = new EntryAppender();
+  final ProposalBatcher proposals;
+  final DiskSpaceGuard spaceGuard;
+  final CommitIndexNotifier commitNotices;
+
+  WritePath(ReplicaContext context, StateParts applied, NodeParts raft) {
+    WallClock wallClock = context.environment().wallClock();
+    proposals = new ProposalBatcher(appender, () -> entryMillis(applied, wallClock));
+    spaceGuard =
+        new DiskSpaceGuard(
+            context.directory().space(),
+            raft.replicators,
+            raft.voters::others,
+            () -> raft.leadership.leadership().isLeader(),
+            context.workers());
+    commitNotices =
+        new CommitIndexNotifier(raft.self, raft.replicators, applied.observableIndex, proposals);
+  }
+
+  /** Returns the timestamp for a new entry; 0 while members of an earlier release may read it. */
+  private static long entryMillis(StateParts applied, WallClock wallClock) {
+    return applied.clusterVersion() >= ClusterVersion.EVENTS ? wallClock.millis() : 0;
+  }
+
+  @Override
+  public void propose(Command command, long term, Callback callback) {
+    propose(LoggedCommand.of(command), term, callback);
+  }
+
+  @Override
+  public void propose(LoggedCommand command, long term, Callback callback) {
+    if (spaceGuard.refuses(command.command())) {
+      callback.complete(new ProposalResult.Rejected(ProposalResult.Rejection.NO_SPACE));
+    } else {
+      proposals.propose(command, term, callback);
+    }
+  }
+}
