@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.ReplicatorGroup;
-import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.util.ThreadId;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests who votes after members have missed a change, or have restarted in the middle of one. */
 @Timeout(180)
@@ -97,8 +100,10 @@ class VotersOverTimeTest {
     }
   }
 
-  @Test
-  void followerGetsAnotherSnapshotAfterJraftHasDiscardedTheAnswerToOne() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void followerGetsAnotherSnapshotAfterJraftHasDiscardedTheAnswerToOne(boolean heartbeatFails)
+      throws Exception {
     try (LocalCluster cluster = LocalCluster.started(root, 1, 10)) {
       cluster.join("n2", true, null);
       PeerAddress learner = ClusterIdentity.raftAddressOf(cluster.memberId("n2"));
@@ -116,7 +121,10 @@ class VotersOverTimeTest {
       ReplicatorGroup group =
           (ReplicatorGroup) FieldUtils.readField(leader, "replicatorGroup", true);
       await("a snapshot is being sent")
-          .until(() -> discardsAnswer(group.getReplicator(PeerId.parsePeer(learner.toString()))));
+          .until(
+              () ->
+                  discardsAnswer(
+                      group.getReplicator(PeerId.parsePeer(learner.toString())), heartbeatFails));
 
       cluster.link("n1").heal();
 
@@ -125,17 +133,25 @@ class VotersOverTimeTest {
     }
   }
 
-  /** Does what JRaft does when a probe fails that it had sent before a snapshot. */
-  private static boolean discardsAnswer(ThreadId id) throws ReflectiveOperationException {
+  /**
+   * Does what JRaft does when a probe fails that it had sent before a snapshot, and then when a
+   * heartbeat times out.
+   */
+  private static boolean discardsAnswer(ThreadId id, boolean heartbeatFails)
+      throws ReflectiveOperationException {
     Object replicator = id == null ? null : id.lock();
     if (replicator == null) {
       return false;
     }
     try {
-      boolean isSending =
-          FieldUtils.readField(replicator, "state", true) == Replicator.State.Snapshot;
+      boolean isSending = FieldUtils.readField(replicator, "reader", true) != null;
       if (isSending) {
         MethodUtils.invokeMethod(replicator, true, "resetInflights");
+        if (heartbeatFails) {
+          Status late = new Status(RaftError.ETIMEDOUT, "the follower is slow");
+          MethodUtils.invokeMethod(
+              replicator, true, "onHeartbeatReturned", id, late, null, null, 0L);
+        }
       }
       return isSending;
     } finally {

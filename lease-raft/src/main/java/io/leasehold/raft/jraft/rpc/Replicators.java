@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.ThreadId;
 import io.leasehold.core.command.ClusterVersion;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.reflect.FieldUtils;
@@ -158,11 +159,28 @@ public final class Replicators {
     PeerId peer = new PeerId(endpoint, 0);
     ThreadId id = group.getReplicator(peer);
     if (id != null
+        && isAwaitingSnapshot(id)
         && id.getData() instanceof Replicator replicator
-        && read(replicator, "state") == Replicator.State.Snapshot
         && read(replicator, "options") instanceof ReplicatorOptions options
         && group.stopReplicator(peer)) {
       restore(peer, options.getReplicatorType());
+    }
+  }
+
+  private static boolean isAwaitingSnapshot(ThreadId id) {
+    if (!(id.lock() instanceof Replicator replicator)) {
+      return false;
+    }
+    try {
+      Object state = read(replicator, "state");
+      // A failed heartbeat changes the state to Probe, but neither sends nor schedules a probe.
+      return state == Replicator.State.Snapshot
+          || (state == Replicator.State.Probe
+              && read(replicator, "inflights") instanceof Collection<?> requests
+              && requests.isEmpty()
+              && read(replicator, "blockTimer") == null);
+    } finally {
+      id.unlock();
     }
   }
 

@@ -37,8 +37,7 @@ final class SnapshotTransfers {
   }
 
   /** Sends the request to install a snapshot, which is answered when it has been installed. */
-  void send(Endpoint follower, PeerLinkContext transport, InvokeCallback callback, Call call)
-      throws RemotingException {
+  void send(Endpoint follower, PeerLinkContext transport, InvokeCallback callback, Call call) {
     long begunNanos = transport.clock().nanoTime();
     synchronized (this) {
       running.add(follower);
@@ -65,7 +64,10 @@ final class SnapshotTransfers {
         };
     try {
       call.send(observed);
-    } catch (RemotingException | RuntimeException e) {
+    } catch (RemotingException e) {
+      // JRaft may discard this failure like any answer. The caller holds the replicator's lock.
+      transport.callbacks().execute(() -> observed.complete(null, e));
+    } catch (RuntimeException e) {
       ended(follower, begunNanos);
       throw e;
     }

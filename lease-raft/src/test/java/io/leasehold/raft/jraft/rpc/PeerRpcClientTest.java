@@ -19,6 +19,10 @@ import io.leasehold.raft.leaderlease.VoteWindow;
 import io.leasehold.raft.net.PeerRoutes;
 import io.leasehold.raft.net.PeerTraffic;
 import io.leasehold.tls.port.PeerTls;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -28,9 +32,6 @@ import org.junit.jupiter.api.Test;
 class PeerRpcClientTest {
   private static final long LENGTH = TimeUnit.SECONDS.toNanos(1);
   private static final long TERM = 3;
-
-  /** Reserved: no member listens there. */
-  private static final Endpoint DOWN = new Endpoint("127.0.0.1", 1);
 
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
   private final EventLoopGroup loops = NettyEventLoops.group("test-client", 1);
@@ -46,7 +47,7 @@ class PeerRpcClientTest {
   }
 
   @Test
-  void leaderWhoseTransferCouldNotBeSentKeepsItsLease() {
+  void leaderWhoseTransferCouldNotBeSentKeepsItsLease() throws IOException {
     client.registerConnectEventListener(new ReplicatorGroupImpl());
     assertThat(client.init(new MemberNodeOptions(transport()))).isTrue();
     lease.lead(TERM);
@@ -59,10 +60,32 @@ class PeerRpcClientTest {
             .build();
     InvokeCallback noAnswer =
         new PeerLinksTest.Callback((result, error) -> fail("nothing was sent"), Runnable::run);
-    assertThatThrownBy(() -> client.invokeAsync(DOWN, request, null, noAnswer, 1))
-        .isInstanceOf(RemotingException.class);
+    try (Socket notListening = new Socket()) {
+      notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+      Endpoint down = new Endpoint("127.0.0.1", notListening.getLocalPort());
+      assertThatThrownBy(() -> client.invokeAsync(down, request, null, noAnswer, 1))
+          .isInstanceOf(RemotingException.class);
+    }
     lease.confirm(new LeaderLease.Round(TERM, 0, LENGTH));
     assertThat(lease.isCertain(TERM)).isTrue();
+  }
+
+  /** JRaft may discard that failure like any other answer. */
+  @Test
+  void snapshotRequestThatCannotBeSentCountsAsAnswered() {
+    Endpoint follower = new Endpoint("follower", 1);
+    RemotingException failure = new RemotingException("not connected");
+    List<Object> events = new ArrayList<>();
+    SnapshotTransfers transfers = new SnapshotTransfers(events::add);
+    transfers.send(
+        follower,
+        transport(),
+        new PeerLinksTest.Callback((result, error) -> events.add(error), Runnable::run),
+        callback -> {
+          throw failure;
+        });
+    assertThat(events).containsExactly(failure, follower);
+    assertThat(transfers.isInProgress(() -> 0)).isFalse();
   }
 
   private PeerLinkContext transport() {
