@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests how members with auto-replace-member bootstrap a cluster, and return after losing data. */
 @Timeout(90)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 class AutoReplaceTest {
   private LocalCluster cluster;
 

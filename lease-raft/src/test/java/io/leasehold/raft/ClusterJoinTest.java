@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests the admission of members, and the handling of a member that lost its data. */
 @Timeout(90)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 class ClusterJoinTest {
   @TempDir Path root;
 

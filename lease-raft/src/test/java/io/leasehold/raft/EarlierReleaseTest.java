@@ -15,12 +15,14 @@ import io.leasehold.raft.proto.v1.RegisterReply.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a member of a release without cluster versions in a cluster of the current release. */
 @Timeout(90)
+@Tag("cluster")
 class EarlierReleaseTest {
   private static final String WHY =
       "runs an earlier release, which does not understand cluster version "

@@ -10,12 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.reflect.FieldUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how an interrupted thread closes a member, as it does after an interrupted start. */
 @Timeout(180)
+@Tag("cluster")
 class InterruptedCloseTest {
   @Test
   void closesThePortBeforeTheLoopsAndKeepsTheInterrupt(@TempDir Path root) throws Exception {

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.commons.lang3.reflect.FieldUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests peer links that break, stall and recover. */
 @Timeout(120)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 class LinkFaultsTest {
   private static final int FAULTS = 24;
   private static final long FAULT_NANOS_MAX = 900_000_000;

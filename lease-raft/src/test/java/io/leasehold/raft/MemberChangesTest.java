@@ -10,8 +10,11 @@ import io.leasehold.raft.ClusterMembers.ChangeResult;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests adding, removing and replacing members in a running cluster. */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 class MemberChangesTest {
   @TempDir Path root;
 
@@ -183,7 +187,14 @@ class MemberChangesTest {
   void memberThatWasNotAddedGetsInstructions() {
     try (LocalCluster cluster = LocalCluster.started(root, 1)) {
       cluster.giveAddress("n2");
-      assertThatThrownBy(() -> cluster.start("n2", ClusterState.EXISTING, false))
+      CompletableFuture<Void> start = cluster.startInBackground("n2", ClusterState.EXISTING, false);
+      await("n2 stops waiting to be added")
+          .until(
+              () -> {
+                cluster.skipTime("n2", Duration.ofMillis(50));
+                return start.isDone();
+              });
+      assertThatThrownBy(() -> LocalCluster.resultOf(start))
           .hasMessageContaining("has no member at http://localhost:")
           .hasMessageContaining("leasectl member add n2 --peer-urls=http://localhost:");
     }

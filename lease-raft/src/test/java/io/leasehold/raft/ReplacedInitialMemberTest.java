@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the replacement of a member that the start of the log names as the only voter. */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 class ReplacedInitialMemberTest {
   @AutoClose private final LocalCluster cluster;
 

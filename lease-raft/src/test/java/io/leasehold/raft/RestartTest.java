@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests members that stop, restart, fall behind and move. */
 @Timeout(90)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 class RestartTest {
   @TempDir Path root;
 

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests clusters restored from the state of another cluster. */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 class RestoredClusterTest {
   private static final RandomSource RANDOM = new Random(7)::nextLong;
   private static final long LEASE = 7;

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
 import org.apache.commons.lang3.reflect.FieldUtils;
 import org.apache.commons.lang3.reflect.MethodUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests who votes after members have missed a change, or have restarted in the middle of one. */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 class VotersOverTimeTest {
   @TempDir Path root;
 

@@ -46,6 +46,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
@@ -63,6 +64,9 @@ public final class LocalCluster implements AutoCloseable {
   public static final int ELECTION_TIMEOUT_MILLIS = 500;
   private static final long CHECKPOINT_INTERVAL_MILLIS = 60_000;
 
+  /** How long a member is without a leader before it asks whether it was removed. */
+  private static final Duration REMOVAL_CHECK_DELAY = Duration.ofSeconds(3);
+
   private final Path root;
   private final int snapshotEntries;
   private final SortedMap<String, FaultyLink> links = new TreeMap<>();
@@ -77,6 +81,7 @@ public final class LocalCluster implements AutoCloseable {
   private final Map<String, RaftMember> running = new ConcurrentHashMap<>();
   private final List<String> fatalLines = new CopyOnWriteArrayList<>();
   private final Map<String, FatalError.Kind> fatalKinds = new ConcurrentHashMap<>();
+  private final Map<String, AtomicLong> skippedNanos = new ConcurrentHashMap<>();
   private volatile boolean autoReplaces;
 
   public LocalCluster(Path root, int members, int snapshotEntries) {
@@ -221,7 +226,7 @@ public final class LocalCluster implements AutoCloseable {
                     name,
                     RaftMember.start(
                         config(name, state, replace),
-                        Environment.ofProcess(),
+                        environment(name),
                         secured.getOrDefault(name, PeerTls.plainText()),
                         replica -> List.of(),
                         new CountingObserver(),
@@ -238,6 +243,25 @@ public final class LocalCluster implements AutoCloseable {
     thread.setDaemon(true);
     thread.start();
     return started;
+  }
+
+  private Environment environment(String name) {
+    Environment real = Environment.ofProcess();
+    AtomicLong skipped = skippedNanos(name);
+    return new Environment(
+        () -> real.clock().nanoTime() + skipped.get(),
+        real.leaseClock(),
+        real.random(),
+        real.routes());
+  }
+
+  private AtomicLong skippedNanos(String name) {
+    return skippedNanos.computeIfAbsent(name, unused -> new AtomicLong());
+  }
+
+  /** Advances the clock of a member's own timeouts. JRaft's timers and leases are not affected. */
+  public void skipTime(String name, Duration time) {
+    skippedNanos(name).addAndGet(time.toNanos());
   }
 
   private RaftMemberConfig config(String name, ClusterState state, boolean replace) {
@@ -397,8 +421,18 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Waits until a member reports that it was removed, and stops it. */
   public void awaitRemoval(String name) {
+    await(name + " is removed and has lost its leader")
+        .until(() -> fatalKinds.containsKey(name) || isRemovedAndLeaderless(name));
+    skipTime(name, REMOVAL_CHECK_DELAY);
     awaitFatalLine(name, " was removed from the cluster for good");
     assertThat(fatalKinds).containsEntry(name, FatalError.Kind.REMOVED);
+  }
+
+  private boolean isRemovedAndLeaderless(String name) {
+    long id = ((JraftReplica) replica(name)).roster().own().id();
+    return replica(name).log().leadership().leader() == null
+        && running.values().stream()
+            .anyMatch(member -> ((JraftReplica) member.replica()).roster().wasRemoved(id));
   }
 
   public RaftMember member(String name) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,7 +78,7 @@ class DiskSpaceTest {
   @Test
   void memberWithoutRoomStartsOnceThereIsSome() throws Exception {
     disk.free = MIB / 2;
-    ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
+    ScheduledThreadPoolExecutor timer = new FastTimer();
     try {
       CompletableFuture<Void> waiting =
           CompletableFuture.runAsync(
@@ -102,6 +103,20 @@ class DiskSpaceTest {
     DiskSpace real = DiskSpace.of(root, List.of(root, root.resolve("raft").resolve("log")));
     real.check();
     assertThat(real.freeBytes()).isPositive().isLessThan(Long.MAX_VALUE);
+  }
+
+  /** Repeats tasks a hundred times as often as requested. */
+  private static final class FastTimer extends ScheduledThreadPoolExecutor {
+    FastTimer() {
+      super(1);
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(
+        Runnable task, long first, long delay, TimeUnit unit) {
+      return super.scheduleWithFixedDelay(
+          task, unit.toNanos(first) / 100, unit.toNanos(delay) / 100, TimeUnit.NANOSECONDS);
+    }
   }
 
   private static final class FakeDisk implements DiskSpace.Disk {

@@ -2,9 +2,7 @@ package io.leasehold.raft.leaderlease;
 
 import io.leasehold.raft.leaderlease.LeaderLease.Round;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -20,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>After every event it checks that no member is certain of its leadership once another has been
  * elected. A seed determines the whole run.
  */
+@SuppressWarnings("EnumOrdinal") // boxed counters would be updated after every event
 final class LeadershipSimulation {
   /** The rules as they are, and mistakes that the check must catch. */
   enum Variant {
@@ -68,7 +67,7 @@ final class LeadershipSimulation {
 
   private final Random random;
   private final Variant variant;
-  private final Map<Event, Long> coverage;
+  private final long[] counts = new long[Event.values().length];
   private final PriorityQueue<Due> events =
       new PriorityQueue<>(
           (a, b) ->
@@ -89,10 +88,9 @@ final class LeadershipSimulation {
   /** The longest that a message takes at the moment. */
   private long slowestNanos = 5 * MILLI;
 
-  LeadershipSimulation(long seed, Variant variant, Map<Event, Long> coverage) {
+  LeadershipSimulation(long seed, Variant variant) {
     this.random = new Random(seed);
     this.variant = variant;
-    this.coverage = coverage;
     this.calmNanos = ELECTION << random.nextInt(4);
     this.isIdle = seed % 3 == 0;
     int size = random.nextBoolean() ? 3 : 5;
@@ -102,8 +100,9 @@ final class LeadershipSimulation {
     }
   }
 
-  static Map<Event, Long> coverage() {
-    return new EnumMap<>(Event.class);
+  /** Returns how often an event has happened in this run. */
+  long countOf(Event event) {
+    return counts[event.ordinal()];
   }
 
   /** Runs to the end; returns what went wrong, or null. */
@@ -139,7 +138,7 @@ final class LeadershipSimulation {
   }
 
   private void count(Event event) {
-    coverage.merge(event, 1L, Long::sum);
+    counts[event.ordinal()]++;
   }
 
   private void after(long nanos, Runnable action) {
@@ -290,7 +289,11 @@ final class LeadershipSimulation {
     }
 
     private boolean isMajority(Predicate<Object> hasAnswered) {
-      return members.stream().filter(hasAnswered).count() >= members.size() / 2;
+      int answers = 0;
+      for (Member member : members) {
+        answers += hasAnswered.test(member) ? 1 : 0;
+      }
+      return answers >= members.size() / 2;
     }
 
     private void beginRound(long ledTerm) {

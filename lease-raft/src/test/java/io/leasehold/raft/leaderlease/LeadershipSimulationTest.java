@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.raft.leaderlease.LeadershipSimulation.Event;
 import io.leasehold.raft.leaderlease.LeadershipSimulation.Variant;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -17,11 +18,13 @@ class LeadershipSimulationTest {
 
   @Test
   void noLeaderLeaseIsValidOnceAnotherLeaderIsElected() {
-    Map<Event, Long> coverage = LeadershipSimulation.coverage();
+    Map<Event, Long> coverage = new EnumMap<>(Event.class);
     for (long seed = 1; seed <= SEEDS; seed++) {
-      assertThat(new LeadershipSimulation(seed, Variant.CORRECT, coverage).run())
-          .as("seed %d", seed)
-          .isNull();
+      LeadershipSimulation simulation = new LeadershipSimulation(seed, Variant.CORRECT);
+      assertThat(simulation.run()).as("seed %d", seed).isNull();
+      for (Event event : Event.values()) {
+        coverage.merge(event, simulation.countOf(event), Long::sum);
+      }
     }
     for (Event event : Event.values()) {
       assertThat(coverage.getOrDefault(event, 0L)).as("%s", event).isGreaterThan(SEEDS);
@@ -32,7 +35,7 @@ class LeadershipSimulationTest {
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CORRECT")
   void brokenVariantIsCaught(Variant variant) {
     long seed = 1;
-    while (new LeadershipSimulation(seed, variant, LeadershipSimulation.coverage()).run() == null) {
+    while (new LeadershipSimulation(seed, variant).run() == null) {
       assertThat(++seed).as("%s survives", variant).isLessThanOrEqualTo(SEEDS);
     }
     System.out.printf("%-28s caught by seed %d%n", variant, seed);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests TLS between members, and switching a running cluster to TLS. */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 final class PeerTlsTest {
   /** A member's peer TLS mode. */
   private enum Phase {
@@ -136,9 +138,9 @@ final class PeerTlsTest {
       files.trust(former, files.authority());
       awaitReloads(1);
       files.renew("renewed");
-      awaitReloads(2);
+      reloadNow(2);
       files.trust(files.authority());
-      awaitReloads(3);
+      reloadNow(3);
 
       // New connections, in both directions, go by the new files alone.
       for (String name : cluster.names()) {
@@ -147,6 +149,11 @@ final class PeerTlsTest {
       assertServes(cluster);
       cluster.awaitSameState();
     }
+  }
+
+  private void reloadNow(int count) {
+    opened.forEach(one -> TestFiles.reload(one.port()));
+    awaitReloads(count);
   }
 
   private void awaitReloads(int count) {

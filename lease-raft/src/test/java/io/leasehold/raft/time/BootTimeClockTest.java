@@ -1,7 +1,7 @@
 package io.leasehold.raft.time;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.core.time.NanoClock;
 import java.io.IOException;
@@ -9,6 +9,8 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class BootTimeClockTest {
   private static final Path UPTIME = Path.of("/proc/uptime");
@@ -16,7 +18,6 @@ class BootTimeClockTest {
 
   /** The kernel's own account of the same clock, which it gives in steps of 10 ms. */
   private static long uptimeNanos() throws IOException {
-    assumeTrue(Files.isReadable(UPTIME), "no " + UPTIME);
     String seconds = Files.readString(UPTIME).split(" ", 2)[0];
     return new BigDecimal(seconds).movePointRight(9).longValueExact();
   }
@@ -29,13 +30,23 @@ class BootTimeClockTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void countsTheTimeSinceTheMachineStartedSuspensionsIncluded() throws IOException {
     assertIsUptime(new BootTimeClock());
     assertThat(BootTimeClock.countsSuspension()).isTrue();
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void readsTheSameClockThroughJna() throws IOException {
     assertIsUptime(new JnaClock(BOOT_TIME));
+  }
+
+  @Test
+  void systemsOwnClockIsFoundAndAdvances() {
+    NanoClock clock = new BootTimeClock();
+    long first = clock.nanoTime();
+    assertThat(BootTimeClock.countsSuspension()).isTrue();
+    await().until(() -> clock.nanoTime() - first > 1_000_000);
   }
 }

@@ -11,6 +11,8 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.sun.jna.Function;
+import com.sun.jna.NativeLibrary;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DataDirectoryException;
 import java.io.IOException;
@@ -119,6 +121,8 @@ class RaftLogStorageTest {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Writer.class.getName(),
@@ -134,6 +138,9 @@ class RaftLogStorageTest {
   static final class Writer {
     private static final int ENTRIES_MAX = 100;
 
+    /** The same number on Linux and macOS. */
+    private static final int RLIMIT_FSIZE = 1;
+
     private Writer() {}
 
     public static void main(String[] arguments) throws Exception {
@@ -145,10 +152,9 @@ class RaftLogStorageTest {
         directory.establish();
         RaftLogStorage storage = storage(directory, fault);
         assertThat(storage.init(options())).isTrue();
-        String self = String.valueOf(ProcessHandle.current().pid());
-        assertThat(
-                new ProcessBuilder("prlimit", "--fsize=1000000", "--pid", self).start().waitFor())
-            .isZero();
+        long[] limits = {1_000_000, 1_000_000};
+        Function setrlimit = NativeLibrary.getProcess().getFunction("setrlimit");
+        assertThat(setrlimit.invokeInt(new Object[] {RLIMIT_FSIZE, limits})).isZero();
         for (int index = 1; index <= ENTRIES_MAX; index++) {
           LogEntry entry = entry(index);
           entry.setData(ByteBuffer.wrap(new byte[100_000]));

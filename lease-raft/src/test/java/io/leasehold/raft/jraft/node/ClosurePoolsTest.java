@@ -8,12 +8,14 @@ import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that JRaft's callbacks are queued when all threads of its pools are busy. */
 @Isolated
+@Tag("cluster")
 class ClosurePoolsTest {
   private static final int CALLBACKS = 150;
 

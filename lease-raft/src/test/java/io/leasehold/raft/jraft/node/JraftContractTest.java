@@ -14,10 +14,12 @@ import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests undocumented behaviour of JRaft that no other test reaches; see "Upgrading libraries". */
+@Tag("cluster")
 final class JraftContractTest {
   private static final Command COMMAND = Command.SetClusterVersion.noOp();
 

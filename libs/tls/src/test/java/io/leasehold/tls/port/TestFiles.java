@@ -117,4 +117,10 @@ public final class TestFiles {
         List.of(TlsSettings.TLS_1_2, TlsSettings.TLS_1_3),
         null);
   }
+
+  /** Makes a port load changed files now, which takes two polls. */
+  public static void reload(TlsPort port) {
+    port.check();
+    port.check();
+  }
 }
