@@ -20,6 +20,7 @@ import io.leasehold.raft.net.PeerRoutes;
 import io.leasehold.raft.net.PeerTraffic;
 import io.leasehold.tls.port.PeerTls;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ class PeerRpcClientTest {
     InvokeCallback noAnswer =
         new PeerLinksTest.Callback((result, error) -> fail("nothing was sent"), Runnable::run);
     try (Socket notListening = new Socket()) {
-      notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+      notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       Endpoint down = new Endpoint("127.0.0.1", notListening.getLocalPort());
       assertThatThrownBy(() -> client.invokeAsync(down, request, null, noAnswer, 1))
           .isInstanceOf(RemotingException.class);
