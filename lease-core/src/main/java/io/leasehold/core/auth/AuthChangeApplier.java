@@ -49,38 +49,30 @@ public final class AuthChangeApplier {
     }
 
     AuthResult apply(AuthChange change) {
-      if (change instanceof AuthChange.Enable enable) {
-        return enable(enable); // etcd does not count this as a change
+      // etcd does not count enabling as a change.
+      if (change.type() != AuthChange.Type.ENABLE) {
+        revision++;
       }
-      revision++;
-      if (change instanceof AuthChange.Disable) {
-        return disable();
-      } else if (change instanceof AuthChange.AddUser add) {
-        return add(add);
-      } else if (change instanceof AuthChange.DeleteUser delete) {
-        return delete(delete);
-      } else if (change instanceof AuthChange.ChangePassword password) {
-        return changePassword(password);
-      } else if (change instanceof AuthChange.GrantRole grant) {
-        return grant(grant);
-      } else if (change instanceof AuthChange.RevokeRole revoke) {
-        return revoke(revoke);
-      } else if (change instanceof AuthChange.AddRole add) {
-        return add(add);
-      } else if (change instanceof AuthChange.DeleteRole delete) {
-        return delete(delete);
-      } else if (change instanceof AuthChange.GrantPermission grant) {
-        return grant(grant);
-      } else if (change instanceof AuthChange.RevokePermission revoke) {
-        return revoke(revoke);
-      } else if (change instanceof AuthChange.SetLimit set) {
-        return set(set.limit());
-      } else if (change instanceof AuthChange.RemoveLimit remove) {
-        return limits.remove(new Limit(remove.kind(), remove.subject(), 0))
-            ? AuthResult.DONE
-            : AuthResult.UNCHANGED;
-      }
-      throw new IllegalStateException("no rule for " + change);
+      return switch (change.type()) {
+        case ENABLE -> enable((AuthChange.Enable) change);
+        case DISABLE -> disable();
+        case ADD_USER -> add((AuthChange.AddUser) change);
+        case DELETE_USER -> delete((AuthChange.DeleteUser) change);
+        case CHANGE_PASSWORD -> changePassword((AuthChange.ChangePassword) change);
+        case GRANT_ROLE -> grant((AuthChange.GrantRole) change);
+        case REVOKE_ROLE -> revoke((AuthChange.RevokeRole) change);
+        case ADD_ROLE -> add((AuthChange.AddRole) change);
+        case DELETE_ROLE -> delete((AuthChange.DeleteRole) change);
+        case GRANT_PERMISSION -> grant((AuthChange.GrantPermission) change);
+        case REVOKE_PERMISSION -> revoke((AuthChange.RevokePermission) change);
+        case SET_LIMIT -> set(((AuthChange.SetLimit) change).limit());
+        case REMOVE_LIMIT -> {
+          AuthChange.RemoveLimit remove = (AuthChange.RemoveLimit) change;
+          yield limits.remove(new Limit(remove.kind(), remove.subject(), 0))
+              ? AuthResult.DONE
+              : AuthResult.UNCHANGED;
+        }
+      };
     }
 
     private AuthResult enable(AuthChange.Enable enable) {

@@ -35,27 +35,38 @@ public final class TxnPermissions {
     txn.failure().forEach(op -> add(op, needs));
   }
 
-  private static void add(TxnOp op, List<RequiredPermission> needs) {
-    if (op instanceof TxnOp.Range range) {
-      needs.add(new RequiredPermission.Keys(Verb.READ, range.query().range()));
-    } else if (op instanceof TxnOp.Put put) {
-      KeyBounds key = KeyBounds.single(put.key());
-      needs.add(new RequiredPermission.Keys(Verb.WRITE, key));
-      if (put.wantsPrevious()) {
-        needs.add(new RequiredPermission.Keys(Verb.READ, key));
+  /** Returns {@code needs}: only a switch that has a value must be exhaustive. */
+  private static List<RequiredPermission> add(TxnOp op, List<RequiredPermission> needs) {
+    return switch (op.type()) {
+      case RANGE -> {
+        needs.add(new RequiredPermission.Keys(Verb.READ, ((TxnOp.Range) op).query().range()));
+        yield needs;
       }
-      if (put.leaseId() != 0) {
-        needs.add(new RequiredPermission.RenewLease(put.leaseId()));
+      case PUT -> {
+        TxnOp.Put put = (TxnOp.Put) op;
+        addWrite(KeyBounds.single(put.key()), put.wantsPrevious(), needs);
+        if (put.leaseId() != 0) {
+          needs.add(new RequiredPermission.RenewLease(put.leaseId()));
+        }
+        yield needs;
       }
-    } else if (op instanceof TxnOp.DeleteRange delete) {
-      needs.add(new RequiredPermission.Keys(Verb.WRITE, delete.range()));
-      if (delete.wantsPrevious()) {
-        needs.add(new RequiredPermission.Keys(Verb.READ, delete.range()));
+      case DELETE_RANGE -> {
+        TxnOp.DeleteRange delete = (TxnOp.DeleteRange) op;
+        addWrite(delete.range(), delete.wantsPrevious(), needs);
+        yield needs;
       }
-    } else if (op instanceof TxnOp.Nested nested) {
-      add(nested.txn(), needs);
-    } else {
-      throw new IllegalStateException("no rule for " + op);
+      case NESTED -> {
+        add(((TxnOp.Nested) op).txn(), needs);
+        yield needs;
+      }
+    };
+  }
+
+  private static void addWrite(
+      KeyBounds keys, boolean wantsPrevious, List<RequiredPermission> needs) {
+    needs.add(new RequiredPermission.Keys(Verb.WRITE, keys));
+    if (wantsPrevious) {
+      needs.add(new RequiredPermission.Keys(Verb.READ, keys));
     }
   }
 }

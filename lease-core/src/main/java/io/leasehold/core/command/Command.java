@@ -31,12 +31,56 @@ public sealed interface Command {
    */
   int IDS_MAX = 4096;
 
+  /** Names each record of this interface. */
+  enum Type {
+    ACQUIRE,
+    HAND_OVER,
+    STOP_RENEWALS,
+    RELEASE,
+    GRANT,
+    REVOKE,
+    CHECKPOINT,
+    REGISTER_MEMBER,
+    CHANGE_MEMBERS,
+    TRANSACT,
+    COMPACT,
+    SET_ALARM,
+    CHANGE_AUTH,
+    COMPLETE_RESTORE,
+    BIND_INCARNATION,
+    SET_CLUSTER_VERSION
+  }
+
+  /**
+   * Returns the type of this command. Dispatch on it with a switch expression without a default, so
+   * that a forgotten case does not compile.
+   */
+  Type type();
+
   /**
    * Returns the lease that a client's command ends, whose renewals must wait for it (rule S3); 0
    * for none.
    */
-  default long endedLeaseId() {
-    return 0;
+  static long leaseEndedBy(Command command) {
+    return switch (command.type()) {
+      case REVOKE -> ((Revoke) command).leaseIds().get(0);
+      case RELEASE -> ((Release) command).endedLeaseId();
+      case ACQUIRE,
+          HAND_OVER,
+          STOP_RENEWALS,
+          GRANT,
+          CHECKPOINT,
+          REGISTER_MEMBER,
+          CHANGE_MEMBERS,
+          TRANSACT,
+          COMPACT,
+          SET_ALARM,
+          CHANGE_AUTH,
+          COMPLETE_RESTORE,
+          BIND_INCARNATION,
+          SET_CLUSTER_VERSION ->
+          0;
+    };
   }
 
   /**
@@ -70,6 +114,11 @@ public sealed interface Command {
 
     public ByteArray key() {
       return rule.key(leaseId, number);
+    }
+
+    @Override
+    public Type type() {
+      return Type.ACQUIRE;
     }
   }
 
@@ -110,13 +159,23 @@ public sealed interface Command {
     public ByteArray prefix() {
       return rule().rivals().get(0);
     }
+
+    @Override
+    public Type type() {
+      return Type.HAND_OVER;
+    }
   }
 
   /**
    * Ends the renewals of a lease whose holder has missed the deadline of a hand-over. Does nothing
    * unless the key still has its token and a deadline. Needs {@link ClusterVersion#LOCKS}.
    */
-  record StopRenewals(long leaseId, ByteArray key, long token) implements Command {}
+  record StopRenewals(long leaseId, ByteArray key, long token) implements Command {
+    @Override
+    public Type type() {
+      return Type.STOP_RENEWALS;
+    }
+  }
 
   /**
    * Deletes the key of a lock. Needs {@link ClusterVersion#LOCKS}.
@@ -130,6 +189,11 @@ public sealed interface Command {
       if (key.isEmpty() || token < 0 || attempt < 0 || (token == 0 && attempt == 0)) {
         throw new IllegalArgumentException("a release needs a key, and its token or an attempt");
       }
+    }
+
+    @Override
+    public Type type() {
+      return Type.RELEASE;
     }
   }
 
@@ -155,6 +219,11 @@ public sealed interface Command {
     public Grant(long leaseId, long ttlMillis) {
       this(leaseId, ttlMillis, Description.NONE);
     }
+
+    @Override
+    public Type type() {
+      return Type.GRANT;
+    }
   }
 
   /**
@@ -177,8 +246,8 @@ public sealed interface Command {
     }
 
     @Override
-    public long endedLeaseId() {
-      return leaseIds.get(0);
+    public Type type() {
+      return Type.REVOKE;
     }
   }
 
@@ -209,6 +278,11 @@ public sealed interface Command {
       if (fenceTerm == NOT_FENCED) {
         throw new IllegalArgumentException("a checkpoint must carry the term that computed it");
       }
+    }
+
+    @Override
+    public Type type() {
+      return Type.CHECKPOINT;
     }
   }
 
@@ -249,20 +323,40 @@ public sealed interface Command {
     public RegisterMember(String name, String identity, List<String> clientUrls, boolean replace) {
       this(name, identity, clientUrls, "", replace);
     }
+
+    @Override
+    public Type type() {
+      return Type.REGISTER_MEMBER;
+    }
   }
 
   /** Changes the cluster membership. Needs {@link ClusterVersion#MEMBER_CHANGES}. */
-  record ChangeMembers(MemberChange change) implements Command {}
+  record ChangeMembers(MemberChange change) implements Command {
+    @Override
+    public Type type() {
+      return Type.CHANGE_MEMBERS;
+    }
+  }
 
   /** Runs a transaction, which reads and changes keys atomically. */
-  record Transact(Transaction txn) implements Command {}
+  record Transact(Transaction txn) implements Command {
+    @Override
+    public Type type() {
+      return Type.TRANSACT;
+    }
+  }
 
   /**
    * Compacts the history of keys before a revision.
    *
    * @param revision above the last compaction and not above the newest revision, or it is refused
    */
-  record Compact(long revision) implements Command {}
+  record Compact(long revision) implements Command {
+    @Override
+    public Type type() {
+      return Type.COMPACT;
+    }
+  }
 
   /**
    * Raises or disarms a member's alarm.
@@ -275,10 +369,20 @@ public sealed interface Command {
         throw new IllegalArgumentException("an alarm is raised by a member");
       }
     }
+
+    @Override
+    public Type type() {
+      return Type.SET_ALARM;
+    }
   }
 
   /** Changes users, roles, limits, or whether permissions are checked. */
-  record ChangeAuth(AuthChange change) implements Command {}
+  record ChangeAuth(AuthChange change) implements Command {
+    @Override
+    public Type type() {
+      return Type.CHANGE_AUTH;
+    }
+  }
 
   /**
    * Completes a restore by raising the revision above any that the original cluster can have
@@ -286,7 +390,12 @@ public sealed interface Command {
    *
    * @param revision the next change gets the revision after it
    */
-  record CompleteRestore(long revision) implements Command {}
+  record CompleteRestore(long revision) implements Command {
+    @Override
+    public Type type() {
+      return Type.COMPLETE_RESTORE;
+    }
+  }
 
   /**
    * Gives the incarnation its ID, unless it has one. Needs {@link ClusterVersion#INCARNATIONS}.
@@ -298,6 +407,11 @@ public sealed interface Command {
       if (id == 0) {
         throw new IllegalArgumentException("incarnation ID 0 means no incarnation");
       }
+    }
+
+    @Override
+    public Type type() {
+      return Type.BIND_INCARNATION;
     }
   }
 
@@ -332,6 +446,11 @@ public sealed interface Command {
     /** Raises the version without beginning a term. */
     public SetClusterVersion(int version) {
       this(version, "");
+    }
+
+    @Override
+    public Type type() {
+      return Type.SET_CLUSTER_VERSION;
     }
   }
 }

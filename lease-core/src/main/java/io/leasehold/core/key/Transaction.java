@@ -57,12 +57,28 @@ public record Transaction(List<Comparison> comparisons, List<TxnOp> success, Lis
 
   /** Returns whether no branch, nested ones included, could change a key. */
   public boolean isReadOnly() {
-    return !hasOp(op -> op instanceof TxnOp.Put || op instanceof TxnOp.DeleteRange);
+    return !hasOp(Transaction::writes);
   }
 
   /** Returns whether some branch, nested ones included, has a put. */
   public boolean hasPut() {
-    return hasOp(op -> op instanceof TxnOp.Put);
+    return hasOp(Transaction::puts);
+  }
+
+  private static boolean writes(TxnOp op) {
+    return switch (op.type()) {
+      case PUT, DELETE_RANGE -> true;
+      case RANGE -> false;
+      case NESTED -> !((TxnOp.Nested) op).txn().isReadOnly();
+    };
+  }
+
+  private static boolean puts(TxnOp op) {
+    return switch (op.type()) {
+      case PUT -> true;
+      case RANGE, DELETE_RANGE -> false;
+      case NESTED -> ((TxnOp.Nested) op).txn().hasPut();
+    };
   }
 
   private boolean hasOp(Predicate<TxnOp> wanted) {
@@ -71,7 +87,7 @@ public record Transaction(List<Comparison> comparisons, List<TxnOp> success, Lis
 
   private static boolean hasOp(List<TxnOp> ops, Predicate<TxnOp> wanted) {
     for (TxnOp op : ops) {
-      if (wanted.test(op) || (op instanceof TxnOp.Nested nested && nested.txn().hasOp(wanted))) {
+      if (wanted.test(op)) {
         return true;
       }
     }

@@ -55,17 +55,15 @@ final class TxnEvaluator {
   }
 
   private @Nullable TxnOpResult run(TxnOp op) {
-    if (op instanceof TxnOp.Range range) {
-      return range(range.query());
-    } else if (op instanceof TxnOp.Put put) {
-      return put(put);
-    } else if (op instanceof TxnOp.DeleteRange delete) {
-      return delete(delete);
-    } else if (op instanceof TxnOp.Nested nested) {
-      BranchResult result = branch(nested.txn());
-      return result == null ? null : new TxnOpResult.Nested(result);
-    }
-    throw new IllegalStateException("no rule for " + op);
+    return switch (op.type()) {
+      case RANGE -> range(((TxnOp.Range) op).query());
+      case PUT -> put((TxnOp.Put) op);
+      case DELETE_RANGE -> delete((TxnOp.DeleteRange) op);
+      case NESTED -> {
+        BranchResult result = branch(((TxnOp.Nested) op).txn());
+        yield result == null ? null : new TxnOpResult.Nested(result);
+      }
+    };
   }
 
   private @Nullable TxnOpResult range(RangeQuery query) {

@@ -81,7 +81,7 @@ final class PendingRevokes {
       callback.complete(new ProposalResult.Rejected(ProposalResult.Rejection.NOT_LEADER));
       return;
     }
-    long leaseId = command.command().endedLeaseId();
+    long leaseId = Command.leaseEndedBy(command.command());
     // Registered before the look-up: if the lease is not found, its grant will see the pending
     // revoke.
     announced.add(leaseId);

@@ -12,6 +12,23 @@ import java.util.List;
  */
 public sealed interface MemberChange {
 
+  /** Names each record of this interface. */
+  enum Type {
+    BOOTSTRAP,
+    ADD,
+    PROMOTE,
+    UPDATE,
+    REMOVE,
+    JOINED,
+    LEFT
+  }
+
+  /**
+   * Returns the type of this change. Dispatch on it with a switch expression without a default, so
+   * that a forgotten case does not compile.
+   */
+  Type type();
+
   /** Records the initial members. Does nothing if any members are already recorded. */
   record Bootstrap(List<Membership> members) implements MemberChange {
     public Bootstrap {
@@ -19,6 +36,11 @@ public sealed interface MemberChange {
       if (members.isEmpty()) {
         throw new IllegalArgumentException("a cluster is formed of members");
       }
+    }
+
+    @Override
+    public Type type() {
+      return Type.BOOTSTRAP;
     }
   }
 
@@ -40,20 +62,50 @@ public sealed interface MemberChange {
         throw new IllegalArgumentException("a learner cannot replace a voter");
       }
     }
+
+    @Override
+    public Type type() {
+      return Type.ADD;
+    }
   }
 
   /** Promotes a learner to voter as soon as its log has caught up. */
-  record Promote(long id) implements MemberChange {}
+  record Promote(long id) implements MemberChange {
+    @Override
+    public Type type() {
+      return Type.PROMOTE;
+    }
+  }
 
   /** Records where the other members reach a member. */
-  record Update(long id, String peerUrl) implements MemberChange {}
+  record Update(long id, String peerUrl) implements MemberChange {
+    @Override
+    public Type type() {
+      return Type.UPDATE;
+    }
+  }
 
   /** Removes a member from the cluster. */
-  record Remove(long id) implements MemberChange {}
+  record Remove(long id) implements MemberChange {
+    @Override
+    public Type type() {
+      return Type.REMOVE;
+    }
+  }
 
   /** Records that a member votes, and that the one which it replaces does not any more. */
-  record Joined(long id) implements MemberChange {}
+  record Joined(long id) implements MemberChange {
+    @Override
+    public Type type() {
+      return Type.JOINED;
+    }
+  }
 
   /** Records that Raft's configuration holds a removed member no longer. */
-  record Left(long id) implements MemberChange {}
+  record Left(long id) implements MemberChange {
+    @Override
+    public Type type() {
+      return Type.LEFT;
+    }
+  }
 }

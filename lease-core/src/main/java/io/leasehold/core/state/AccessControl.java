@@ -72,14 +72,35 @@ final class AccessControl implements AccessRules.Leases {
     if (denial != null) {
       return denial == DenialReason.NO_USER ? KeyRefusal.NO_USER : KeyRefusal.NO_RIGHT;
     }
-    boolean grants =
-        logged.command() instanceof Command.Grant
-            || (logged.command() instanceof Command.Acquire acquire
-                && acquire.grant() != null
-                && leases.get(acquire.leaseId()) == null);
-    return grants && leasesOf(user) >= auth.limitOf(Limit.Kind.USER_LEASES, user)
+    return grantsLease(logged.command())
+            && leasesOf(user) >= auth.limitOf(Limit.Kind.USER_LEASES, user)
         ? KeyRefusal.LEASE_LIMIT
         : null;
+  }
+
+  private boolean grantsLease(Command command) {
+    return switch (command.type()) {
+      case GRANT -> true;
+      case ACQUIRE -> {
+        Command.Acquire acquire = (Command.Acquire) command;
+        yield acquire.grant() != null && leases.get(acquire.leaseId()) == null;
+      }
+      case HAND_OVER,
+          STOP_RENEWALS,
+          RELEASE,
+          REVOKE,
+          CHECKPOINT,
+          REGISTER_MEMBER,
+          CHANGE_MEMBERS,
+          TRANSACT,
+          COMPACT,
+          SET_ALARM,
+          CHANGE_AUTH,
+          COMPLETE_RESTORE,
+          BIND_INCARNATION,
+          SET_CLUSTER_VERSION ->
+          false;
+    };
   }
 
   private long leasesOf(String user) {

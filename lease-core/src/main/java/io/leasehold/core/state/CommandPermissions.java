@@ -23,67 +23,74 @@ public final class CommandPermissions {
    * Returns the permissions that a command requires; none for commands that only members propose.
    */
   public static List<RequiredPermission> of(Command command) {
-    if (command instanceof Command.Grant) {
-      return USER;
-    } else if (command instanceof Command.Revoke revoke) {
-      return revoke.cause() == RevokeCause.EXPIRED ? List.of() : toEnd(revoke.leaseIds());
-    } else if (command instanceof Command.Transact transact) {
-      return TxnPermissions.of(transact.txn());
-    } else if (command instanceof Command.Acquire acquire) {
-      List<RequiredPermission> needs = new ArrayList<>();
-      acquire
-          .rule()
-          .rivals()
-          .forEach(
-              prefix ->
-                  needs.add(new RequiredPermission.Keys(Verb.READ, KeyBounds.prefix(prefix))));
-      // A reader's key is not among its rivals, and a release reads it.
-      if (acquire.rule().mode() == QueueRule.Mode.READ) {
-        needs.add(new RequiredPermission.Keys(Verb.READ, KeyBounds.single(acquire.key())));
-      }
-      needs.add(new RequiredPermission.Keys(Verb.WRITE, KeyBounds.single(acquire.key())));
-      needs.add(new RequiredPermission.RenewLease(acquire.leaseId()));
-      if (acquire.options().priority() != 0) {
-        needs.add(
-            new RequiredPermission.Keys(
-                Verb.WRITE, KeyBounds.prefix(acquire.rule().rivals().get(0))));
-      }
-      return needs;
-    } else if (command instanceof Command.HandOver ask) {
-      RequiredPermission queue =
-          new RequiredPermission.Keys(Verb.WRITE, KeyBounds.prefix(ask.prefix()));
-      return ask.withinMillis() == 0
-          ? List.of(queue)
-          : List.of(queue, new RequiredPermission.RevokeLease(ask.leaseId()));
-    } else if (command instanceof Command.Release release) {
-      return List.of(
-          new RequiredPermission.Keys(Verb.WRITE, KeyBounds.single(release.key())),
-          new RequiredPermission.RevokeLease(release.endedLeaseId()));
-    } else if (command instanceof Command.Compact
-        || command instanceof Command.SetAlarm
-        || command instanceof Command.ChangeAuth) {
-      return ADMIN;
-    } else if (command instanceof Command.ChangeMembers change) {
-      return isOfMembers(change.change()) ? List.of() : ADMIN;
-    } else if (command instanceof Command.Checkpoint
-        || command instanceof Command.RegisterMember
-        || command instanceof Command.SetClusterVersion
-        || command instanceof Command.BindIncarnation
-        || command instanceof Command.StopRenewals
-        || command instanceof Command.CompleteRestore) {
-      return List.of();
+    return switch (command.type()) {
+      case GRANT -> USER;
+      case REVOKE -> toRevoke((Command.Revoke) command);
+      case TRANSACT -> TxnPermissions.of(((Command.Transact) command).txn());
+      case ACQUIRE -> toAcquire((Command.Acquire) command);
+      case HAND_OVER -> toHandOver((Command.HandOver) command);
+      case RELEASE -> toRelease((Command.Release) command);
+      case COMPACT, SET_ALARM, CHANGE_AUTH -> ADMIN;
+      case CHANGE_MEMBERS ->
+          isOfMembers(((Command.ChangeMembers) command).change()) ? List.of() : ADMIN;
+      case STOP_RENEWALS,
+          CHECKPOINT,
+          REGISTER_MEMBER,
+          COMPLETE_RESTORE,
+          BIND_INCARNATION,
+          SET_CLUSTER_VERSION ->
+          List.of();
+    };
+  }
+
+  private static List<RequiredPermission> toAcquire(Command.Acquire acquire) {
+    List<RequiredPermission> needs = new ArrayList<>();
+    acquire
+        .rule()
+        .rivals()
+        .forEach(
+            prefix -> needs.add(new RequiredPermission.Keys(Verb.READ, KeyBounds.prefix(prefix))));
+    // A reader's key is not among its rivals, and a release reads it.
+    if (acquire.rule().mode() == QueueRule.Mode.READ) {
+      needs.add(new RequiredPermission.Keys(Verb.READ, KeyBounds.single(acquire.key())));
     }
-    throw new IllegalStateException("no rule for " + command);
+    needs.add(new RequiredPermission.Keys(Verb.WRITE, KeyBounds.single(acquire.key())));
+    needs.add(new RequiredPermission.RenewLease(acquire.leaseId()));
+    if (acquire.options().priority() != 0) {
+      needs.add(
+          new RequiredPermission.Keys(
+              Verb.WRITE, KeyBounds.prefix(acquire.rule().rivals().get(0))));
+    }
+    return needs;
+  }
+
+  private static List<RequiredPermission> toHandOver(Command.HandOver ask) {
+    RequiredPermission queue =
+        new RequiredPermission.Keys(Verb.WRITE, KeyBounds.prefix(ask.prefix()));
+    return ask.withinMillis() == 0
+        ? List.of(queue)
+        : List.of(queue, new RequiredPermission.RevokeLease(ask.leaseId()));
+  }
+
+  private static List<RequiredPermission> toRelease(Command.Release release) {
+    return List.of(
+        new RequiredPermission.Keys(Verb.WRITE, KeyBounds.single(release.key())),
+        new RequiredPermission.RevokeLease(release.endedLeaseId()));
   }
 
   /** Returns whether the leader proposes a change on its own behalf. */
   private static boolean isOfMembers(MemberChange change) {
-    return change instanceof MemberChange.Bootstrap
-        || change instanceof MemberChange.Joined
-        || change instanceof MemberChange.Left;
+    return switch (change.type()) {
+      case BOOTSTRAP, JOINED, LEFT -> true;
+      case ADD, PROMOTE, UPDATE, REMOVE -> false;
+    };
   }
 
-  private static List<RequiredPermission> toEnd(LeaseIds leaseIds) {
+  private static List<RequiredPermission> toRevoke(Command.Revoke revoke) {
+    if (revoke.cause() == RevokeCause.EXPIRED) {
+      return List.of();
+    }
+    LeaseIds leaseIds = revoke.leaseIds();
     List<RequiredPermission> needs = new ArrayList<>(leaseIds.size());
     for (int i = 0; i < leaseIds.size(); i++) {
       needs.add(new RequiredPermission.RevokeLease(leaseIds.get(i)));

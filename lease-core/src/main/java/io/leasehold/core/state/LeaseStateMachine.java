@@ -191,44 +191,36 @@ public final class LeaseStateMachine {
 
   private Outcome applyNext(long entryTerm, long timeMillis, LoggedCommand logged) {
     Command command = logged.command();
-    if (command instanceof Command.Grant grant) {
-      return leaseCommands.grant(grant, logged.client());
-    } else if (command instanceof Command.Revoke revoke) {
-      return leaseCommands.revoke(entryTerm, revoke, false);
-    } else if (command instanceof Command.Checkpoint checkpoint) {
-      return leaseCommands.checkpoint(entryTerm, checkpoint);
-    } else if (command instanceof Command.RegisterMember register) {
-      return changeMembers(() -> members.register(register));
-    } else if (command instanceof Command.ChangeMembers change) {
-      return changeMembers(() -> members.change(change.change()));
-    } else if (command instanceof Command.Transact transact) {
-      return transact(transact);
-    } else if (command instanceof Command.Acquire acquire) {
-      return alarms.isRaised(Alarm.CORRUPT)
-          ? refused(KeyRefusal.CORRUPT)
-          : locks.acquire(acquire, logged.client(), alarms.refusal(true));
-    } else if (command instanceof Command.Release release) {
-      return alarms.isRaised(Alarm.CORRUPT) ? refused(KeyRefusal.CORRUPT) : locks.release(release);
-    } else if (command instanceof Command.HandOver ask) {
-      return alarms.isRaised(Alarm.CORRUPT)
-          ? refused(KeyRefusal.CORRUPT)
-          : handOvers.ask(ask, logged.client(), timeMillis);
-    } else if (command instanceof Command.StopRenewals stop) {
-      return handOvers.stopRenewals(stop);
-    } else if (command instanceof Command.Compact compact) {
-      return compact(compact);
-    } else if (command instanceof Command.SetAlarm setAlarm) {
-      return alarms.set(setAlarm);
-    } else if (command instanceof Command.ChangeAuth change) {
-      return changeAuth(change);
-    } else if (command instanceof Command.SetClusterVersion set) {
-      return cluster.setClusterVersion(entryTerm, set);
-    } else if (command instanceof Command.CompleteRestore complete) {
-      return cluster.completeRestore(complete);
-    } else if (command instanceof Command.BindIncarnation bind) {
-      return cluster.bindIncarnation(bind);
-    }
-    throw new IllegalStateException("no rule for " + command);
+    return switch (command.type()) {
+      case GRANT -> leaseCommands.grant((Command.Grant) command, logged.client());
+      case REVOKE -> leaseCommands.revoke(entryTerm, (Command.Revoke) command, false);
+      case CHECKPOINT -> leaseCommands.checkpoint(entryTerm, (Command.Checkpoint) command);
+      case REGISTER_MEMBER ->
+          changeMembers(() -> members.register((Command.RegisterMember) command));
+      case CHANGE_MEMBERS ->
+          changeMembers(() -> members.change(((Command.ChangeMembers) command).change()));
+      case TRANSACT -> transact((Command.Transact) command);
+      case ACQUIRE ->
+          alarms.isRaised(Alarm.CORRUPT)
+              ? refused(KeyRefusal.CORRUPT)
+              : locks.acquire((Command.Acquire) command, logged.client(), alarms.refusal(true));
+      case RELEASE ->
+          alarms.isRaised(Alarm.CORRUPT)
+              ? refused(KeyRefusal.CORRUPT)
+              : locks.release((Command.Release) command);
+      case HAND_OVER ->
+          alarms.isRaised(Alarm.CORRUPT)
+              ? refused(KeyRefusal.CORRUPT)
+              : handOvers.ask((Command.HandOver) command, logged.client(), timeMillis);
+      case STOP_RENEWALS -> handOvers.stopRenewals((Command.StopRenewals) command);
+      case COMPACT -> compact((Command.Compact) command);
+      case SET_ALARM -> alarms.set((Command.SetAlarm) command);
+      case CHANGE_AUTH -> changeAuth((Command.ChangeAuth) command);
+      case SET_CLUSTER_VERSION ->
+          cluster.setClusterVersion(entryTerm, (Command.SetClusterVersion) command);
+      case COMPLETE_RESTORE -> cluster.completeRestore((Command.CompleteRestore) command);
+      case BIND_INCARNATION -> cluster.bindIncarnation((Command.BindIncarnation) command);
+    };
   }
 
   /** Returns the live leases; other threads may look leases up in it. */

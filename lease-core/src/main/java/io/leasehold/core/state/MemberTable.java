@@ -105,24 +105,16 @@ final class MemberTable {
   }
 
   Outcome change(MemberChange change) {
-    Outcome outcome;
-    if (change instanceof MemberChange.Bootstrap found) {
-      outcome = found(found);
-    } else if (change instanceof MemberChange.Add add) {
-      outcome = add(add);
-    } else if (change instanceof MemberChange.Promote promote) {
-      outcome = promote(promote.id());
-    } else if (change instanceof MemberChange.Update update) {
-      outcome = update(update);
-    } else if (change instanceof MemberChange.Remove remove) {
-      outcome = remove(remove.id());
-    } else if (change instanceof MemberChange.Joined joined) {
-      outcome = joined(joined.id());
-    } else if (change instanceof MemberChange.Left left) {
-      outcome = left(left.id());
-    } else {
-      throw new IllegalStateException("no rule for " + change);
-    }
+    Outcome outcome =
+        switch (change.type()) {
+          case BOOTSTRAP -> found((MemberChange.Bootstrap) change);
+          case ADD -> add((MemberChange.Add) change);
+          case PROMOTE -> promote(((MemberChange.Promote) change).id());
+          case UPDATE -> update((MemberChange.Update) change);
+          case REMOVE -> remove(((MemberChange.Remove) change).id());
+          case JOINED -> joined(((MemberChange.Joined) change).id());
+          case LEFT -> left(((MemberChange.Left) change).id());
+        };
     list();
     return outcome;
   }

@@ -112,51 +112,61 @@ public final class AuthCodec {
 
   // ---------------------------------------------------------------- changes
 
-  static ChangeAuthRecord record(AuthChange change) {
+  static ChangeAuthRecord.Builder record(AuthChange change) {
     ChangeAuthRecord.Builder record = ChangeAuthRecord.newBuilder();
-    if (change instanceof AuthChange.Enable enable) {
-      record.setEnable(
-          EnableAuthRecord.newBuilder()
-              .setMode(record(enable.mode()))
-              .setTokenKey(field(enable.tokenKey())));
-    } else if (change instanceof AuthChange.Disable) {
-      record.setDisable(DisableAuthRecord.getDefaultInstance());
-    } else if (change instanceof AuthChange.AddUser add) {
-      record.setAddUser(record(new User(add.name(), add.passwordHash(), List.of(), 0, User.NO_ID)));
-    } else if (change instanceof AuthChange.DeleteUser delete) {
-      record.setDeleteUser(delete.name());
-    } else if (change instanceof AuthChange.ChangePassword password) {
-      record.setChangePassword(
-          record(new User(password.name(), password.passwordHash(), List.of(), 0, User.NO_ID)));
-    } else if (change instanceof AuthChange.GrantRole grant) {
-      record.setGrantRole(userRole(grant.user(), grant.role()));
-    } else if (change instanceof AuthChange.RevokeRole revoke) {
-      record.setRevokeRole(userRole(revoke.user(), revoke.role()));
-    } else if (change instanceof AuthChange.AddRole add) {
-      record.setAddRole(add.name());
-    } else if (change instanceof AuthChange.DeleteRole delete) {
-      record.setDeleteRole(delete.name());
-    } else if (change instanceof AuthChange.GrantPermission grant) {
-      record.setGrantPermission(
-          RolePermissionRecord.newBuilder()
-              .setRole(grant.role())
-              .setPermission(record(grant.permission())));
-    } else if (change instanceof AuthChange.RevokePermission revoke) {
-      record.setRevokePermission(
-          RolePermissionRecord.newBuilder()
-              .setRole(revoke.role())
-              .setPermission(
-                  PermissionRecord.newBuilder()
-                      .setKey(field(revoke.key()))
-                      .setRangeEnd(field(revoke.rangeEnd()))));
-    } else if (change instanceof AuthChange.SetLimit set) {
-      record.setSetLimit(record(set.limit()));
-    } else if (change instanceof AuthChange.RemoveLimit remove) {
-      record.setRemoveLimit(record(new Limit(remove.kind(), remove.subject(), 0)));
-    } else {
-      throw new IllegalStateException("no record for " + change);
-    }
-    return record.build();
+    return switch (change.type()) {
+      case ENABLE -> {
+        AuthChange.Enable enable = (AuthChange.Enable) change;
+        yield record.setEnable(
+            EnableAuthRecord.newBuilder()
+                .setMode(record(enable.mode()))
+                .setTokenKey(field(enable.tokenKey())));
+      }
+      case DISABLE -> record.setDisable(DisableAuthRecord.getDefaultInstance());
+      case ADD_USER -> {
+        AuthChange.AddUser add = (AuthChange.AddUser) change;
+        yield record.setAddUser(
+            record(new User(add.name(), add.passwordHash(), List.of(), 0, User.NO_ID)));
+      }
+      case DELETE_USER -> record.setDeleteUser(((AuthChange.DeleteUser) change).name());
+      case CHANGE_PASSWORD -> {
+        AuthChange.ChangePassword password = (AuthChange.ChangePassword) change;
+        yield record.setChangePassword(
+            record(new User(password.name(), password.passwordHash(), List.of(), 0, User.NO_ID)));
+      }
+      case GRANT_ROLE -> {
+        AuthChange.GrantRole grant = (AuthChange.GrantRole) change;
+        yield record.setGrantRole(userRole(grant.user(), grant.role()));
+      }
+      case REVOKE_ROLE -> {
+        AuthChange.RevokeRole revoke = (AuthChange.RevokeRole) change;
+        yield record.setRevokeRole(userRole(revoke.user(), revoke.role()));
+      }
+      case ADD_ROLE -> record.setAddRole(((AuthChange.AddRole) change).name());
+      case DELETE_ROLE -> record.setDeleteRole(((AuthChange.DeleteRole) change).name());
+      case GRANT_PERMISSION -> {
+        AuthChange.GrantPermission grant = (AuthChange.GrantPermission) change;
+        yield record.setGrantPermission(
+            RolePermissionRecord.newBuilder()
+                .setRole(grant.role())
+                .setPermission(record(grant.permission())));
+      }
+      case REVOKE_PERMISSION -> {
+        AuthChange.RevokePermission revoke = (AuthChange.RevokePermission) change;
+        yield record.setRevokePermission(
+            RolePermissionRecord.newBuilder()
+                .setRole(revoke.role())
+                .setPermission(
+                    PermissionRecord.newBuilder()
+                        .setKey(field(revoke.key()))
+                        .setRangeEnd(field(revoke.rangeEnd()))));
+      }
+      case SET_LIMIT -> record.setSetLimit(record(((AuthChange.SetLimit) change).limit()));
+      case REMOVE_LIMIT -> {
+        AuthChange.RemoveLimit remove = (AuthChange.RemoveLimit) change;
+        yield record.setRemoveLimit(record(new Limit(remove.kind(), remove.subject(), 0)));
+      }
+    };
   }
 
   static AuthChange change(ChangeAuthRecord record) throws CorruptEntryException {

@@ -43,6 +43,8 @@ public final class EntryCodec {
   /** The highest schema that is read. */
   static final int SCHEMA = 8;
 
+  private static final int SCHEMA_OF_LOCKS = 8;
+
   private static final int SCHEMA_OF_INCARNATIONS = 7;
 
   /** The schema of entries with a timestamp, a holder or the name of a leader. */
@@ -106,21 +108,23 @@ public final class EntryCodec {
   }
 
   private static int schema(Command command) {
-    if ((command instanceof Command.Grant grant && !grant.description().isEmpty())
-        || (command instanceof Command.SetClusterVersion set && !set.leader().isEmpty())) {
-      return SCHEMA_OF_EVENTS;
-    } else if (command instanceof Command.BindIncarnation) {
-      return SCHEMA_OF_INCARNATIONS;
-    } else if (command instanceof Command.Acquire
-        || command instanceof Command.Release
-        || command instanceof Command.HandOver
-        || command instanceof Command.StopRenewals) {
-      return SCHEMA;
-    }
-    return command instanceof Command.ChangeMembers
-            || (command instanceof Command.RegisterMember register && register.memberId() != 0)
-        ? SCHEMA_OF_MEMBER_CHANGES
-        : SCHEMA_OF_ALL;
+    return switch (command.type()) {
+      case ACQUIRE, RELEASE, HAND_OVER, STOP_RENEWALS -> SCHEMA_OF_LOCKS;
+      case BIND_INCARNATION -> SCHEMA_OF_INCARNATIONS;
+      case GRANT ->
+          ((Command.Grant) command).description().isEmpty() ? SCHEMA_OF_ALL : SCHEMA_OF_EVENTS;
+      case SET_CLUSTER_VERSION ->
+          ((Command.SetClusterVersion) command).leader().isEmpty()
+              ? SCHEMA_OF_ALL
+              : SCHEMA_OF_EVENTS;
+      case CHANGE_MEMBERS -> SCHEMA_OF_MEMBER_CHANGES;
+      case REGISTER_MEMBER ->
+          ((Command.RegisterMember) command).memberId() == 0
+              ? SCHEMA_OF_ALL
+              : SCHEMA_OF_MEMBER_CHANGES;
+      case REVOKE, CHECKPOINT, TRANSACT, COMPACT, SET_ALARM, CHANGE_AUTH, COMPLETE_RESTORE ->
+          SCHEMA_OF_ALL;
+    };
   }
 
   /** Returns the commands of an entry, in order. */
@@ -186,77 +190,86 @@ public final class EntryCodec {
 
   private static CommandRecord.Builder record(Command command) {
     CommandRecord.Builder record = CommandRecord.newBuilder();
-    if (command instanceof Command.Grant grant) {
-      record.setGrant(record(grant));
-    } else if (command instanceof Command.Acquire acquire) {
-      record.setAcquire(LockCodec.record(acquire));
-    } else if (command instanceof Command.Release release) {
-      record.setRelease(LockCodec.record(release));
-    } else if (command instanceof Command.HandOver ask) {
-      record.setHandOver(LockCodec.record(ask));
-    } else if (command instanceof Command.StopRenewals stop) {
-      record.setStopRenewals(LockCodec.record(stop));
-    } else if (command instanceof Command.Revoke revoke) {
-      RevokeRecord.Builder builder =
-          RevokeRecord.newBuilder()
-              .setCause(
-                  revoke.cause() == RevokeCause.EXPIRED
-                      ? RevokeCauseRecord.REVOKE_CAUSE_EXPIRED
-                      : RevokeCauseRecord.REVOKE_CAUSE_REQUESTED)
-              .setFenceTerm(revoke.fenceTerm());
-      for (int i = 0; i < revoke.leaseIds().size(); i++) {
-        builder.addLeaseIds(revoke.leaseIds().get(i));
+    return switch (command.type()) {
+      case GRANT -> record.setGrant(record((Command.Grant) command));
+      case ACQUIRE -> record.setAcquire(LockCodec.record((Command.Acquire) command));
+      case RELEASE -> record.setRelease(LockCodec.record((Command.Release) command));
+      case HAND_OVER -> record.setHandOver(LockCodec.record((Command.HandOver) command));
+      case STOP_RENEWALS ->
+          record.setStopRenewals(LockCodec.record((Command.StopRenewals) command));
+      case REVOKE -> {
+        Command.Revoke revoke = (Command.Revoke) command;
+        RevokeRecord.Builder builder =
+            RevokeRecord.newBuilder()
+                .setCause(
+                    revoke.cause() == RevokeCause.EXPIRED
+                        ? RevokeCauseRecord.REVOKE_CAUSE_EXPIRED
+                        : RevokeCauseRecord.REVOKE_CAUSE_REQUESTED)
+                .setFenceTerm(revoke.fenceTerm());
+        for (int i = 0; i < revoke.leaseIds().size(); i++) {
+          builder.addLeaseIds(revoke.leaseIds().get(i));
+        }
+        yield record.setRevoke(builder);
       }
-      record.setRevoke(builder);
-    } else if (command instanceof Command.Checkpoint checkpoint) {
-      CheckpointRecord.Builder builder =
-          CheckpointRecord.newBuilder()
-              .setTimeMillis(checkpoint.timeMillis())
-              .setFenceTerm(checkpoint.fenceTerm());
-      for (int i = 0; i < checkpoint.leaseIds().size(); i++) {
-        builder.addLeaseIds(checkpoint.leaseIds().get(i));
-        builder.addRemainingMillis(checkpoint.remainingMillis().get(i));
+      case CHECKPOINT -> {
+        Command.Checkpoint checkpoint = (Command.Checkpoint) command;
+        CheckpointRecord.Builder builder =
+            CheckpointRecord.newBuilder()
+                .setTimeMillis(checkpoint.timeMillis())
+                .setFenceTerm(checkpoint.fenceTerm());
+        for (int i = 0; i < checkpoint.leaseIds().size(); i++) {
+          builder.addLeaseIds(checkpoint.leaseIds().get(i));
+          builder.addRemainingMillis(checkpoint.remainingMillis().get(i));
+        }
+        yield record.setCheckpoint(builder);
       }
-      record.setCheckpoint(builder);
-    } else if (command instanceof Command.RegisterMember register) {
-      record.setRegisterMember(
-          RegisterMemberRecord.newBuilder()
-              .setName(register.name())
-              .setIdentity(register.identity())
-              .addAllClientUrls(register.clientUrls())
-              .setPeerUrl(register.peerUrl())
-              .setReplace(register.replace())
-              .setMemberId(register.memberId()));
-    } else if (command instanceof Command.ChangeMembers change) {
-      record.setChangeMembers(MemberCodec.record(change.change()));
-    } else if (command instanceof Command.Transact transact) {
-      record.setTransact(TransactRecord.newBuilder().setTxn(TxnCodec.record(transact.txn())));
-    } else if (command instanceof Command.Compact compact) {
-      record.setCompact(CompactRecord.newBuilder().setRevision(compact.revision()));
-    } else if (command instanceof Command.SetAlarm alarm) {
-      record.setSetAlarm(
-          SetAlarmRecord.newBuilder()
-              .setMemberId(alarm.memberId())
-              .setAlarm(
-                  switch (alarm.alarm()) {
-                    case NO_SPACE -> AlarmKindRecord.ALARM_KIND_NO_SPACE;
-                    case CORRUPT -> AlarmKindRecord.ALARM_KIND_CORRUPT;
-                  })
-              .setRaised(alarm.raised()));
-    } else if (command instanceof Command.ChangeAuth change) {
-      record.setChangeAuth(AuthCodec.record(change.change()));
-    } else if (command instanceof Command.SetClusterVersion set) {
-      record.setSetClusterVersion(
-          SetClusterVersionRecord.newBuilder().setVersion(set.version()).setLeader(set.leader()));
-    } else if (command instanceof Command.CompleteRestore complete) {
-      record.setCompleteRestore(
-          CompleteRestoreRecord.newBuilder().setRevision(complete.revision()));
-    } else if (command instanceof Command.BindIncarnation bind) {
-      record.setBindHistory(BindHistoryRecord.newBuilder().setId(bind.id()));
-    } else {
-      throw new IllegalStateException("no record for " + command);
-    }
-    return record;
+      case REGISTER_MEMBER -> {
+        Command.RegisterMember register = (Command.RegisterMember) command;
+        yield record.setRegisterMember(
+            RegisterMemberRecord.newBuilder()
+                .setName(register.name())
+                .setIdentity(register.identity())
+                .addAllClientUrls(register.clientUrls())
+                .setPeerUrl(register.peerUrl())
+                .setReplace(register.replace())
+                .setMemberId(register.memberId()));
+      }
+      case CHANGE_MEMBERS ->
+          record.setChangeMembers(MemberCodec.record(((Command.ChangeMembers) command).change()));
+      case TRANSACT ->
+          record.setTransact(
+              TransactRecord.newBuilder()
+                  .setTxn(TxnCodec.record(((Command.Transact) command).txn())));
+      case COMPACT ->
+          record.setCompact(
+              CompactRecord.newBuilder().setRevision(((Command.Compact) command).revision()));
+      case SET_ALARM -> {
+        Command.SetAlarm alarm = (Command.SetAlarm) command;
+        yield record.setSetAlarm(
+            SetAlarmRecord.newBuilder()
+                .setMemberId(alarm.memberId())
+                .setAlarm(
+                    switch (alarm.alarm()) {
+                      case NO_SPACE -> AlarmKindRecord.ALARM_KIND_NO_SPACE;
+                      case CORRUPT -> AlarmKindRecord.ALARM_KIND_CORRUPT;
+                    })
+                .setRaised(alarm.raised()));
+      }
+      case CHANGE_AUTH ->
+          record.setChangeAuth(AuthCodec.record(((Command.ChangeAuth) command).change()));
+      case SET_CLUSTER_VERSION -> {
+        Command.SetClusterVersion set = (Command.SetClusterVersion) command;
+        yield record.setSetClusterVersion(
+            SetClusterVersionRecord.newBuilder().setVersion(set.version()).setLeader(set.leader()));
+      }
+      case COMPLETE_RESTORE ->
+          record.setCompleteRestore(
+              CompleteRestoreRecord.newBuilder()
+                  .setRevision(((Command.CompleteRestore) command).revision()));
+      case BIND_INCARNATION ->
+          record.setBindHistory(
+              BindHistoryRecord.newBuilder().setId(((Command.BindIncarnation) command).id()));
+    };
   }
 
   static GrantRecord.Builder record(Command.Grant grant) {

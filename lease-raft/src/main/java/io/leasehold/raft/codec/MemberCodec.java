@@ -19,41 +19,44 @@ public final class MemberCodec {
 
   /** Returns the message that carries a change. */
   public static ChangeMembersRecord record(MemberChange change) {
+    return builder(change).build();
+  }
+
+  private static ChangeMembersRecord.Builder builder(MemberChange change) {
     ChangeMembersRecord.Builder record = ChangeMembersRecord.newBuilder();
-    if (change instanceof MemberChange.Bootstrap found) {
-      FoundMembersRecord.Builder initialMembers = FoundMembersRecord.newBuilder();
-      for (Membership member : found.members()) {
-        initialMembers.addFounders(
-            FounderRecord.newBuilder()
-                .setId(member.id())
-                .setName(member.name())
-                .setRaftAddress(member.raftAddress())
-                .setPeerUrl(member.peerUrl()));
+    return switch (change.type()) {
+      case BOOTSTRAP -> {
+        FoundMembersRecord.Builder initialMembers = FoundMembersRecord.newBuilder();
+        for (Membership member : ((MemberChange.Bootstrap) change).members()) {
+          initialMembers.addFounders(
+              FounderRecord.newBuilder()
+                  .setId(member.id())
+                  .setName(member.name())
+                  .setRaftAddress(member.raftAddress())
+                  .setPeerUrl(member.peerUrl()));
+        }
+        yield record.setFound(initialMembers);
       }
-      record.setFound(initialMembers);
-    } else if (change instanceof MemberChange.Add add) {
-      record.setAdd(
-          AddMemberRecord.newBuilder()
-              .setId(add.id())
-              .setRaftAddress(add.raftAddress())
-              .setPeerUrl(add.peerUrl())
-              .setLearner(add.isLearner())
-              .setReplacedId(add.replacedId()));
-    } else if (change instanceof MemberChange.Promote promote) {
-      record.setPromote(promote.id());
-    } else if (change instanceof MemberChange.Update update) {
-      record.setUpdate(
-          UpdateMemberRecord.newBuilder().setId(update.id()).setPeerUrl(update.peerUrl()));
-    } else if (change instanceof MemberChange.Remove remove) {
-      record.setRemove(remove.id());
-    } else if (change instanceof MemberChange.Joined joined) {
-      record.setJoined(joined.id());
-    } else if (change instanceof MemberChange.Left left) {
-      record.setLeft(left.id());
-    } else {
-      throw new IllegalStateException("no record for " + change);
-    }
-    return record.build();
+      case ADD -> {
+        MemberChange.Add add = (MemberChange.Add) change;
+        yield record.setAdd(
+            AddMemberRecord.newBuilder()
+                .setId(add.id())
+                .setRaftAddress(add.raftAddress())
+                .setPeerUrl(add.peerUrl())
+                .setLearner(add.isLearner())
+                .setReplacedId(add.replacedId()));
+      }
+      case PROMOTE -> record.setPromote(((MemberChange.Promote) change).id());
+      case UPDATE -> {
+        MemberChange.Update update = (MemberChange.Update) change;
+        yield record.setUpdate(
+            UpdateMemberRecord.newBuilder().setId(update.id()).setPeerUrl(update.peerUrl()));
+      }
+      case REMOVE -> record.setRemove(((MemberChange.Remove) change).id());
+      case JOINED -> record.setJoined(((MemberChange.Joined) change).id());
+      case LEFT -> record.setLeft(((MemberChange.Left) change).id());
+    };
   }
 
   /**

@@ -67,30 +67,30 @@ final class TxnCodec {
         : record.setNumber(comparison.number()).build();
   }
 
-  private static OpRecord record(TxnOp op) {
+  private static OpRecord.Builder record(TxnOp op) {
     OpRecord.Builder record = OpRecord.newBuilder();
-    if (op instanceof TxnOp.Range range) {
-      record.setRange(record(range.query()));
-    } else if (op instanceof TxnOp.Put put) {
-      record.setPut(
-          PutOpRecord.newBuilder()
-              .setKey(wrap(put.key()))
-              .setValue(wrap(put.value()))
-              .setLeaseId(put.leaseId())
-              .setKeepsValue(put.keepsValue())
-              .setKeepsLease(put.keepsLease())
-              .setWantsPrevious(put.wantsPrevious()));
-    } else if (op instanceof TxnOp.DeleteRange delete) {
-      record.setDeleteRange(
-          DeleteRangeOpRecord.newBuilder()
-              .setRange(record(delete.range()))
-              .setWantsPrevious(delete.wantsPrevious()));
-    } else if (op instanceof TxnOp.Nested nested) {
-      record.setNested(record(nested.txn()));
-    } else {
-      throw new IllegalStateException("no record for " + op);
-    }
-    return record.build();
+    return switch (op.type()) {
+      case RANGE -> record.setRange(record(((TxnOp.Range) op).query()));
+      case PUT -> {
+        TxnOp.Put put = (TxnOp.Put) op;
+        yield record.setPut(
+            PutOpRecord.newBuilder()
+                .setKey(wrap(put.key()))
+                .setValue(wrap(put.value()))
+                .setLeaseId(put.leaseId())
+                .setKeepsValue(put.keepsValue())
+                .setKeepsLease(put.keepsLease())
+                .setWantsPrevious(put.wantsPrevious()));
+      }
+      case DELETE_RANGE -> {
+        TxnOp.DeleteRange delete = (TxnOp.DeleteRange) op;
+        yield record.setDeleteRange(
+            DeleteRangeOpRecord.newBuilder()
+                .setRange(record(delete.range()))
+                .setWantsPrevious(delete.wantsPrevious()));
+      }
+      case NESTED -> record.setNested(record(((TxnOp.Nested) op).txn()));
+    };
   }
 
   private static RangeOpRecord record(RangeQuery query) {

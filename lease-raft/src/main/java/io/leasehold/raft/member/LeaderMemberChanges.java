@@ -187,13 +187,14 @@ public final class LeaderMemberChanges {
   }
 
   private boolean isComplete(MemberChange change) {
-    if (change instanceof MemberChange.Remove remove) {
-      return roster.wasRemoved(remove.id());
-    } else if (change instanceof MemberChange.Promote promote) {
-      Membership member = roster.withId(promote.id());
-      return member != null && member.role() == Role.VOTER;
-    }
-    return true;
+    return switch (change.type()) {
+      case REMOVE -> roster.wasRemoved(((MemberChange.Remove) change).id());
+      case PROMOTE -> {
+        Membership member = roster.withId(((MemberChange.Promote) change).id());
+        yield member != null && member.role() == Role.VOTER;
+      }
+      case BOOTSTRAP, ADD, UPDATE, JOINED, LEFT -> true;
+    };
   }
 
   private static MemberChangeReply refusal(Outcome outcome) {
@@ -228,23 +229,24 @@ public final class LeaderMemberChanges {
   }
 
   private static String described(MemberChange change) {
-    if (change instanceof MemberChange.Add add) {
-      return String.format(
-          "adding %s %x at %s%s",
-          add.isLearner() ? "learner" : "member",
-          add.id(),
-          PeerAddress.shown(add.peerUrl()),
-          add.replacedId() == 0 ? "" : String.format(" in place of member %x", add.replacedId()));
-    }
-    if (change instanceof MemberChange.Update update) {
-      return String.format(
-          "member %x is now at %s", update.id(), PeerAddress.shown(update.peerUrl()));
-    }
-    if (change instanceof MemberChange.Promote promote) {
-      return String.format("promoting learner %x", promote.id());
-    }
-    return change instanceof MemberChange.Remove remove
-        ? String.format("removing member %x", remove.id())
-        : change.toString();
+    return switch (change.type()) {
+      case ADD -> {
+        MemberChange.Add add = (MemberChange.Add) change;
+        yield String.format(
+            "adding %s %x at %s%s",
+            add.isLearner() ? "learner" : "member",
+            add.id(),
+            PeerAddress.shown(add.peerUrl()),
+            add.replacedId() == 0 ? "" : String.format(" in place of member %x", add.replacedId()));
+      }
+      case UPDATE -> {
+        MemberChange.Update update = (MemberChange.Update) change;
+        yield String.format(
+            "member %x is now at %s", update.id(), PeerAddress.shown(update.peerUrl()));
+      }
+      case PROMOTE -> String.format("promoting learner %x", ((MemberChange.Promote) change).id());
+      case REMOVE -> String.format("removing member %x", ((MemberChange.Remove) change).id());
+      case BOOTSTRAP, JOINED, LEFT -> change.toString();
+    };
   }
 }

@@ -26,18 +26,27 @@ record QuorumCheck(List<Membership> members, Collection<String> answering) {
         voters.add(member.name());
       }
     }
-    if (change instanceof MemberChange.Add add && !add.isLearner()) {
-      return add.replacedId() == 0 ? ofAdding(voters) : ofReplacing(voters, add.replacedId());
-    } else if (change instanceof MemberChange.Promote) {
+    return switch (change.type()) {
+      case ADD -> {
+        MemberChange.Add add = (MemberChange.Add) change;
+        if (add.isLearner()) {
+          yield null;
+        }
+        yield add.replacedId() == 0 ? ofAdding(voters) : ofReplacing(voters, add.replacedId());
+      }
       // The learner counts as responsive, since it has caught up.
-      return objection("with one more voter", voters.size() + 1, answering(voters) + 1, voters);
-    } else if (change instanceof MemberChange.Remove remove && voters.remove(name(remove.id()))) {
-      // The last voter cannot be removed, however healthy it is; the member table reports that.
-      return voters.isEmpty()
-          ? null
-          : objection("without " + name(remove.id()), voters.size(), answering(voters), voters);
-    }
-    return null;
+      case PROMOTE ->
+          objection("with one more voter", voters.size() + 1, answering(voters) + 1, voters);
+      case REMOVE -> ofRemoving(voters, ((MemberChange.Remove) change).id());
+      case BOOTSTRAP, UPDATE, JOINED, LEFT -> null;
+    };
+  }
+
+  private @Nullable String ofRemoving(List<String> voters, long id) {
+    // The last voter cannot be removed, however healthy it is; the member table reports that.
+    return !voters.remove(name(id)) || voters.isEmpty()
+        ? null
+        : objection("without " + name(id), voters.size(), answering(voters), voters);
   }
 
   /** A mistyped member would never respond, so a new member counts as unresponsive. */

@@ -36,25 +36,39 @@ public record CommandSize(int weight, int bytes) {
   }
 
   public static CommandSize of(Command command) {
-    if (command instanceof Command.Revoke revoke) {
-      return ofIds(revoke.leaseIds().size());
-    } else if (command instanceof Command.Checkpoint checkpoint) {
-      return ofIds(checkpoint.leaseIds().size());
-    } else if (command instanceof Command.Acquire acquire) {
-      return new CommandSize(
-          1, 3 * COMMAND_BYTES + acquire.rule().name().length() + acquire.value().length());
-    } else if (command instanceof Command.Release release) {
-      return new CommandSize(1, 2 * COMMAND_BYTES + release.key().length());
-    } else if (command instanceof Command.HandOver ask) {
-      return new CommandSize(
-          1, 2 * COMMAND_BYTES + ask.name().length() + 3 * ask.reason().length());
-    } else if (command instanceof Command.StopRenewals stop) {
-      return new CommandSize(1, 2 * COMMAND_BYTES + stop.key().length());
-    } else if (command instanceof Command.Transact transact) {
-      return new CommandSize(
-          1 + parts(transact.txn()) / PARTS_PER_WEIGHT, COMMAND_BYTES + bytes(transact.txn()));
-    }
-    return ONE_ID;
+    return switch (command.type()) {
+      case REVOKE -> ofIds(((Command.Revoke) command).leaseIds().size());
+      case CHECKPOINT -> ofIds(((Command.Checkpoint) command).leaseIds().size());
+      case ACQUIRE -> {
+        Command.Acquire acquire = (Command.Acquire) command;
+        yield new CommandSize(
+            1, 3 * COMMAND_BYTES + acquire.rule().name().length() + acquire.value().length());
+      }
+      case RELEASE ->
+          new CommandSize(1, 2 * COMMAND_BYTES + ((Command.Release) command).key().length());
+      case HAND_OVER -> {
+        Command.HandOver ask = (Command.HandOver) command;
+        yield new CommandSize(
+            1, 2 * COMMAND_BYTES + ask.name().length() + 3 * ask.reason().length());
+      }
+      case STOP_RENEWALS ->
+          new CommandSize(1, 2 * COMMAND_BYTES + ((Command.StopRenewals) command).key().length());
+      case TRANSACT -> {
+        Command.Transact transact = (Command.Transact) command;
+        yield new CommandSize(
+            1 + parts(transact.txn()) / PARTS_PER_WEIGHT, COMMAND_BYTES + bytes(transact.txn()));
+      }
+      case GRANT,
+          REGISTER_MEMBER,
+          CHANGE_MEMBERS,
+          COMPACT,
+          SET_ALARM,
+          CHANGE_AUTH,
+          COMPLETE_RESTORE,
+          BIND_INCARNATION,
+          SET_CLUSTER_VERSION ->
+          ONE_ID;
+    };
   }
 
   private static CommandSize ofIds(int ids) {
@@ -68,7 +82,11 @@ public record CommandSize(int weight, int bytes) {
   private static int parts(List<TxnOp> ops) {
     int parts = 0;
     for (TxnOp op : ops) {
-      parts += op instanceof TxnOp.Nested nested ? 1 + parts(nested.txn()) : 1;
+      parts +=
+          switch (op.type()) {
+            case NESTED -> 1 + parts(((TxnOp.Nested) op).txn());
+            case RANGE, PUT, DELETE_RANGE -> 1;
+          };
     }
     return parts;
   }
@@ -90,16 +108,15 @@ public record CommandSize(int weight, int bytes) {
   }
 
   private static int bytes(TxnOp op) {
-    if (op instanceof TxnOp.Put put) {
-      return put.key().length() + put.value().length();
-    } else if (op instanceof TxnOp.Range range) {
-      return bytes(range.query().range());
-    } else if (op instanceof TxnOp.DeleteRange delete) {
-      return bytes(delete.range());
-    } else if (op instanceof TxnOp.Nested nested) {
-      return bytes(nested.txn());
-    }
-    throw new IllegalStateException("no size for " + op);
+    return switch (op.type()) {
+      case PUT -> {
+        TxnOp.Put put = (TxnOp.Put) op;
+        yield put.key().length() + put.value().length();
+      }
+      case RANGE -> bytes(((TxnOp.Range) op).query().range());
+      case DELETE_RANGE -> bytes(((TxnOp.DeleteRange) op).range());
+      case NESTED -> bytes(((TxnOp.Nested) op).txn());
+    };
   }
 
   private static int bytes(KeyBounds range) {

@@ -269,8 +269,11 @@ public final class KvService extends KVGrpc.KVImplBase {
   private static boolean readSingleKeys(List<TxnOp> operations) {
     for (TxnOp operation : operations) {
       boolean isSingle =
-          (operation instanceof TxnOp.Range range && range.query().range().isSingle())
-              || (operation instanceof TxnOp.Nested nested && readsSingleKeys(nested.txn()));
+          switch (operation.type()) {
+            case RANGE -> ((TxnOp.Range) operation).query().range().isSingle();
+            case NESTED -> readsSingleKeys(((TxnOp.Nested) operation).txn());
+            case PUT, DELETE_RANGE -> false;
+          };
       if (!isSingle) {
         return false;
       }

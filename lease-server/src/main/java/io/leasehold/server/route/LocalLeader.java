@@ -1,5 +1,6 @@
 package io.leasehold.server.route;
 
+import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.lease.Lease;
@@ -219,7 +220,7 @@ public final class LocalLeader implements LeaderOperations {
             refused.accept(command.request(), rejected.reason());
           }
         };
-    if (command.command().endedLeaseId() != 0) {
+    if (Command.leaseEndedBy(command.command()) != 0) {
       lessor.revoke(command, callback);
     } else {
       log.propose(command, term, callback);

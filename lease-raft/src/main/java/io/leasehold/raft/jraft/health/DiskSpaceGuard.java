@@ -60,10 +60,29 @@ public final class DiskSpaceGuard {
 
   /** Returns whether the leader refuses a command for lack of disk space. */
   public boolean refuses(Command command) {
-    return refuses
-        && (command instanceof Command.Grant
-            || (command instanceof Command.Acquire acquire && acquire.token() == 0)
-            || (command instanceof Command.Transact transact && transact.txn().hasPut()));
+    return refuses && needsSpace(command);
+  }
+
+  private static boolean needsSpace(Command command) {
+    return switch (command.type()) {
+      case GRANT -> true;
+      case ACQUIRE -> ((Command.Acquire) command).token() == 0;
+      case TRANSACT -> ((Command.Transact) command).txn().hasPut();
+      case HAND_OVER,
+          STOP_RENEWALS,
+          RELEASE,
+          REVOKE,
+          CHECKPOINT,
+          REGISTER_MEMBER,
+          CHANGE_MEMBERS,
+          COMPACT,
+          SET_ALARM,
+          CHANGE_AUTH,
+          COMPLETE_RESTORE,
+          BIND_INCARNATION,
+          SET_CLUSTER_VERSION ->
+          false;
+    };
   }
 
   void check() {
