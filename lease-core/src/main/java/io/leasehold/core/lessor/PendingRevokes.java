@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the owner thread, except {@link #isPending}.
  */
 final class PendingRevokes {
-  /** The revokes of one lease that the log has not answered yet. */
+  /** Tracks the revokes of one lease until all are answered and the mark is decided. */
   private static final class Revokes {
     int inFlight;
 
@@ -48,7 +48,7 @@ final class PendingRevokes {
   private final LeaseExpiry expiry;
   private final Map<Long, Revokes> pending = new HashMap<>();
 
-  /** The same leases, for the apply thread. */
+  /** The leases with an unanswered revoke, for the apply thread. */
   private final Set<Long> announced = ConcurrentHashMap.newKeySet();
 
   PendingRevokes(LessorContext context, LeaseScheduler scheduler, LeaseExpiry expiry) {
@@ -74,24 +74,35 @@ final class PendingRevokes {
   /**
    * Marks a lease as ending and proposes its revoke.
    *
-   * @param command one with an {@link Command#endedLeaseId}
+   * @param command one that ends a lease, see {@link Command#leaseEndedBy}
    */
   void propose(LoggedCommand command, CommandLog.Callback callback) {
+    long leaseId = Command.leaseEndedBy(command.command());
+    // Before the announcement, after which a grant may set the mark on behalf of this revoke.
+    pending.computeIfAbsent(leaseId, id -> new Revokes(markedLease(id))).inFlight++;
+    // Before the next look-up: if the lease is not found, its grant will see the pending revoke.
+    announced.add(leaseId);
+    markAndPropose(leaseId, command, callback);
+  }
+
+  private @Nullable Lease markedLease(long leaseId) {
+    Lease lease = context.lease(leaseId);
+    return lease != null && Lease.isEnding(lease.word()) ? lease : null;
+  }
+
+  private void markAndPropose(long leaseId, LoggedCommand command, CommandLog.Callback callback) {
     if (context.isDemoted()) {
       callback.complete(new ProposalResult.Rejected(ProposalResult.Rejection.NOT_LEADER));
       return;
     }
-    long leaseId = Command.leaseEndedBy(command.command());
-    // Registered before the look-up: if the lease is not found, its grant will see the pending
-    // revoke.
-    announced.add(leaseId);
     Lease lease = context.lease(leaseId);
-    if (lease != null && isBeingGranted(lease.word())) {
-      context.postpone(() -> propose(command, callback));
-      return;
+    if (lease != null) {
+      if (isBeingGranted(lease.word())) {
+        context.postpone(() -> markAndPropose(leaseId, command, callback));
+        return;
+      }
+      markEnding(lease);
     }
-    boolean isMarkedNow = lease == null || markEnding(lease);
-    pending.computeIfAbsent(leaseId, id -> new Revokes(isMarkedNow ? null : lease)).inFlight++;
     context.log.propose(
         command,
         context.term,
@@ -125,22 +136,29 @@ final class PendingRevokes {
     if (--revokes.inFlight > 0) {
       return;
     }
-    pending.remove(leaseId);
     announced.remove(leaseId);
-    decideMark(leaseId, revokes);
+    decideMark(leaseId);
   }
 
   /** Removes or keeps the mark of a lease, once the log has answered all its revokes. */
   @SuppressWarnings("ReferenceEquality") // another lease may have the same ID
-  private void decideMark(long leaseId, Revokes revokes) {
+  private void decideMark(long leaseId) {
+    Revokes revokes = pending.get(leaseId);
+    if (revokes == null || revokes.inFlight > 0) {
+      return; // a later revoke has taken the mark over
+    }
     Lease lease = context.lease(leaseId);
     if (lease == null || context.isDemoted()) {
+      pending.remove(leaseId);
       return;
     }
     if (isBeingGranted(lease.word())) {
       // The grant may have seen the pending revoke, and then sets the mark.
-      context.postpone(() -> decideMark(leaseId, revokes));
-    } else if (!revokes.mayStillApply) {
+      context.postpone(() -> decideMark(leaseId));
+      return;
+    }
+    pending.remove(leaseId);
+    if (!revokes.mayStillApply) {
       if (lease != revokes.expired) {
         removeMark(lease, revokes.isUnscheduled);
       }
@@ -166,16 +184,10 @@ final class PendingRevokes {
     }
   }
 
-  /** Marks the lease as ending, and returns false if it was marked already or is gone. */
-  private static boolean markEnding(Lease lease) {
-    while (true) {
-      long word = lease.word();
-      if (!Lease.isScheduled(word) || Lease.isEnding(word)) {
-        return false;
-      }
-      if (lease.compareAndSetWord(word, Lease.ending(word))) {
-        return true;
-      }
+  private static void markEnding(Lease lease) {
+    long word = lease.word();
+    while (Lease.isScheduled(word) && !lease.compareAndSetWord(word, Lease.ending(word))) {
+      word = lease.word();
     }
   }
 

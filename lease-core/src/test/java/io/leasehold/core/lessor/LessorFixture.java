@@ -44,7 +44,9 @@ final class LessorFixture implements LessorObserver {
   final List<Long> stalls = new ArrayList<>();
   final LeaseStateMachine machine;
   Lessor lessor;
+  int fencedLeases;
   private long index;
+  private Runnable beforeNotification = () -> {};
   private LessorConfig config;
 
   LessorFixture() {
@@ -56,7 +58,7 @@ final class LessorFixture implements LessorObserver {
     MemoryStore store = new MemoryStore();
     machine =
         new LeaseStateMachine(
-            store, store.keys(), new LessorListener(() -> lessor), KeyListener.NONE);
+            store, store.keys(), new LessorListener(this::lessorToNotify), KeyListener.NONE);
     lessor = newLessor(1);
     lessor.promote();
   }
@@ -186,5 +188,19 @@ final class LessorFixture implements LessorObserver {
   }
 
   @Override
-  public void fencedOff(int count) {}
+  public void fencedOff(int count) {
+    fencedLeases += count;
+  }
+
+  /** Grants a lease, and runs an action while it is in the table but has no deadline yet. */
+  void grantSlowly(long leaseId, Duration ttl, Runnable meanwhile) {
+    beforeNotification = meanwhile;
+    grant(leaseId, ttl);
+    beforeNotification = () -> {};
+  }
+
+  private Lessor lessorToNotify() {
+    beforeNotification.run();
+    return lessor;
+  }
 }

@@ -3,10 +3,13 @@ package io.leasehold.core.lessor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.AcquireOptions;
+import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.QueueRule;
+import io.leasehold.core.lease.Renewer;
 import io.leasehold.core.lessor.LessorFixture.SlowRenewal;
 import io.leasehold.core.log.ProposalResult;
 import java.time.Duration;
@@ -251,5 +254,15 @@ class LessorTest {
     late.pass(TICK);
     late.commitAll();
     assertThat(late.isAlive(2)).isFalse();
+  }
+
+  @Test
+  void renewalRecordsItsClient() {
+    LessorFixture leader = new LessorFixture();
+    leader.apply(new Command.SetClusterVersion(ClusterVersion.EVENTS));
+    leader.grant(1, Duration.ofSeconds(4));
+    Renewer client = new Renewer(ClientIdentity.NONE);
+    assertThat(leader.lessor.renew(1, leader.clock.nanoTime(), client, 7)).isEqualTo(4000);
+    assertThat(leader.machine.leases().get(1).renewer()).isSameAs(client);
   }
 }
