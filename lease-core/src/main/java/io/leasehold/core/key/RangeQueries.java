@@ -167,8 +167,8 @@ public final class RangeQueries {
   private static @Nullable Comparator<VersionedKeyValue> order(RangeQuery query) {
     boolean descends = query.sortOrder() == SortOrder.DESCEND;
     Comparator<VersionedKeyValue> byKey = Comparator.comparing(VersionedKeyValue::key);
-    if (query.sortTarget() == SortTarget.KEY) {
-      return descends ? byKey.reversed() : null;
+    if (query.isInOrderOfKeys()) {
+      return null;
     }
     Comparator<VersionedKeyValue> byTarget =
         switch (query.sortTarget()) {

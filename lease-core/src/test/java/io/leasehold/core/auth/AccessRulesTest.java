@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -201,5 +202,30 @@ final class AccessRulesTest {
             new RequiredPermission.RenewLease(7),
             write,
             read);
+  }
+
+  @Test
+  void permissionWithinAnotherDoesNotNarrowIt() {
+    AuthState auth =
+        with(
+            permission(Permission.Kind.READ, "a", "f"),
+            permission(Permission.Kind.READ, "b", "c"),
+            permission(Permission.Kind.READ, "e", OPEN_END),
+            permission(Permission.Kind.READ, "x", "y"));
+    assertThat(may(auth, keys(Verb.READ, "a", OPEN_END))).isTrue();
+  }
+
+  @Test
+  void leaseIsVisibleToItsOwnerOrWithoutOneToReadersOfItsKeys() {
+    AuthState auth = with(permission(Permission.Kind.READ, "b", OPEN_END));
+    owners.putAll(Map.of(1L, APP, 2L, OTHER, 3L, User.NO_ID, 4L, User.NO_ID));
+    attached.put(3L, new TreeSet<>(List.of(ByteArray.utf8("b"))));
+    attached.put(4L, new TreeSet<>(List.of(ByteArray.utf8("a"), ByteArray.utf8("b"))));
+    assertThat(
+            LongStream.rangeClosed(1, 4)
+                .filter(id -> may(auth, new RequiredPermission.ViewLease(id))))
+        .containsExactly(1L, 3L);
+    assertThat(may(auth, new RequiredPermission.ReadAttached(3))).isTrue();
+    assertThat(may(auth, new RequiredPermission.ReadAttached(4))).isFalse();
   }
 }

@@ -3,6 +3,7 @@ package io.leasehold.core.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.key.ByteArray;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -135,5 +136,46 @@ final class AuthChangeApplierTest {
     assertThat(state.limitOf(Limit.Kind.USER_WATCHERS, "a")).isEqualTo(Long.MAX_VALUE);
     apply(new AuthChange.RemoveLimit(Limit.Kind.USER_LEASES, ByteArray.utf8("a")));
     assertThat(state.limitOf(Limit.Kind.USER_LEASES, "a")).isEqualTo(10);
+  }
+
+  @Test
+  void changesOfMissingUsersAndRolesAreRefused() {
+    assertThat(
+            List.of(
+                apply(new AuthChange.DeleteUser("a")),
+                apply(new AuthChange.ChangePassword("a", "x")),
+                apply(new AuthChange.RevokeRole("a", "r"))))
+        .containsOnly(AuthResult.USER_NOT_FOUND);
+    assertThat(
+            List.of(
+                apply(new AuthChange.DeleteRole("r")),
+                apply(new AuthChange.GrantPermission("r", read("a", ""))),
+                apply(new AuthChange.RevokePermission("r", ByteArray.utf8("a"), ByteArray.EMPTY))))
+        .containsOnly(AuthResult.ROLE_NOT_FOUND);
+  }
+
+  @Test
+  void removingWhatIsNotSetChangesNothing() {
+    assertThat(apply(new AuthChange.Disable())).isEqualTo(AuthResult.UNCHANGED);
+    assertThat(apply(new AuthChange.RemoveLimit(Limit.Kind.USER_LEASES, ByteArray.utf8("a"))))
+        .isEqualTo(AuthResult.UNCHANGED);
+  }
+
+  @Test
+  void rootMayLoseItsOtherRoles() {
+    addRoot();
+    apply(new AuthChange.AddRole("r"));
+    apply(new AuthChange.GrantRole("root", "r"));
+    enable(AuthMode.ON);
+    assertThat(apply(new AuthChange.RevokeRole("root", "r"))).isEqualTo(AuthResult.DONE);
+    assertThat(state.user("root").roles()).containsExactly("root");
+  }
+
+  @Test
+  void limitAppliesOnlyToItsKindAndSubject() {
+    apply(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_WATCHERS, ByteArray.utf8("b"), 3)));
+    assertThat(state.limitOf(Limit.Kind.USER_WATCHERS, "b")).isEqualTo(3);
+    assertThat(state.limitOf(Limit.Kind.USER_WATCHERS, "a")).isEqualTo(Long.MAX_VALUE);
+    assertThat(state.limitOf(Limit.Kind.USER_LEASES, "b")).isEqualTo(Long.MAX_VALUE);
   }
 }

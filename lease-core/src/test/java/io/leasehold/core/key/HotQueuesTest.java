@@ -2,9 +2,11 @@ package io.leasehold.core.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -82,5 +84,53 @@ class HotQueuesTest {
       @Override
       public void compacted(long revision) {}
     };
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {4, HotQueues.BYTES})
+  void queueIsReadInOrderWhetherOrNotItFitsInMemory(long bytesMax) {
+    HotQueues queues = new HotQueues(store, bytesMax);
+    KeySpace keys = new KeySpace(store, lease -> true, lease -> {}, following(queues), 2);
+    List<ByteArray> byAge =
+        List.of(ByteArray.utf8("a/3"), ByteArray.utf8("a/1"), ByteArray.utf8("a/2"));
+    ByteArray prefix = ByteArray.utf8("a/");
+    keys.entryBegins();
+    for (ByteArray key : byAge) {
+      keys.transact(Transaction.of(new TxnOp.Put(key, key, 1, false, false, false)));
+    }
+    assertThat(queues.oldest(prefix, 2))
+        .extracting(VersionedKeyValue::key)
+        .isEqualTo(byAge.subList(0, 2));
+    assertThat(queues.get(byAge.get(2), keys.revision() - 1)).isNull();
+
+    queues.toObserve(prefix, true).observe(() -> {});
+    List<ByteArray> visited = new ArrayList<>();
+    queues.forEachWithoutValue(
+        KeyBounds.prefix(prefix),
+        keys.revision(),
+        one -> {
+          visited.add(one.key());
+          return false;
+        });
+    assertThat(visited).containsExactly(ByteArray.utf8("a/1"));
+  }
+
+  @Test
+  void queuesWithTheSameHashAreDistinct() {
+    HotQueues queues = new HotQueues(store, HotQueues.BYTES);
+    assertThat(queues.toObserve(ByteArray.utf8("Aa/"), false))
+        .isNotSameAs(queues.toObserve(ByteArray.utf8("BB/"), false));
+  }
+
+  @Test
+  void keyThatIsCreatedAgainLosesItsPlace() {
+    ByteArray key = ByteArray.utf8("a/1");
+    KeyQueue queue = new KeyQueue(ByteArray.utf8("a/"));
+    queue.put(new VersionedKeyValue(key, key, 2, 2, 1, 1));
+    AtomicBoolean isNotified = new AtomicBoolean();
+    queue.observe(() -> isNotified.set(true));
+    queue.put(new VersionedKeyValue(key, key, 5, 5, 1, 1));
+    assertThat(isNotified).isTrue();
+    assertThat(queue.countOlder(4, 1)).isZero();
   }
 }

@@ -99,4 +99,44 @@ final class RangeShortcutsTest {
     }
     assertThat(scans).isBetween(10, 300);
   }
+
+  private static RangeQuery byAge(KeyBounds range, long revision, long limit, boolean keysOnly) {
+    return new RangeQuery(
+        range,
+        revision,
+        limit,
+        RangeQuery.SortTarget.CREATE,
+        RangeQuery.SortOrder.DESCEND,
+        0,
+        0,
+        0,
+        0,
+        keysOnly,
+        false);
+  }
+
+  @Test
+  void otherReadsBypassTheRecentQueues() {
+    assertThat(
+            List.of(
+                RangeQuery.all(QUEUE),
+                byAge(QUEUE, 0, 2, false),
+                byAge(QUEUE, 1, 1, false),
+                byAge(QUEUE, 0, 1, true)))
+        .allSatisfy(query -> assertThat(new RecentQueues().viewFor(store, query)).isSameAs(store));
+  }
+
+  @Test
+  void neitherAPartialNorALaterScanAnswersARead() {
+    RecentQueues queues = new RecentQueues();
+    KeyBounds all = new KeyBounds(ByteArray.utf8("a"), null);
+    RangeQuery query = byAge(all, 0, 1, false);
+    long empty = store.revision();
+    IntStream.range(0, 10).forEach(i -> change());
+    queues.viewFor(store, query).forEach(all, store.revision(), one -> false);
+    assertThat(answer(queues.viewFor(store, query), query)).isEqualTo(answer(store, query));
+    List<VersionedKeyValue> seen = new ArrayList<>();
+    queues.viewFor(store, query).forEach(all, empty, seen::add);
+    assertThat(seen).isEmpty();
+  }
 }

@@ -1,7 +1,9 @@
 package io.leasehold.core.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.leasehold.core.command.Command;
 import org.junit.jupiter.api.Test;
 
 class TtlBoundsTest {
@@ -24,5 +26,12 @@ class TtlBoundsTest {
     assertThat(bounds.effectiveMillis(9_000_000_000L)).isEqualTo(9_000_000_000_000L);
     assertThat(bounds.effectiveMillis(9_000_000_001L)).isEqualTo(TtlBounds.TOO_LARGE);
     assertThat(bounds.effectiveMillis(Long.MAX_VALUE)).isEqualTo(TtlBounds.TOO_LARGE);
+  }
+
+  @Test
+  void minimumMustBeAValidTtl() {
+    assertThatIllegalArgumentException().isThrownBy(() -> new TtlBounds(0));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new TtlBounds(Command.TTL_MAX_MILLIS + 1));
   }
 }

@@ -27,6 +27,7 @@ import io.leasehold.core.lessor.LessorListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class HandOversTest {
@@ -309,5 +310,59 @@ class HandOversTest {
     List<LockNote> left = new ArrayList<>();
     store.forEachLockNote(left::add);
     assertThat(left).isEmpty();
+  }
+
+  @Test
+  void requestMustNameTheLeaseOfAHolder() {
+    assertThat(decide(new Command.HandOver(NAME, 1, 1, 0, "", 0)))
+        .isEqualTo(HandOverResult.NOT_HELD);
+    assertThat(decide(new Command.HandOver(NAME, 2, join(1, 0), 0, "", 0)))
+        .isEqualTo(HandOverResult.NOT_HELD);
+  }
+
+  @Test
+  void requestWithoutADeadlineStopsNoRenewals() {
+    long token = join(1, 0);
+    ask(1, 0, 0);
+    assertThat(decide(new Command.StopRenewals(1, LOCK.key(1, 0), token)))
+        .isEqualTo(HandOverResult.NOT_HELD);
+    assertThat(machine.leases().get(1).areRenewalsStopped()).isFalse();
+  }
+
+  @Test
+  void requestIsTakenForNotificationOnce() {
+    join(1, 0);
+    ask(1, 0, 0);
+    List<LockNote> asked = new ArrayList<>();
+    machine.locks().notes().takeAsked(asked::add);
+    machine.locks().notes().takeAsked(asked::add);
+    assertThat(asked).extracting(LockNote::request).containsExactly(requestOf(1));
+  }
+
+  @Test
+  void waiterFarBackInTheQueueIsRefused() {
+    long last = HandOvers.QUEUE_MAX + 1;
+    LongStream.rangeClosed(1, last).forEach(lease -> join(lease, 0));
+    assertThat(ask(1, last, 0)).isEqualTo(HandOverResult.TOO_MANY_AHEAD);
+    assertThat(ask(1, 1, 0)).isEqualTo(HandOverResult.NO_SUCH_WAITER);
+  }
+
+  @Test
+  void waiterWithALargeValueDoesNotStepBack() {
+    join(1, 0);
+    ByteArray value = ByteArray.wrap(new byte[Command.HandOver.VALUE_BYTES_MAX + 1]);
+    apply(
+        new Command.Acquire(
+            LOCK,
+            0,
+            value,
+            2,
+            new Command.Grant(2, 5000),
+            1,
+            0,
+            new AcquireOptions(true, true, 0)));
+    join(3, 0);
+    assertThat(ask(1, 3, 0)).isEqualTo(HandOverResult.TOO_MANY_AHEAD);
+    assertThat(queue()).containsExactly(1L, 2L, 3L);
   }
 }

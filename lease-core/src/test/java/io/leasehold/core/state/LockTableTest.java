@@ -9,6 +9,7 @@ import static io.leasehold.core.command.Outcome.LockState.SUPERSEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.AcquireOptions;
+import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
@@ -293,5 +294,78 @@ class LockTableTest {
       case 9 -> new Command.Revoke(LeaseIds.of(lease), RevokeCause.REQUESTED, Command.NOT_FENCED);
       default -> new Command.Grant(lease, 5000);
     };
+  }
+
+  private void assertRefused(Command command, KeyRefusal why) {
+    long hash = machine.stateHash();
+    assertThat(machine.apply(1, command))
+        .isEqualTo(new Outcome.KeysRefused(why, machine.revision()));
+    assertThat(machine.stateHash()).isEqualTo(hash);
+  }
+
+  private void put(ByteArray key, long lease) {
+    machine.apply(
+        1,
+        new Command.Transact(
+            Transaction.of(new TxnOp.Put(key, ByteArray.EMPTY, lease, false, false, false))));
+  }
+
+  @Test
+  void lackOfSpaceRefusesOnlyNewKeys() {
+    long token = acquire(LOCK, 1, 1).token();
+    machine.apply(1, new Command.SetAlarm(1, Alarm.NO_SPACE, true));
+    assertRefused(request(LOCK, 2, 1, true), KeyRefusal.NO_SPACE);
+    assertThat(acquire(LOCK, 1, 2).state()).isEqualTo(HELD);
+    assertThat(release(1, token, 2)).isEqualTo(RELEASED);
+  }
+
+  @Test
+  void corruptionFreezesLocksUntilThatAlarmEnds() {
+    long token = acquire(LOCK, 1, 1).token();
+    machine.apply(1, new Command.SetAlarm(1, Alarm.CORRUPT, true));
+    machine.apply(1, new Command.SetAlarm(0, Alarm.NO_SPACE, false));
+    assertRefused(request(LOCK, 2, 1, true), KeyRefusal.CORRUPT);
+    assertRefused(new Command.Release(LOCK.key(1, 0), token, 1, 0), KeyRefusal.CORRUPT);
+    assertRefused(new Command.HandOver(LOCK.name(), 1, token, 0, "", 0), KeyRefusal.CORRUPT);
+    machine.apply(1, new Command.SetAlarm(0, Alarm.CORRUPT, false));
+    assertThat(release(1, token, 1)).isEqualTo(RELEASED);
+  }
+
+  @Test
+  void attemptsAreCountedForAClientThatDoesNot() {
+    assertThat(acquire(LOCK, 1, 0).attempt()).isEqualTo(1);
+    assertThat(acquire(LOCK, 1, 0).attempt()).isEqualTo(2);
+  }
+
+  @Test
+  void keyIsFoundAndReleasedOnlyWithItsToken() {
+    long token = acquire(LOCK, 1, 1).token();
+    ByteArray key = LOCK.key(1, 0);
+    assertThat(machine.locks().find(key, token + 1)).isNull();
+    assertThat(release(1, token + 1, 0)).isEqualTo(LOST);
+    assertThat(machine.locks().wasReleased(key, token)).isFalse();
+    assertThat(List.of(release(1, 0, 1), release(1, 0, 1))).containsOnly(RELEASED);
+    assertThat(machine.locks().wasReleased(key, token)).isTrue();
+  }
+
+  @Test
+  void keyThatLostItsLeaseIsNoLockButIsReleased() {
+    long token = acquire(LOCK, 10, 1).token();
+    put(ByteArray.utf8("other"), 10);
+    put(LOCK.key(10, 0), 0);
+    assertRefused(request(LOCK, 10, 2, true), KeyRefusal.LEASE_IN_USE);
+    assertThat(
+            ((Outcome.HandOverDecided)
+                    machine.apply(1, new Command.HandOver(LOCK.name(), 0, token, 0, "", 0)))
+                .result())
+        .isEqualTo(Outcome.HandOverResult.NOT_HELD);
+    assertThat(release(10, token, 0)).isEqualTo(RELEASED);
+    assertThat(machine.locks().find(LOCK.key(10, 0), 0)).isNull();
+  }
+
+  @Test
+  void etcdsLocksWriteANegativeLeaseWithItsSign() {
+    assertThat(rule("a", Mode.NESTED, 1).key(-26, 0)).hasToString("a/-1a");
+    assertThat(LOCK.key(-26, 0)).hasToString("a/ffffffffffffffe6");
   }
 }

@@ -166,4 +166,49 @@ class MemberTableTest {
     change(new MemberChange.Remove(A));
     assertThat(other.stateHash()).isNotEqualTo(machine.stateHash());
   }
+
+  @Test
+  void changesOfAnUnknownMemberAreRefused() {
+    assertThat(
+            List.of(
+                change(new MemberChange.Promote(7)),
+                change(new MemberChange.Update(7, url("c"))),
+                change(new MemberChange.Joined(7)),
+                add(NEW, "c", 7)))
+        .containsOnly(refused(MemberRefusal.NOT_FOUND, 7));
+  }
+
+  @Test
+  void additionThatDiffersIsNoRepetition() {
+    add(NEW, "c", A);
+    assertThat(add(NEW, "d", A)).isEqualTo(refused(MemberRefusal.ID_TAKEN, NEW));
+    assertThat(add(10, "c", B)).isEqualTo(refused(MemberRefusal.URL_TAKEN, NEW));
+  }
+
+  @Test
+  void memberThatNeverStartedCanBeMovedAndRemoved() {
+    add(NEW, "c", 0);
+    assertThat(machine.memberships().get(2).isLearner()).isTrue();
+    MemberChange move = new MemberChange.Update(NEW, url("d"));
+    assertThat(List.of(change(move), change(move))).containsOnly(new Outcome.MemberChanged(NEW));
+    assertThat(machine.memberships().get(2).peerUrl()).isEqualTo(url("d"));
+    change(new MemberChange.Remove(NEW));
+    assertThat(change(new MemberChange.Promote(NEW)))
+        .isEqualTo(refused(MemberRefusal.NOT_FOUND, NEW));
+    change(new MemberChange.Left(NEW));
+    assertThat(role(NEW)).isEqualTo(Role.REMOVED);
+    assertThat(machine.members()).hasSize(2);
+  }
+
+  @Test
+  void memberThatWasNotRemovedDoesNotLeave() {
+    change(new MemberChange.Left(A));
+    assertThat(role(A)).isEqualTo(Role.VOTER);
+  }
+
+  @Test
+  void memberThatRegistersNoPeerUrlKeepsItsInitialOne() {
+    machine.apply(1, new Command.RegisterMember("a", "id-a", List.of(), false));
+    assertThat(add(NEW, "a", 0)).isEqualTo(refused(MemberRefusal.URL_TAKEN, A));
+  }
 }

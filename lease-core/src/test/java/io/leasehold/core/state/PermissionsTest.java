@@ -7,8 +7,10 @@ import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthResult;
 import io.leasehold.core.auth.Limit;
 import io.leasehold.core.auth.Permission;
+import io.leasehold.core.command.AcquireOptions;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.LoggedCommand;
@@ -19,10 +21,12 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyRefusal;
+import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.RangeQuery;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.lessor.LessorListener;
+import io.leasehold.core.member.MemberChange;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -214,5 +218,98 @@ final class PermissionsTest {
                 new LoggedCommand(
                     RequestId.NONE, new ClientIdentity("a", "x"), new Command.Grant(2, 5000))))
         .isEqualTo(new Outcome.KeysRefused(KeyRefusal.LEASE_LIMIT, machine.revision()));
+  }
+
+  private static Command.Acquire acquire(
+      String name, QueueRule.Mode mode, long lease, boolean grants, int priority) {
+    return new Command.Acquire(
+        new QueueRule(ByteArray.utf8(name), mode, 1),
+        0,
+        ByteArray.EMPTY,
+        lease,
+        grants ? new Command.Grant(lease, 5000) : null,
+        0,
+        0,
+        new AcquireOptions(true, true, priority));
+  }
+
+  private void permit(Permission.Kind kind, KeyBounds keys) {
+    change(new AuthChange.GrantPermission("a", new Permission(kind, keys.first(), keys.end())));
+  }
+
+  private void assertLock(Command command, Outcome.LockState state) {
+    assertThat(by("a", command))
+        .isInstanceOfSatisfying(
+            Outcome.LockDecided.class, lock -> assertThat(lock.state()).isEqualTo(state));
+  }
+
+  @Test
+  void lockOfAnotherUserCanBeNeitherTakenNorReleased() {
+    Command.Acquire lock = acquire("a/l", QueueRule.Mode.EXCLUSIVE, 1, true, 0);
+    Command release = new Command.Release(lock.key(), 0, 1, 0);
+    assertRefused("b", lock);
+    assertLock(lock, Outcome.LockState.HELD);
+    assertRefused("b", release);
+    assertLock(release, Outcome.LockState.RELEASED);
+  }
+
+  @Test
+  void readerMustBeAbleToReadItsOwnKey() {
+    Command.Acquire lock = acquire("c", QueueRule.Mode.READ, 1, true, 0);
+    permit(Permission.Kind.READ, KeyBounds.prefix(ByteArray.utf8("c/write/")));
+    permit(Permission.Kind.WRITE, KeyBounds.single(lock.key()));
+    assertRefused("a", lock);
+    permit(Permission.Kind.READ_WRITE, KeyBounds.single(lock.key()));
+    assertLock(lock, Outcome.LockState.HELD);
+  }
+
+  @Test
+  void priorityNeedsPermissionToWriteTheWholeQueue() {
+    Command.Acquire plain = acquire("c", QueueRule.Mode.EXCLUSIVE, 1, true, 0);
+    permit(Permission.Kind.READ, KeyBounds.prefix(ByteArray.utf8("c/")));
+    permit(Permission.Kind.WRITE, KeyBounds.single(plain.key()));
+    assertRefused("a", acquire("c", QueueRule.Mode.EXCLUSIVE, 1, true, 5));
+    assertLock(plain, Outcome.LockState.HELD);
+  }
+
+  @Test
+  void onlyALockWithANewLeaseCountsAgainstTheLeaseLimit() {
+    by("root", new Command.SetClusterVersion(ClusterVersion.LOCKS));
+    change(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, ByteArray.utf8("a"), 2)));
+    by("a", new Command.Grant(1, 5000));
+    Command second = acquire("a/l", QueueRule.Mode.READ, 2, true, 0);
+    Command third = acquire("a/l", QueueRule.Mode.READ, 3, true, 0);
+    assertLock(second, Outcome.LockState.HELD);
+    assertRefused("a", third, KeyRefusal.LEASE_LIMIT);
+    assertLock(second, Outcome.LockState.HELD);
+    assertLock(acquire("a/l", QueueRule.Mode.READ, 1, false, 0), Outcome.LockState.HELD);
+    by("a", revoke(1));
+    by("a", revoke(2));
+    assertLock(third, Outcome.LockState.HELD);
+  }
+
+  @Test
+  void lockBeyondTheKeyLimitGrantsNoLease() {
+    change(new AuthChange.SetLimit(new Limit(Limit.Kind.PREFIX_KEYS, ByteArray.utf8("a/"), 1)));
+    Command.Acquire first = acquire("a/l", QueueRule.Mode.READ, 1, true, 0);
+    assertLock(first, Outcome.LockState.HELD);
+    assertRefused("a", acquire("a/l", QueueRule.Mode.READ, 2, true, 0), KeyRefusal.KEY_LIMIT);
+    assertThat(by("b", put("b/1", 0))).isInstanceOf(Outcome.Transacted.class);
+    assertLock(new Command.Release(first.key(), 0, 1, 0), Outcome.LockState.RELEASED);
+  }
+
+  @Test
+  void onlyTheLeadersOwnChangesOfMembersNeedNoAdministrator() {
+    assertRefused("a", new Command.ChangeMembers(new MemberChange.Remove(1)));
+    assertThat(machine.apply(1, new Command.ChangeMembers(new MemberChange.Left(1))))
+        .isEqualTo(new Outcome.MemberChanged(1));
+  }
+
+  @Test
+  void refusedChangeOfUsersKeepsTheState() {
+    long hash = machine.stateHash();
+    assertThat(by("root", new Command.ChangeAuth(new AuthChange.AddRole("a"))))
+        .isEqualTo(new Outcome.AuthAnswered(AuthResult.ROLE_EXISTS, machine.auth().revision()));
+    assertThat(machine.stateHash()).isEqualTo(hash);
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import org.junit.jupiter.api.Test;
 
@@ -25,5 +26,11 @@ class RestoreMarkerTest {
   void explicitRevisionBumpOverridesTheDefault() {
     assertThat(new RestoreMarker(SAVED_MILLIS, 7).revisionAfter(500, SAVED_MILLIS * 2))
         .isEqualTo(507);
+  }
+
+  @Test
+  void negativeTimeOrBumpIsRejected() {
+    assertThatIllegalArgumentException().isThrownBy(() -> new RestoreMarker(-1, 0));
+    assertThatIllegalArgumentException().isThrownBy(() -> new RestoreMarker(0, -1));
   }
 }
