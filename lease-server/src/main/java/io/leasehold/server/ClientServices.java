@@ -168,7 +168,7 @@ final class ClientServices implements ClientPort.Services {
             auth.access(),
             renewals,
             new LeaseLister(config.name(), replica.log(), replica.state(), engine::channel),
-            config.minTtl(),
+            config.services(),
             threads.bulkReads,
             keyReads,
             keys.quota),
@@ -178,7 +178,7 @@ final class ClientServices implements ClientPort.Services {
 
   private List<BindableService> clusterServices() {
     MoveLeaderHandler transfers = new MoveLeaderHandler(replica.log(), threads.router);
-    HttpUrl ownPeerUrl = config.initialCluster().get(config.name());
+    HttpUrl ownPeerUrl = config.cluster().initialMembers().get(config.name());
     return List.of(
         new MemberService(config.name(), replica, engine.members(), keyReads::execute),
         new LeadershipService(replica.log(), transfers, engine::channel, routing.headers),
@@ -269,7 +269,7 @@ final class ClientServices implements ClientPort.Services {
     routing.router.start();
     handOvers.start();
     routing.catchUp.start();
-    routing.progress.start(threads.router, config.electionTimeoutMillis(), servingChanged);
+    routing.progress.start(threads.router, config.engine().electionTimeoutMillis(), servingChanged);
     keys.start();
     auth.start(threads.spaceQuota);
   }

@@ -26,7 +26,7 @@ final class EtcdMigration {
   static @Nullable String objection(ServerConfig config) {
     Path etcd = config.data().etcdDirectory();
     // A replacement gets its data from the other members.
-    if (etcd == null || config.data().hasRun() || config.isReplacement()) {
+    if (etcd == null || config.data().hasRun() || config.cluster().isReplacement()) {
       return null;
     }
     Path database = absolute(etcd).resolve("member").resolve("snap").resolve("db");
@@ -44,7 +44,7 @@ final class EtcdMigration {
     List<String> words =
         new ArrayList<>(List.of("leasectl", "snapshot", "restore", database.toString()));
     words.add("--skip-hash-check");
-    Path log = config.etcdWalDirectory();
+    Path log = config.migration().etcdWalDirectory();
     if (log != null) {
       words.addAll(List.of("--etcd-wal-dir", absolute(log).toString()));
     }
@@ -55,7 +55,7 @@ final class EtcdMigration {
         members.entrySet().stream()
             .map(member -> member.getKey() + "=" + member.getValue())
             .collect(Collectors.joining(",")));
-    words.addAll(List.of("--initial-cluster-token", config.clusterToken()));
+    words.addAll(List.of("--initial-cluster-token", config.cluster().token()));
     return words.stream().map(EtcdMigration::quoted).collect(Collectors.joining(" "));
   }
 
@@ -80,10 +80,10 @@ final class EtcdMigration {
       // The command reports what is wrong with the file.
       recorded.clear();
     }
-    boolean isAlone = recorded.size() < 2 && config.initialCluster().size() < 2;
+    boolean isAlone = recorded.size() < 2 && config.cluster().initialMembers().size() < 2;
     if (isAlone || !recorded.containsKey(config.name())) {
       recorded.clear();
-      config.initialCluster().forEach((name, url) -> recorded.put(name, url.toString()));
+      config.cluster().initialMembers().forEach((name, url) -> recorded.put(name, url.toString()));
     }
     return recorded;
   }

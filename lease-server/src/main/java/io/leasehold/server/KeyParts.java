@@ -74,8 +74,7 @@ final class KeyParts {
     quota =
         new SpaceQuota(
             member.id(),
-            config.quotaBytes(),
-            !config.historyRetention().isOff(),
+            config.space(),
             replica.state(),
             replica.maintenance(),
             routing.router,
@@ -92,7 +91,7 @@ final class KeyParts {
             routing.router,
             replica.state(),
             quota,
-            new LockProposer.Limits(config.minTtl(), config.requestBytesMax()),
+            config.services(),
             member.environment().random(),
             auth.access(),
             keyReads);
@@ -101,7 +100,7 @@ final class KeyParts {
             replica.state(),
             routing.router,
             new KvReader(auth.access(), replica.state(), routing.router, routing.catchUp, keyReads),
-            new KeyRequestCheck(config.transactionOperationsMax(), config.requestBytesMax()),
+            new KeyRequestCheck(config.services()),
             quota,
             routing.headers,
             keyMetrics,
@@ -117,7 +116,7 @@ final class KeyParts {
                 threads.router),
             member.loops(),
             member.environment().random(),
-            config.watchProgressMillis()),
+            config.services()),
         new LocksService(
             new LockContext(
                 proposer,
@@ -150,7 +149,7 @@ final class KeyParts {
     new MemoryReleaser(watchHub, replica.maintenance()).start(threads.spaceQuota);
     new AutoCompactor(
             config.name(),
-            config.historyRetention(),
+            config.space().historyRetention(),
             replica,
             routing.router,
             quota,
@@ -158,7 +157,7 @@ final class KeyParts {
             clock,
             threads.maintenance)
         .start(threads.spaceQuota);
-    if (!config.historyRetention().isOff()) {
+    if (!config.space().historyRetention().isOff()) {
       new AbsentMemberAlarms(
               member.engine()::memberId, replica.log(), replica.state(), routing.router, clock)
           .start(threads.spaceQuota);

@@ -14,6 +14,7 @@ import io.leasehold.server.admin.TlsGauges;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.cluster.LeaderTransferService;
 import io.leasehold.server.config.HttpUrl;
+import io.leasehold.server.config.MetricsPortSettings;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.console.Console;
 import io.leasehold.server.forward.ForwardService;
@@ -84,16 +85,18 @@ public final class LeaseholdServer implements AutoCloseable {
       Environment environment,
       FatalErrorHandler fatal)
       throws StartException {
-    List<SocketAddress> clientAddresses = addresses("--listen-client-urls", config.listenClient());
-    List<SocketAddress> adminAddresses = addresses("--listen-metrics-urls", config.listenMetrics());
+    List<SocketAddress> clientAddresses =
+        addresses("--listen-client-urls", config.clientPort().listenUrls());
+    List<SocketAddress> adminAddresses =
+        addresses("--listen-metrics-urls", config.metricsPort().listenUrls());
     MemberTls tls = MemberTls.start(config, environment.clock());
     ServerTransportLogs.quieten();
     StartupPages operatorPages = new StartupPages();
     AdminPort adminPort = new AdminPort(operatorPages, tls.metrics(), environment.clock());
     LeaseholdServer server;
     try (AdminPort probes = AdminPort.forProbes(operatorPages, tls.client(), environment.clock())) {
-      listen(probes, clientAddresses, "--listen-client-urls", config.listenClient());
-      listenForMetrics(adminPort, adminAddresses, config);
+      listen(probes, clientAddresses, "--listen-client-urls", config.clientPort().listenUrls());
+      listenForMetrics(adminPort, adminAddresses, config.metricsPort());
       server =
           new LeaseholdServer(
               config, starter, environment, fatal, tls, clientAddresses, adminPort, operatorPages);
@@ -113,17 +116,18 @@ public final class LeaseholdServer implements AutoCloseable {
 
   /** etcd has no metrics port by default, so several of its members may share a machine. */
   private static void listenForMetrics(
-      AdminPort port, List<SocketAddress> addresses, ServerConfig config) throws StartException {
+      AdminPort port, List<SocketAddress> addresses, MetricsPortSettings settings)
+      throws StartException {
     try {
-      listen(port, addresses, "--listen-metrics-urls", config.listenMetrics());
+      listen(port, addresses, "--listen-metrics-urls", settings.listenUrls());
     } catch (StartException e) {
-      if (!config.isMetricsPortOptional()) {
+      if (!settings.isOptional()) {
         throw e;
       }
       log.warn(
           "cannot listen on the default metrics URL {}; metrics and health are served on the client"
               + " port only",
-          config.listenMetrics().get(0));
+          settings.listenUrls().get(0));
     }
   }
 
@@ -186,7 +190,7 @@ public final class LeaseholdServer implements AutoCloseable {
               services,
               http1(
                   StatusPages.forClients(
-                      registry, checks, threads.scrapes, config.connections().servesJson())),
+                      registry, checks, threads.scrapes, config.clientPort().servesJson())),
               tls.client(),
               loops,
               clock);
@@ -229,7 +233,7 @@ public final class LeaseholdServer implements AutoCloseable {
       return new BrowserGuard(
           config.browsers().origins(),
           config.browsers().hosts(),
-          config.connections().servesJson() ? gateway.beside(console.beside(pages)) : pages);
+          config.clientPort().servesJson() ? gateway.beside(console.beside(pages)) : pages);
     };
   }
 
@@ -243,7 +247,7 @@ public final class LeaseholdServer implements AutoCloseable {
     try {
       clientPort.start();
     } catch (IOException e) {
-      throw cannotListen("--listen-client-urls", config.listenClient(), e);
+      throw cannotListen("--listen-client-urls", config.clientPort().listenUrls(), e);
     }
     adminPages.started(operatorPages);
     notifier.changed();
@@ -342,17 +346,17 @@ public final class LeaseholdServer implements AutoCloseable {
 
   private void logReady(String leader, int port) {
     UnsecuredPorts.warn(config, services.checksPermissions());
-    if (config.listenClient().stream().anyMatch(HttpUrl::isWildcard)) {
+    if (config.clientPort().listenUrls().stream().anyMatch(HttpUrl::isWildcard)) {
       log.info(
           "advertising {} to clients; set --advertise-client-urls to change that",
-          config.advertiseClientUrls().stream()
+          config.clientPort().advertisedUrls().stream()
               .map(HttpUrl::toString)
               .collect(Collectors.joining(",")));
     }
     log.info(
         "ready name={} client={} leader={}",
         config.name(),
-        config.listenClient().get(0).withPort(port),
+        config.clientPort().listenUrls().get(0).withPort(port),
         leader);
     isReady.countDown();
   }
@@ -362,7 +366,7 @@ public final class LeaseholdServer implements AutoCloseable {
    * itself.
    */
   void collectWhenIdle() {
-    new IdleCollector(config.electionTimeoutMillis(), services::liveObjects)
+    new IdleCollector(config.engine().electionTimeoutMillis(), services::liveObjects)
         .start(threads.spaceQuota);
   }
 

@@ -12,7 +12,7 @@ import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.util.IllegalReferenceCountException;
-import io.leasehold.server.config.ServerConfig;
+import io.leasehold.server.config.LogSettings;
 import java.util.regex.Pattern;
 import net.logstash.logback.encoder.LogstashEncoder;
 import net.logstash.logback.fieldnames.LogstashCommonFieldNames;
@@ -29,7 +29,12 @@ public final class Logging {
   private Logging() {}
 
   /** Replaces the configuration of this JVM's logging. */
-  public static void configure(String level, ServerConfig.LogFormat format) {
+  public static void configure(LogSettings settings) {
+    configure(settings.level(), settings.format());
+  }
+
+  /** Replaces the configuration of this JVM's logging with a fixed level and format. */
+  public static void configure(String level, LogSettings.Format format) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     Level own = Level.toLevel(level, Level.INFO);
@@ -49,7 +54,7 @@ public final class Logging {
    * The Raft library is verbose at info and warn, and logs each failed connection as an error. Its
    * errors matter, but their stack traces do not: the member logs fatal errors itself.
    */
-  private static void quietenLibraries(LoggerContext context, ServerConfig.LogFormat format) {
+  private static void quietenLibraries(LoggerContext context, LogSettings.Format format) {
     Logger raft = context.getLogger("com.alipay.sofa");
     raft.setLevel(Level.ERROR);
     raft.setAdditive(false);
@@ -98,7 +103,7 @@ public final class Logging {
   }
 
   private static ConsoleAppender<ILoggingEvent> console(
-      LoggerContext context, ServerConfig.LogFormat format, boolean withStackTraces) {
+      LoggerContext context, LogSettings.Format format, boolean withStackTraces) {
     ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
     console.setContext(context);
     console.setTarget("System.err");
@@ -108,8 +113,8 @@ public final class Logging {
   }
 
   private static Encoder<ILoggingEvent> encoder(
-      LoggerContext context, ServerConfig.LogFormat format, boolean withStackTraces) {
-    if (format == ServerConfig.LogFormat.JSON) {
+      LoggerContext context, LogSettings.Format format, boolean withStackTraces) {
+    if (format == LogSettings.Format.JSON) {
       LogstashEncoder encoder = new LogstashEncoder();
       encoder.setContext(context);
       if (!withStackTraces) {

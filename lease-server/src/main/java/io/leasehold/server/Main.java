@@ -59,7 +59,7 @@ public final class Main {
     SettingsReport report = new SettingsReport();
     ServerConfig config = ServerConfig.read(settings, System.getenv(), report);
     // The checks load libraries, whose debug output would bury the findings.
-    Logging.configure("error", config.logFormat());
+    Logging.configure("error", config.log().format());
     List<String> errors = new ArrayList<>(report.errors());
     errors.addAll(StartCheck.files(config));
     // With wrong settings, the member's name and cluster are not known.
@@ -67,7 +67,7 @@ public final class Main {
     if (isCheck) {
       check(config, report, errors);
     } else if (errors.isEmpty()) {
-      Logging.configure(config.logLevel(), config.logFormat());
+      Logging.configure(config.log());
       log(config, report);
       run(config);
     } else {

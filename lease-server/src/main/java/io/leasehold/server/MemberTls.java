@@ -23,7 +23,12 @@ record MemberTls(@Nullable TlsPort client, @Nullable TlsPort metrics) implements
   static MemberTls start(ServerConfig config, NanoClock clock) throws StartException {
     boolean takesPlainText = config.security().takesPlainText();
     TlsPort client =
-        port("client", config.security().client(), takesPlainText, config.listenClient(), clock);
+        port(
+            "client",
+            config.security().client(),
+            takesPlainText,
+            config.clientPort().listenUrls(),
+            clock);
     try {
       return new MemberTls(
           client,
@@ -31,7 +36,7 @@ record MemberTls(@Nullable TlsPort client, @Nullable TlsPort metrics) implements
               "metrics",
               config.security().metrics(),
               takesPlainText,
-              config.listenMetrics(),
+              config.metricsPort().listenUrls(),
               clock));
     } catch (StartException e) {
       if (client != null) {

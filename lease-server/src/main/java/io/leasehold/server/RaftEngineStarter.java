@@ -71,7 +71,7 @@ final class RaftEngineStarter implements MemberEngine.Starter {
   /** Data of release 0.2 stops being an exception once it runs with settings that apply in full. */
   private static void markVariables(ServerConfig config) {
     try {
-      if (config.appliesEtcdVariables()) {
+      if (config.migration().appliesEtcdVariables()) {
         DataDirectory.markVariables(config.dataDirectory());
       }
     } catch (IOException e) {
@@ -84,7 +84,7 @@ final class RaftEngineStarter implements MemberEngine.Starter {
     if (settings == null) {
       return PeerTls.plainText();
     }
-    HttpUrl own = config.initialCluster().get(config.name());
+    HttpUrl own = config.cluster().initialMembers().get(config.name());
     try {
       return new PeerTls(
           new TlsPort(
@@ -102,26 +102,26 @@ final class RaftEngineStarter implements MemberEngine.Starter {
 
   private static RaftMemberConfig memberConfig(ServerConfig config) {
     SortedMap<String, PeerAddress> members = new TreeMap<>();
-    config.initialCluster().forEach((name, url) -> members.put(name, address(url)));
+    config.cluster().initialMembers().forEach((name, url) -> members.put(name, address(url)));
     return new RaftMemberConfig(
         config.name(),
         config.dataDirectory(),
-        address(config.listenPeer()),
+        address(config.cluster().listenPeer()),
         members,
-        config.isExisting()
+        config.cluster().isExisting()
             ? RaftMemberConfig.ClusterState.EXISTING
             : RaftMemberConfig.ClusterState.NEW,
-        config.clusterToken(),
-        config.advertiseClientUrls().stream().map(HttpUrl::toString).toList(),
-        config.heartbeatMillis(),
-        config.electionTimeoutMillis(),
-        config.checkpointIntervalMillis(),
-        config.snapshotEntries(),
-        config.revokeRatePerSecond(),
-        config.expiryMarginMillis(),
-        config.usesLeaderLease(),
-        config.isReplacement(),
-        config.autoReplaces());
+        config.cluster().token(),
+        config.clientPort().advertisedUrls().stream().map(HttpUrl::toString).toList(),
+        config.engine().heartbeatMillis(),
+        config.engine().electionTimeoutMillis(),
+        config.engine().checkpointIntervalMillis(),
+        config.engine().snapshotEntries(),
+        config.engine().revokeRatePerSecond(),
+        config.engine().expiryMarginMillis(),
+        config.engine().usesLeaderLease(),
+        config.cluster().isReplacement(),
+        config.cluster().autoReplaces());
   }
 
   private static PeerAddress address(HttpUrl url) {

@@ -49,7 +49,7 @@ final class RoutingParts {
             environment.random(),
             threads.router);
     catchUp = new StartupCatchUp(router, threads.router);
-    openStreams = new OpenStreams(member.config().electionTimeoutMillis(), threads.router);
+    openStreams = new OpenStreams(member.config().engine().electionTimeoutMillis(), threads.router);
     progress = new ProgressGuard(replica.maintenance(), catchUp::isOver, openStreams);
     headers =
         new ResponseHeaders(

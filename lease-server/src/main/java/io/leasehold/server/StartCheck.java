@@ -96,10 +96,10 @@ final class StartCheck {
    * settings may be for another machine, or etcd may still have the ports.
    */
   static List<String> addresses(ServerConfig config) {
-    List<HttpUrl> urls = new ArrayList<>(config.listenClient());
-    urls.add(config.listenPeer());
-    if (!config.isMetricsPortOptional()) {
-      urls.addAll(config.listenMetrics());
+    List<HttpUrl> urls = new ArrayList<>(config.clientPort().listenUrls());
+    urls.add(config.cluster().listenPeer());
+    if (!config.metricsPort().isOptional()) {
+      urls.addAll(config.metricsPort().listenUrls());
     }
     List<String> problems = new ArrayList<>();
     for (HttpUrl url : urls) {

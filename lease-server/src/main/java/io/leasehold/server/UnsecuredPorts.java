@@ -53,8 +53,8 @@ final class UnsecuredPorts {
     return Stream.concat(
             checksPermissions
                 ? Stream.<HttpUrl>empty()
-                : open(config.listenClient(), config.security().client()),
-            open(List.of(config.listenPeer()), config.security().peer()))
+                : open(config.clientPort().listenUrls(), config.security().client()),
+            open(List.of(config.cluster().listenPeer()), config.security().peer()))
         .map(HttpUrl::toString)
         .toList();
   }
@@ -62,7 +62,7 @@ final class UnsecuredPorts {
   /** Returns the URLs at which users log in, and send their tokens in plain text. */
   static List<String> readable(ServerConfig config, boolean checksPermissions) {
     return checksPermissions
-        ? config.listenClient().stream()
+        ? config.clientPort().listenUrls().stream()
             .filter(url -> !url.isLoopback() && !url.isTls())
             .map(HttpUrl::toString)
             .toList()

@@ -10,7 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.util.IllegalReferenceCountException;
-import io.leasehold.server.config.ServerConfig;
+import io.leasehold.server.config.LogSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +30,7 @@ final class LoggingTest {
   @BeforeEach
   void configure() {
     System.setErr(new PrintStream(written, true, StandardCharsets.UTF_8));
-    Logging.configure("info", ServerConfig.LogFormat.TEXT);
+    Logging.configure("info", LogSettings.Format.TEXT);
   }
 
   @AfterEach

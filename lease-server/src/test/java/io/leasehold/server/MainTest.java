@@ -16,7 +16,7 @@ import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.raft.FatalError;
-import io.leasehold.server.config.ServerConfig;
+import io.leasehold.server.config.LogSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -103,7 +103,7 @@ final class MainTest {
     private Fail() {}
 
     public static void main(String[] arguments) {
-      Logging.configure("error", ServerConfig.LogFormat.valueOf(arguments[1]));
+      Logging.configure("error", LogSettings.Format.valueOf(arguments[1]));
       FatalError.Kind kind = FatalError.Kind.valueOf(arguments[0]);
       Main.fail(
           new StartException(new FatalError(kind, LINE, new IllegalStateException())).error());

@@ -10,6 +10,7 @@ import io.leasehold.server.LeaseholdServer;
 import io.leasehold.server.Logging;
 import io.leasehold.server.StartException;
 import io.leasehold.server.config.ConfigurationException;
+import io.leasehold.server.config.LogSettings;
 import io.leasehold.server.config.ServerConfig;
 import java.io.BufferedReader;
 import java.io.FileOutputStream;
@@ -61,7 +62,7 @@ public final class MemberHost {
 
   public static void main(String[] arguments) throws IOException {
     System.setErr(new PrintStream(new OwnersLog(System.err), true, StandardCharsets.UTF_8));
-    Logging.configure("info", ServerConfig.LogFormat.TEXT);
+    Logging.configure("info", LogSettings.Format.TEXT);
     Map<String, MemberHost> programs = new HashMap<>();
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -61,50 +61,82 @@ final class ConfigurationReader {
             new DataLocation(Path.of(name + ".leasehold"), null));
     reportEtcdFlags(data);
     Addresses urls = new AddressReader(settings, report, name).read(data.hasRun());
-    int heartbeatMillis = millis(Option.HEARTBEAT_INTERVAL);
-    int electionTimeoutMillis = electionTimeout(heartbeatMillis);
-    boolean isByRevision =
-        values.oneOf(Option.AUTO_COMPACTION_MODE, "periodic", "revision").equals("revision");
+    EngineSettings engine = engine();
     return new ServerConfig(
         name,
         data,
+        migration(),
+        cluster(urls),
+        engine,
+        space(),
+        services(engine),
+        clientPort(urls),
+        metricsPort(urls),
+        browsers(urls),
+        new TlsReader(settings, report, name, data).read(urls),
+        new AuthReader(settings, report).read(),
+        log());
+  }
+
+  private MigrationSettings migration() {
+    return new MigrationSettings(
         settings.appliesEtcdVariables(),
         settings.get(EtcdFlag.WAL_DIR).stream()
             .findFirst()
             .map(setting -> values.path(setting, setting.value()))
-            .orElse(null),
-        urls.listenClient(),
-        urls.advertisedClient().stream().map(AdvertisedHost::connectable).distinct().toList(),
+            .orElse(null));
+  }
+
+  private ClusterSettings cluster(Addresses urls) {
+    return new ClusterSettings(
         urls.listenPeer(),
         urls.members(),
         values.oneOf(Option.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing"),
         token(),
         values.isSet(Option.REPLACE_MEMBER),
-        values.isSet(Option.AUTO_REPLACE_MEMBER),
+        values.isSet(Option.AUTO_REPLACE_MEMBER));
+  }
+
+  private EngineSettings engine() {
+    int heartbeatMillis = millis(Option.HEARTBEAT_INTERVAL);
+    return new EngineSettings(
         heartbeatMillis,
-        electionTimeoutMillis,
+        electionTimeout(heartbeatMillis),
         count(Option.SNAPSHOT_COUNT, SNAPSHOT_ENTRIES_MIN, COUNT_MAX),
+        checkpointInterval(),
+        values.number(Option.LEASE_REVOKE_RATE, 0, COUNT_MAX),
+        expiryMargin(),
+        values.isSet(Option.LEADER_LEASE));
+  }
+
+  private SpaceSettings space() {
+    boolean isByRevision =
+        values.oneOf(Option.AUTO_COMPACTION_MODE, "periodic", "revision").equals("revision");
+    return new SpaceSettings(
         quotaBytes(),
         report.read(
             () ->
                 RetentionReader.read(isByRevision, settings.get(Option.AUTO_COMPACTION_RETENTION)),
-            HistoryRetention.STANDARD),
+            HistoryRetention.STANDARD));
+  }
+
+  private ServiceSettings services(EngineSettings engine) {
+    return new ServiceSettings(
         requestBytes(),
         count(Option.MAX_TXN_OPS, 1, TXN_OPS_MAX),
-        checkpointInterval(),
-        values.number(Option.LEASE_REVOKE_RATE, 0, COUNT_MAX),
-        expiryMargin(),
-        values.isSet(Option.LEADER_LEASE),
-        ttlBounds(electionTimeoutMillis),
-        progressInterval(),
-        connections(),
-        urls.listenMetrics(),
-        settings.get(Option.LISTEN_METRICS_URLS) == null,
-        browsers(urls),
-        new TlsReader(settings, report, name, data).read(urls),
-        new AuthReader(settings, report).read(),
+        ttlBounds(engine.electionTimeoutMillis()),
+        progressInterval());
+  }
+
+  private MetricsPortSettings metricsPort(Addresses urls) {
+    return new MetricsPortSettings(
+        urls.listenMetrics(), settings.get(Option.LISTEN_METRICS_URLS) == null);
+  }
+
+  private LogSettings log() {
+    return new LogSettings(
         values.oneOf(Option.LOG_LEVEL, "trace", "debug", "info", "warn", "error"),
-        ServerConfig.LogFormat.valueOf(
+        LogSettings.Format.valueOf(
             values.oneOf(Option.LOG_FORMAT, "text", "json").toUpperCase(Locale.ROOT)));
   }
 
@@ -235,11 +267,13 @@ final class ConfigurationReader {
         : Math.max(millis, WATCH_PROGRESS_MIN_MILLIS);
   }
 
-  private ClientConnections connections() {
+  private ClientPortSettings clientPort(Addresses urls) {
     long pingMillis = values.duration(Option.GRPC_KEEPALIVE_INTERVAL);
     long timeoutMillis = values.duration(Option.GRPC_KEEPALIVE_TIMEOUT);
     long calls = values.number(Option.MAX_CONCURRENT_STREAMS, 0, Long.MAX_VALUE);
-    return new ClientConnections(
+    return new ClientPortSettings(
+        urls.listenClient(),
+        urls.advertisedClient().stream().map(AdvertisedHost::connectable).distinct().toList(),
         // etcd's way to say "no limit" is the largest unsigned int.
         (int)
             values.limited(Option.MAX_CONCURRENT_STREAMS, Math.min(calls, COUNT_MAX), 1, COUNT_MAX),

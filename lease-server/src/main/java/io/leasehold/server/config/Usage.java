@@ -36,7 +36,7 @@ public final class Usage {
         + line(Option.DATA_DIR, config.dataDirectory().toString())
         + line(
             Option.ADVERTISE_CLIENT_URLS,
-            config.advertiseClientUrls().stream()
+            config.clientPort().advertisedUrls().stream()
                 .map(HttpUrl::toString)
                 .collect(Collectors.joining(",")));
   }

@@ -10,6 +10,7 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.config.ServiceSettings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +32,9 @@ public final class KeyRequestCheck {
   private final int operationsMax;
   private final int requestBytesMax;
 
-  /**
-   * @param operationsMax operations in one list of a transaction and all that it is nested in
-   */
-  public KeyRequestCheck(int operationsMax, int requestBytesMax) {
-    this.operationsMax = operationsMax;
-    this.requestBytesMax = requestBytesMax;
+  public KeyRequestCheck(ServiceSettings settings) {
+    this.operationsMax = settings.transactionOperationsMax();
+    this.requestBytesMax = settings.requestBytesMax();
   }
 
   @Nullable EtcdError range(RangeRequest request) {

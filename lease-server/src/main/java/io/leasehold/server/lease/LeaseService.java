@@ -30,6 +30,7 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.UnaryAnswer;
+import io.leasehold.server.config.ServiceSettings;
 import io.leasehold.server.forward.LeaseLister;
 import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.keys.KeyReads;
@@ -70,7 +71,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       AccessChecker access,
       RenewalContext renewals,
       LeaseLister leases,
-      TtlBounds ttlBounds,
+      ServiceSettings settings,
       Executor bulkReads,
       KeyReads keyReads,
       SpaceQuota quota) {
@@ -78,7 +79,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     this.renewals = renewals;
     this.router = renewals.router();
     this.leases = leases;
-    this.ttlBounds = ttlBounds;
+    this.ttlBounds = settings.ttlBounds();
     this.headers = renewals.headers();
     this.metrics = renewals.metrics();
     this.bulkReads = bulkReads;

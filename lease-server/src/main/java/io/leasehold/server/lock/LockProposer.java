@@ -19,6 +19,7 @@ import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.config.ServiceSettings;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.Reply;
@@ -34,19 +35,16 @@ public final class LockProposer {
   private final RequestRouter router;
   private final ReplicatedState state;
   private final SpaceQuota quota;
-  private final Limits limits;
+  private final ServiceSettings settings;
   private final RandomSource random;
   private final AccessChecker access;
   private final KeyReads reads;
-
-  /** Holds the member's limits on a request. */
-  public record Limits(TtlBounds ttl, int requestBytesMax) {}
 
   public LockProposer(
       RequestRouter router,
       ReplicatedState state,
       SpaceQuota quota,
-      Limits limits,
+      ServiceSettings settings,
       RandomSource random,
       AccessChecker access,
       KeyReads reads) {
@@ -55,7 +53,7 @@ public final class LockProposer {
     this.router = router;
     this.state = state;
     this.quota = quota;
-    this.limits = limits;
+    this.settings = settings;
     this.random = random;
   }
 
@@ -81,7 +79,8 @@ public final class LockProposer {
    */
   Command.@Nullable Acquire check(
       AcquireRequest request, Description holder, boolean isFollowed, LockAnswer answer) {
-    long ttlMillis = request.getTtl() > 0 ? limits.ttl().effectiveMillis(request.getTtl()) : 0;
+    long ttlMillis =
+        request.getTtl() > 0 ? settings.ttlBounds().effectiveMillis(request.getTtl()) : 0;
     long leaseId = request.getLease() != 0 ? request.getLease() : (random.nextLong() >>> 1) | 1;
     Status refusal;
     try {
@@ -118,7 +117,7 @@ public final class LockProposer {
 
   /** Returns why no request of this size is served; null if it is. */
   @Nullable EtcdError error(int requestBytes) {
-    return requestBytes > limits.requestBytesMax() ? EtcdError.REQUEST_TOO_LARGE : null;
+    return requestBytes > settings.requestBytesMax() ? EtcdError.REQUEST_TOO_LARGE : null;
   }
 
   /**

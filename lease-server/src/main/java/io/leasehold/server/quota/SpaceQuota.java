@@ -3,6 +3,7 @@ package io.leasehold.server.quota;
 import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.ReplicatedState;
+import io.leasehold.server.config.SpaceSettings;
 import io.leasehold.server.route.RequestRouter;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -32,20 +33,16 @@ public final class SpaceQuota {
   private final LongAdder letThroughBytes = new LongAdder();
   private volatile long stateBytes;
 
-  /**
-   * @param quotaBytes {@link Long#MAX_VALUE} for no limit
-   * @param endsAlarm false leaves it to an operator to end the alarm, as etcd does
-   */
   public SpaceQuota(
       long memberId,
-      long quotaBytes,
-      boolean endsAlarm,
+      SpaceSettings settings,
       ReplicatedState state,
       ReplicaMaintenance maintenance,
       RequestRouter router,
       ScheduledExecutorService executor) {
-    this.quotaBytes = quotaBytes;
-    this.endsAlarm = endsAlarm;
+    this.quotaBytes = settings.quotaBytes();
+    // Without automatic compaction an operator ends the alarm, as in etcd.
+    this.endsAlarm = !settings.historyRetention().isOff();
     this.maintenance = maintenance;
     this.alarm =
         new NoSpaceAlarm(

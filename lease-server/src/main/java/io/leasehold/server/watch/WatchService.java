@@ -9,6 +9,7 @@ import io.leasehold.core.time.RandomSource;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ServerEventLoops;
+import io.leasehold.server.config.ServiceSettings;
 
 /** Serves etcd's Watch service. Runs on event loops. */
 public final class WatchService extends WatchGrpc.WatchImplBase {
@@ -23,19 +24,12 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
   private final RandomSource random;
   private final long progressIntervalMillis;
 
-  /**
-   * @param progressIntervalMillis idle time before a progress notification, for watchers that
-   *     request them
-   */
   public WatchService(
-      WatchContext shared,
-      ServerEventLoops loops,
-      RandomSource random,
-      long progressIntervalMillis) {
+      WatchContext shared, ServerEventLoops loops, RandomSource random, ServiceSettings settings) {
     this.loops = loops;
     this.shared = shared;
     this.random = random;
-    this.progressIntervalMillis = progressIntervalMillis;
+    this.progressIntervalMillis = settings.watchProgressMillis();
   }
 
   @Override

@@ -98,7 +98,7 @@ final class EtcdSettingsTest {
     for (Option option : Option.values()) {
       assertThat(option.isOfEtcd()).as(option.flag()).isEqualTo(flags.contains(option.flag()));
     }
-    assertThat(valid("ETCD_REPLACE_MEMBER=true").isReplacement()).isFalse();
+    assertThat(valid("ETCD_REPLACE_MEMBER=true").cluster().isReplacement()).isFalse();
   }
 
   @Test
@@ -116,8 +116,8 @@ final class EtcdSettingsTest {
             ETCD_INITIAL_ADVERTISE_PEER_URLS="http://n4:2380" ETCD_INITIAL_CLUSTER_STATE="existing"
             """);
     assertThat(config.name()).isEqualTo("n4");
-    assertThat(config.isExisting()).isTrue();
-    assertThat(config.initialCluster()).containsOnlyKeys("n1", "n4");
+    assertThat(config.cluster().isExisting()).isTrue();
+    assertThat(config.cluster().initialMembers()).containsOnlyKeys("n1", "n4");
     assertThat(report.remarks())
         .containsExactly(
             "using ETCD_INITIAL_ADVERTISE_PEER_URLS, ETCD_INITIAL_CLUSTER,"
@@ -159,7 +159,7 @@ final class EtcdSettingsTest {
     String line = "--data-dir DIR/old ETCD_NAME=x ETCD_PROXY=on ETCD_CONFIG_FILE=missing";
     ServerConfig config = valid(line);
     assertThat(config.name()).isEqualTo("default");
-    assertThat(config.appliesEtcdVariables()).isFalse();
+    assertThat(config.migration().appliesEtcdVariables()).isFalse();
     assertThat(report.warnings())
         .singleElement()
         .asString()
@@ -170,7 +170,8 @@ final class EtcdSettingsTest {
     assertThat(valid("ETCD_DATA_DIR=DIR/old ETCD_NAME=x").name())
         .as("found through them")
         .isEqualTo("x");
-    assertThat(valid("--data-dir DIR/old ETCD_VERSION=1").appliesEtcdVariables()).isTrue();
+    assertThat(valid("--data-dir DIR/old ETCD_VERSION=1").migration().appliesEtcdVariables())
+        .isTrue();
 
     write("old/reads-etcd-variables", "");
     assertThat(valid("--data-dir DIR/old ETCD_NAME=x").name()).isEqualTo("x");
@@ -205,7 +206,7 @@ final class EtcdSettingsTest {
             --snapshot-count=10000 --trusted-ca-file=ca.crt
             --experimental-watch-progress-notify-interval=5s
             """);
-    assertThat(config.watchProgressMillis()).isEqualTo(5000);
+    assertThat(config.services().watchProgressMillis()).isEqualTo(5000);
     assertThat(config.security().client().needsCertificate()).isTrue();
     assertThat(report.warnings()).hasSize(2);
   }
@@ -244,8 +245,8 @@ final class EtcdSettingsTest {
         """);
     ServerConfig config = valid("--config-file DIR/etcd.yaml");
     assertThat(config.dataDirectory()).isEqualTo(Path.of("infra1.leasehold"));
-    assertThat(config.quotaBytes()).isEqualTo(8L << 30);
-    assertThat(config.connections().pingMillis()).isEqualTo(30_000);
+    assertThat(config.space().quotaBytes()).isEqualTo(8L << 30);
+    assertThat(config.clientPort().pingMillis()).isEqualTo(30_000);
     assertThat(config.security().client().files().trustedCa()).isEqualTo(Path.of("ca"));
     assertThat(config.security().client().commonNames()).containsExactly("api", "backup");
     assertThat(config.security().peer().selfSigned()).isNotNull();
@@ -280,27 +281,27 @@ final class EtcdSettingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--name a --name b | name=b,",
-        "--enable-pprof -name x | name=x,",
-        "--log-level fatal --log-format console | logLevel=error, logFormat=TEXT",
+        "--name a --name b | name=b",
+        "--enable-pprof -name x | name=x",
+        "--log-level fatal --log-format console | level=error, format=TEXT",
         "--enable-grpc-gateway=F | servesJson=false",
-        "--max-request-bytes 33554432 | requestBytesMax=16777216,",
-        "--snapshot-count 0 | snapshotEntries=100000,",
-        "--snapshot-count 1 | snapshotEntries=10,",
-        "--max-concurrent-streams 4294967295 | callsMax=1000000000,",
-        "--grpc-keepalive-timeout 0 | pingMillis=0,",
-        "--grpc-keepalive-interval 1.5s | pingMillis=1500,",
-        "--watch-progress-notify-interval 0s | watchProgressMillis=600000,",
-        "--watch-progress-notify-interval 500us | watchProgressMillis=100,",
+        "--max-request-bytes 33554432 | requestBytesMax=16777216",
+        "--snapshot-count 0 | snapshotEntries=100000",
+        "--snapshot-count 1 | snapshotEntries=10",
+        "--max-concurrent-streams 4294967295 | callsMax=1000000000",
+        "--grpc-keepalive-timeout 0 | pingMillis=0",
+        "--grpc-keepalive-interval 1.5s | pingMillis=1500",
+        "--watch-progress-notify-interval 0s | watchProgressMillis=600000",
+        "--watch-progress-notify-interval 500us | watchProgressMillis=100",
         "--auth-token-ttl 5m | ttlMillis=300000",
-        "--listen-client-http-urls http://a:1 | listenClient=[http://localhost:2379, http://a:1],",
-        "--listen-peer-urls http://localhost:2381 | listenMetrics=[],",
-        "--listen-peer-urls http://localhost:2,http://a:2 | listenPeer=http://a:2,",
+        "--listen-client-http-urls http://a:1 | ClientPortSettings[listenUrls=[http://localhost:2379, http://a:1]",
+        "--listen-peer-urls http://localhost:2381 | MetricsPortSettings[listenUrls=[]",
+        "--listen-peer-urls http://localhost:2,http://a:2 | listenPeer=http://a:2",
         "--listen-peer-urls http://0.0.0.0:2 --initial-advertise-peer-urls http://a:2,http://b:2"
             + " --initial-cluster default=http://a:2,default=http://b:2 | {default=http://a:2}"
       })
   void valuesAreReadAsEtcdReadsThem(String line, String expected) {
-    assertThat(valid(line).toString()).contains(expected);
+    assertThat(valid(line).toString()).containsAnyOf(expected + ",", expected + "]");
   }
 
   @Test

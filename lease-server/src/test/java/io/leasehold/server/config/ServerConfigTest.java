@@ -35,20 +35,21 @@ final class ServerConfigTest {
     ServerConfig config = config();
     assertThat(config.name()).isEqualTo("default");
     assertThat(config.dataDirectory()).isEqualTo(Path.of("default.leasehold"));
-    assertThat(config.listenClient()).containsExactly(new HttpUrl("localhost", 2379));
-    assertThat(config.advertiseClientUrls()).containsExactly(new HttpUrl("localhost", 2379));
-    assertThat(config.listenPeer()).isEqualTo(new HttpUrl("localhost", 2380));
-    assertThat(config.initialCluster())
+    assertThat(config.clientPort().listenUrls()).containsExactly(new HttpUrl("localhost", 2379));
+    assertThat(config.clientPort().advertisedUrls())
+        .containsExactly(new HttpUrl("localhost", 2379));
+    assertThat(config.cluster().listenPeer()).isEqualTo(new HttpUrl("localhost", 2380));
+    assertThat(config.cluster().initialMembers())
         .containsExactly(Map.entry("default", new HttpUrl("localhost", 2380)));
-    assertThat(config.isExisting()).isFalse();
-    assertThat(config.heartbeatMillis()).isEqualTo(100);
-    assertThat(config.electionTimeoutMillis()).isEqualTo(1000);
-    assertThat(config.minTtl().minMillis()).isEqualTo(2000);
-    assertThat(config.checkpointIntervalMillis()).isEqualTo(60_000);
-    assertThat(config.requestBytesMax()).isEqualTo(1_572_864);
-    assertThat(config.historyRetention())
+    assertThat(config.cluster().isExisting()).isFalse();
+    assertThat(config.engine().heartbeatMillis()).isEqualTo(100);
+    assertThat(config.engine().electionTimeoutMillis()).isEqualTo(1000);
+    assertThat(config.services().ttlBounds().minMillis()).isEqualTo(2000);
+    assertThat(config.engine().checkpointIntervalMillis()).isEqualTo(60_000);
+    assertThat(config.services().requestBytesMax()).isEqualTo(1_572_864);
+    assertThat(config.space().historyRetention())
         .isEqualTo(new HistoryRetention(3_600_000, 10_000, 300_000));
-    assertThat(config.logFormat()).isEqualTo(ServerConfig.LogFormat.TEXT);
+    assertThat(config.log().format()).isEqualTo(LogSettings.Format.TEXT);
   }
 
   @Test
@@ -97,21 +98,21 @@ final class ServerConfigTest {
             "--log-format",
             "json");
     assertThat(config.name()).isEqualTo("n2");
-    assertThat(config.listenClient())
+    assertThat(config.clientPort().listenUrls())
         .containsExactly(new HttpUrl("0.0.0.0", 2379), new HttpUrl("::1", 2379));
-    assertThat(config.listenClient().get(1)).hasToString("http://[::1]:2379");
-    assertThat(config.initialCluster()).hasSize(2);
-    assertThat(config.isExisting()).isTrue();
-    assertThat(config.isReplacement()).isTrue();
-    assertThat(config.clusterToken()).isEqualTo("prod");
-    assertThat(config.snapshotEntries()).isEqualTo(500);
-    assertThat(config.quotaBytes()).isEqualTo(4_294_967_296L);
-    assertThat(config.checkpointIntervalMillis()).isEqualTo(500);
-    assertThat(config.revokeRatePerSecond()).isEqualTo(1000);
-    assertThat(config.usesLeaderLease()).isFalse();
-    assertThat(config.minTtl().minMillis()).isEqualTo(5000);
-    assertThat(config.logLevel()).isEqualTo("debug");
-    assertThat(config.logFormat()).isEqualTo(ServerConfig.LogFormat.JSON);
+    assertThat(config.clientPort().listenUrls().get(1)).hasToString("http://[::1]:2379");
+    assertThat(config.cluster().initialMembers()).hasSize(2);
+    assertThat(config.cluster().isExisting()).isTrue();
+    assertThat(config.cluster().isReplacement()).isTrue();
+    assertThat(config.cluster().token()).isEqualTo("prod");
+    assertThat(config.engine().snapshotEntries()).isEqualTo(500);
+    assertThat(config.space().quotaBytes()).isEqualTo(4_294_967_296L);
+    assertThat(config.engine().checkpointIntervalMillis()).isEqualTo(500);
+    assertThat(config.engine().revokeRatePerSecond()).isEqualTo(1000);
+    assertThat(config.engine().usesLeaderLease()).isFalse();
+    assertThat(config.services().ttlBounds().minMillis()).isEqualTo(5000);
+    assertThat(config.log().level()).isEqualTo("debug");
+    assertThat(config.log().format()).isEqualTo(LogSettings.Format.JSON);
   }
 
   @Test
@@ -120,13 +121,13 @@ final class ServerConfigTest {
       ServerConfig config =
           config(
               "--listen-client-urls", everywhere + ":1", "--listen-peer-urls", everywhere + ":2");
-      assertThat(config.listenClient().get(0)).hasToString(everywhere + ":1");
-      assertThat(config.listenClient().get(0).isWildcard()).isTrue();
-      HttpUrl advertised = config.advertiseClientUrls().get(0);
+      assertThat(config.clientPort().listenUrls().get(0)).hasToString(everywhere + ":1");
+      assertThat(config.clientPort().listenUrls().get(0).isWildcard()).isTrue();
+      HttpUrl advertised = config.clientPort().advertisedUrls().get(0);
       assertThat(advertised.isWildcard()).isFalse();
       assertThat(advertised.port()).isEqualTo(1);
-      assertThat(config.listenPeer()).hasToString(everywhere + ":2");
-      assertThat(config.initialCluster())
+      assertThat(config.cluster().listenPeer()).hasToString(everywhere + ":2");
+      assertThat(config.cluster().initialMembers())
           .containsExactly(Map.entry("default", new HttpUrl(advertised.host(), 2)));
     }
   }
@@ -147,7 +148,7 @@ final class ServerConfigTest {
     assertThatThrownBy(() -> config(settings)).hasMessageContaining("they must match");
     for (String mark : List.of("started", "recorded")) {
       Path file = Files.writeString(directory.resolve(mark), "");
-      assertThat(config(settings).initialCluster())
+      assertThat(config(settings).cluster().initialMembers())
           .containsExactly(
               Map.entry("default", new HttpUrl("::1", 2)),
               Map.entry("other", new HttpUrl("other", 1)));
@@ -167,7 +168,7 @@ final class ServerConfigTest {
     };
     assertThatThrownBy(() -> config(settings)).hasMessageContaining("does not name this member");
     Files.writeString(directory.resolve("started"), "");
-    assertThat(config(settings).initialCluster())
+    assertThat(config(settings).cluster().initialMembers())
         .containsExactly(
             Map.entry("default", new HttpUrl("here", 2)),
             Map.entry("other", new HttpUrl("other", 1)));
@@ -184,9 +185,9 @@ final class ServerConfigTest {
                 "LEASEHOLD_LOG_LEVEL", "warn",
                 "PATH", "/bin"));
     assertThat(config.name()).isEqualTo("from-flag");
-    assertThat(config.logLevel()).isEqualTo("warn");
-    assertThat(config.snapshotEntries()).isEqualTo(77);
-    assertThat(config.logFormat()).isEqualTo(ServerConfig.LogFormat.JSON);
+    assertThat(config.log().level()).isEqualTo("warn");
+    assertThat(config.engine().snapshotEntries()).isEqualTo(77);
+    assertThat(config.log().format()).isEqualTo(LogSettings.Format.JSON);
   }
 
   @Test
@@ -216,7 +217,7 @@ final class ServerConfigTest {
             """);
     ServerConfig config =
         ServerConfig.of(List.of(), Map.of("LEASEHOLD_CONFIG_FILE", file.toString()));
-    assertThat(config.initialCluster().keySet()).containsExactly("a", "b");
+    assertThat(config.cluster().initialMembers().keySet()).containsExactly("a", "b");
   }
 
   @ParameterizedTest
@@ -305,6 +306,7 @@ final class ServerConfigTest {
       throws Exception {
     HistoryRetention read =
         config("--auto-compaction-mode", mode, "--auto-compaction-retention", retention)
+            .space()
             .historyRetention();
     assertThat(read).isEqualTo(new HistoryRetention(millis, revisions, intervalMillis));
     assertThat(read.isOff()).isEqualTo(millis + revisions == 0);
@@ -312,7 +314,7 @@ final class ServerConfigTest {
 
   @Test
   void withoutARetentionTheModeRevisionKeepsSomeRevisions() throws Exception {
-    assertThat(config("--auto-compaction-mode=revision").historyRetention())
+    assertThat(config("--auto-compaction-mode=revision").space().historyRetention())
         .isEqualTo(new HistoryRetention(0, 10_000, 300_000));
   }
 
@@ -328,7 +330,7 @@ final class ServerConfigTest {
     for (Map.Entry<String, String> level : levels.entrySet()) {
       ServerConfig config =
           ServerConfig.of(List.of(), Map.of("LEASEHOLD_LOG_LEVEL", level.getKey()));
-      assertThat(config.logLevel()).isEqualTo(level.getValue());
+      assertThat(config.log().level()).isEqualTo(level.getValue());
     }
   }
 
@@ -336,12 +338,12 @@ final class ServerConfigTest {
   void everyChoiceIsReadInAnyCase() throws Exception {
     ServerConfig config =
         config("--log-format=JSON", "--initial-cluster-state=Existing", "--replace-member", "True");
-    assertThat(config.logFormat()).isEqualTo(ServerConfig.LogFormat.JSON);
-    assertThat(config.isExisting()).isTrue();
-    assertThat(config.isReplacement()).isTrue();
-    assertThat(config.autoReplaces()).isFalse();
-    assertThat(config("--auto-replace-member=TRUE").autoReplaces()).isTrue();
-    assertThat(config("--replace-member=off").isReplacement()).isFalse();
+    assertThat(config.log().format()).isEqualTo(LogSettings.Format.JSON);
+    assertThat(config.cluster().isExisting()).isTrue();
+    assertThat(config.cluster().isReplacement()).isTrue();
+    assertThat(config.cluster().autoReplaces()).isFalse();
+    assertThat(config("--auto-replace-member=TRUE").cluster().autoReplaces()).isTrue();
+    assertThat(config("--replace-member=off").cluster().isReplacement()).isFalse();
     assertThatThrownBy(() -> config("--replace-member=maybe"))
         .hasMessage("--replace-member maybe: not a boolean; use true or false");
   }
@@ -357,13 +359,13 @@ final class ServerConfigTest {
             "--max-request-bytes=2 MB",
             "--snapshot-count=200_000",
             "--lease-checkpoint-interval=1M30S");
-    assertThat(config.heartbeatMillis()).isEqualTo(200);
-    assertThat(config.electionTimeoutMillis()).isEqualTo(2000);
-    assertThat(config.minTtl().minMillis()).isEqualTo(90_000);
-    assertThat(config.quotaBytes()).isEqualTo(8L << 30);
-    assertThat(config.requestBytesMax()).isEqualTo(2 << 20);
-    assertThat(config.snapshotEntries()).isEqualTo(200_000);
-    assertThat(config.checkpointIntervalMillis()).isEqualTo(90_000);
+    assertThat(config.engine().heartbeatMillis()).isEqualTo(200);
+    assertThat(config.engine().electionTimeoutMillis()).isEqualTo(2000);
+    assertThat(config.services().ttlBounds().minMillis()).isEqualTo(90_000);
+    assertThat(config.space().quotaBytes()).isEqualTo(8L << 30);
+    assertThat(config.services().requestBytesMax()).isEqualTo(2 << 20);
+    assertThat(config.engine().snapshotEntries()).isEqualTo(200_000);
+    assertThat(config.engine().checkpointIntervalMillis()).isEqualTo(90_000);
     assertThatThrownBy(() -> config("--quota-backend-bytes=9999999999999T"))
         .isInstanceOf(ConfigurationException.class);
     assertThatThrownBy(() -> config("--lease-checkpoint-interval=5s7"))
@@ -378,7 +380,7 @@ final class ServerConfigTest {
         List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
       for (String mark : List.of("", "\ufeff")) {
         Files.write(file, (mark + yaml).getBytes(encoding));
-        assertThat(config("--config-file", file.toString()).logLevel())
+        assertThat(config("--config-file", file.toString()).log().level())
             .as(encoding + (mark.isEmpty() ? "" : " with a mark"))
             .isEqualTo("warn");
       }

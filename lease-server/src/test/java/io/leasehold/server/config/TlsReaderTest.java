@@ -29,7 +29,13 @@ final class TlsReaderTest {
 
   @Test
   void withoutHttpsThereIsNoTls() throws Exception {
-    assertThat(read("")).isEqualTo(new PortSecurity(null, null, null, false));
+    assertThat(read(""))
+        .extracting(
+            PortSecurity::client,
+            PortSecurity::metrics,
+            PortSecurity::peer,
+            PortSecurity::takesPlainText)
+        .containsExactly(null, null, null, false);
   }
 
   @Test

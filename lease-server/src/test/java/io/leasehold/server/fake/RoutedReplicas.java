@@ -10,6 +10,7 @@ import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.server.config.SpaceSettings;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.LeaderOperations;
 import io.leasehold.server.route.LocalLeader;
@@ -107,8 +108,13 @@ public final class RoutedReplicas implements AutoCloseable {
 
   /** Returns a member's quota, which measures only when it is asked to. */
   public SpaceQuota quota(String name, long memberId, long quotaBytes, boolean endsAlarm) {
+    SpaceSettings settings =
+        Flags.parse(
+                "--quota-backend-bytes=" + (quotaBytes == Long.MAX_VALUE ? -1 : quotaBytes),
+                "--auto-compaction-retention=" + (endsAlarm ? "1h" : "0"))
+            .space();
     return new SpaceQuota(
-        memberId, quotaBytes, endsAlarm, replica(name), replica(name), router(name), scheduler);
+        memberId, settings, replica(name), replica(name), router(name), scheduler);
   }
 
   public ScheduledExecutorService scheduler() {

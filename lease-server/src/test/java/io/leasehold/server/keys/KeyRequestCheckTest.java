@@ -15,6 +15,7 @@ import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.fake.Flags;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,9 @@ import org.junit.jupiter.api.Timeout;
 final class KeyRequestCheckTest {
   private static final int BYTES_MAX = 4096;
 
-  private final KeyRequestCheck check = new KeyRequestCheck(128, BYTES_MAX);
+  private final KeyRequestCheck check =
+      new KeyRequestCheck(
+          Flags.parse("--max-txn-ops=128", "--max-request-bytes=" + BYTES_MAX).services());
 
   private static RequestOp put(String key) {
     return op(putRequest(key));
@@ -216,7 +219,9 @@ final class KeyRequestCheckTest {
   @Test
   @Timeout(20)
   void manyPutsAndDeletesAreCheckedQuickly() {
-    KeyRequestCheck wide = new KeyRequestCheck(1 << 20, 64 << 20);
+    KeyRequestCheck wide =
+        new KeyRequestCheck(
+            Flags.parse("--max-txn-ops=1048576", "--max-request-bytes=16MiB").services());
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int i = 0; i < 50_000; i++) {
       txn.addSuccess(put("p" + i)).addSuccess(delete("d" + i, "d" + i + "\0"));

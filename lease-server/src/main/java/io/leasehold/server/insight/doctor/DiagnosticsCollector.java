@@ -122,7 +122,7 @@ public final class DiagnosticsCollector {
   }
 
   private long shortLeases(ReplicatedState state) {
-    long shortMillis = ELECTIONS_PER_LEASE * (long) own.config().electionTimeoutMillis();
+    long shortMillis = ELECTIONS_PER_LEASE * (long) own.config().engine().electionTimeoutMillis();
     long[] count = {0};
     state.leases().forEach(lease -> count[0] += lease.ttlMillis() < shortMillis ? 1 : 0);
     return count[0];

@@ -1,0 +1,22 @@
+package io.leasehold.server.config;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Holds the settings with which a member forms or joins its cluster.
+ *
+ * @param initialMembers peer addresses of all members by name, this one among them
+ * @param isExisting the cluster has state already
+ */
+public record ClusterSettings(
+    HttpUrl listenPeer,
+    SortedMap<String, HttpUrl> initialMembers,
+    boolean isExisting,
+    String token,
+    boolean isReplacement,
+    boolean autoReplaces) {
+  public ClusterSettings {
+    initialMembers = new TreeMap<>(initialMembers);
+  }
+}
