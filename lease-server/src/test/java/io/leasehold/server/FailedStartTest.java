@@ -8,6 +8,8 @@ import io.leasehold.raft.Environment;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeEngine;
+import io.leasehold.server.wiring.MemberEngine;
+import io.leasehold.server.wiring.StartException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.HashMap;

@@ -17,6 +17,8 @@ import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.raft.FatalError;
 import io.leasehold.server.config.LogSettings;
+import io.leasehold.server.process.Logging;
+import io.leasehold.server.wiring.StartException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -68,4 +68,14 @@ final class ServerLayersTest {
         .because("settings are read before anything is started")
         .check(CLASSES);
   }
+
+  @Test
+  void rootPackageHoldsOnlyTheEntryPoints() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(Main|LeaseholdServer|package-info)(\\$.*)?")
+        .should()
+        .resideInAPackage("io.leasehold.server")
+        .check(CLASSES);
+  }
 }

@@ -1,0 +1,168 @@
+package io.leasehold.server.wiring;
+
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.ClusterMembers;
+import io.leasehold.raft.Environment;
+import io.leasehold.raft.FatalErrorHandler;
+import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaObserver;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.start.RaftMember;
+import io.leasehold.server.config.HttpUrl;
+import io.leasehold.server.config.ServerConfig;
+import io.leasehold.tls.TlsException;
+import io.leasehold.tls.TlsSettings;
+import io.leasehold.tls.port.PeerTls;
+import io.leasehold.tls.port.TlsPort;
+import io.leasehold.tls.time.SystemInstantSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts this member's Raft engine and peer TLS from the server settings. */
+public final class RaftEngineStarter implements MemberEngine.Starter {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftEngineStarter.class);
+
+  private final Environment environment;
+
+  public RaftEngineStarter(Environment environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public MemberEngine start(
+      ServerConfig config,
+      Function<Replica, List<BindableService>> peerServices,
+      ReplicaObserver observer,
+      FatalErrorHandler fatal)
+      throws StartException {
+    RaftMemberConfig memberConfig = memberConfig(config);
+    PeerTls tls = peerTls(config);
+    try {
+      RaftMember member =
+          RaftMember.start(memberConfig, environment, tls, peerServices, observer, fatal);
+      markVariables(config);
+      return new RaftEngine(member, tls);
+    } catch (RaftStartException e) {
+      tls.close();
+      throw new StartException(e.error());
+    } catch (RuntimeException e) {
+      tls.close();
+      throw e;
+    }
+  }
+
+  /** Returns why the engine would refuse the data directory; null if not. Writes nothing. */
+  public static @Nullable String objection(ServerConfig config) {
+    return RaftMember.objection(memberConfig(config));
+  }
+
+  /** Data of release 0.2 stops being an exception once it runs with settings that apply in full. */
+  private static void markVariables(ServerConfig config) {
+    try {
+      if (config.migration().appliesEtcdVariables()) {
+        DataDirectory.markVariables(config.dataDirectory());
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot record that this member applies ETCD_* variables: {}", e.toString());
+    }
+  }
+
+  private PeerTls peerTls(ServerConfig config) throws StartException {
+    TlsSettings settings = config.security().peer();
+    if (settings == null) {
+      return PeerTls.plainText();
+    }
+    HttpUrl own = config.cluster().initialMembers().get(config.name());
+    try {
+      return new PeerTls(
+          new TlsPort(
+              "peer",
+              settings,
+              config.security().takesPlainText(),
+              Set.of(),
+              new SystemInstantSource(),
+              environment.clock()::nanoTime),
+          own != null && own.isTls());
+    } catch (TlsException e) {
+      throw new StartException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static RaftMemberConfig memberConfig(ServerConfig config) {
+    SortedMap<String, PeerAddress> members = new TreeMap<>();
+    config.cluster().initialMembers().forEach((name, url) -> members.put(name, address(url)));
+    return new RaftMemberConfig(
+        config.name(),
+        config.dataDirectory(),
+        address(config.cluster().listenPeer()),
+        members,
+        config.cluster().isExisting()
+            ? RaftMemberConfig.ClusterState.EXISTING
+            : RaftMemberConfig.ClusterState.NEW,
+        config.cluster().token(),
+        config.clientPort().advertisedUrls().stream().map(HttpUrl::toString).toList(),
+        config.engine().heartbeatMillis(),
+        config.engine().electionTimeoutMillis(),
+        config.engine().checkpointIntervalMillis(),
+        config.engine().snapshotEntries(),
+        config.engine().revokeRatePerSecond(),
+        config.engine().expiryMarginMillis(),
+        config.engine().usesLeaderLease(),
+        config.cluster().isReplacement(),
+        config.cluster().autoReplaces());
+  }
+
+  private static PeerAddress address(HttpUrl url) {
+    return new PeerAddress(url.host(), url.port());
+  }
+
+  private record RaftEngine(RaftMember member, PeerTls tls) implements MemberEngine {
+    @Override
+    public Replica replica() {
+      return member.replica();
+    }
+
+    @Override
+    public Channel channel(String memberName) {
+      return member.network().channel(memberName);
+    }
+
+    @Override
+    public long clusterId() {
+      return member.clusterId();
+    }
+
+    @Override
+    public long memberId(String memberName) {
+      return member.memberId(memberName);
+    }
+
+    @Override
+    public ClusterMembers members() {
+      return member.members();
+    }
+
+    @Override
+    public @Nullable TlsPort peerTls() {
+      return tls.port();
+    }
+
+    @Override
+    public void close(Duration transferMax) {
+      member.close(transferMax);
+      tls.close();
+    }
+  }
+}
