@@ -133,4 +133,13 @@ class HotQueuesTest {
     assertThat(isNotified).isTrue();
     assertThat(queue.countOlder(4, 1)).isZero();
   }
+
+  @Test
+  void observerGetsAQueueThatWasTooLongForOtherReaders() {
+    HotQueues queues = new HotQueues(store, 1000);
+    ByteArray key = ByteArray.utf8("a/1");
+    store.write(2, List.of(new KeyEvent.Put(new VersionedKeyValue(key, key, 2, 2, 1, 0))));
+    assertThat(queues.oldest(ByteArray.utf8("a/"), 1)).hasSize(1);
+    assertThat(queues.toObserve(ByteArray.utf8("a/"), false).get(key)).isNotNull();
+  }
 }

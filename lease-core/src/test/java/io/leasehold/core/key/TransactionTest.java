@@ -2,6 +2,7 @@ package io.leasehold.core.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,5 +19,31 @@ final class TransactionTest {
       assertThat(new Transaction(announcement.comparisons(), other, List.of()).announced())
           .isNull();
     }
+  }
+
+  @Test
+  void scanOfOwnChangesStopsAtANewKey() {
+    MemoryKeyStore store = new MemoryKeyStore();
+    store.write(
+        2,
+        List.of(
+            new KeyEvent.Put(
+                new VersionedKeyValue(ByteArray.utf8("b"), ByteArray.EMPTY, 2, 2, 1, 0))));
+    TxnEvaluator run = new TxnEvaluator(store, lease -> true, new EntryBudget());
+    assertThat(
+            run.run(
+                Transaction.of(
+                    new TxnOp.Put(ByteArray.utf8("a"), ByteArray.EMPTY, 0, false, false, false))))
+        .isInstanceOf(TxnOutcome.Ran.class);
+    List<ByteArray> seen = new ArrayList<>();
+    run.changes()
+        .forEach(
+            new KeyBounds(ByteArray.utf8("a"), null),
+            run.changes().revision(),
+            one -> {
+              seen.add(one.key());
+              return false;
+            });
+    assertThat(seen).containsExactly(ByteArray.utf8("a"));
   }
 }

@@ -167,4 +167,16 @@ final class LessorRacesTest {
     assertThat(bench.renew(1)).isEqualTo(TTL.toMillis());
     assertThat(bench.lessor.waiting()).isZero();
   }
+
+  @Test
+  void clearingThatIsFencedFailsItsRenewal() {
+    bench.grant(1, TTL);
+    LessorFixture.SlowRenewal renewal = bench.renewThroughLog(1);
+    LessorFixture.Proposal clearing = bench.proposals.remove();
+    clearing
+        .callback()
+        .complete(new ProposalResult.Applied(1, bench.machine.apply(2, clearing.command())));
+    bench.tick();
+    assertThat(renewal.result).isEqualTo("failed");
+  }
 }

@@ -312,4 +312,15 @@ final class PermissionsTest {
         .isEqualTo(new Outcome.AuthAnswered(AuthResult.ROLE_EXISTS, machine.auth().revision()));
     assertThat(machine.stateHash()).isEqualTo(hash);
   }
+
+  @Test
+  void reportOnlyModeWithoutUsersChangesTheStateHash() {
+    LeaseStateMachine empty = machine(new MemoryStore());
+    long hash = empty.stateHash();
+    empty.apply(
+        1,
+        new Command.ChangeAuth(
+            new AuthChange.Enable(AuthMode.REPORT_ONLY, ByteArray.utf8("secret"))));
+    assertThat(empty.stateHash()).isNotEqualTo(hash);
+  }
 }
