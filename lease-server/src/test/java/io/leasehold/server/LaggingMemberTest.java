@@ -258,6 +258,7 @@ class LaggingMemberTest {
     MaintenanceGrpc.newStub(lagging)
         .defragment(DefragmentRequest.getDefaultInstance(), defragmented);
 
+    cluster.fastForwardDeadline();
     assertThat(defragmented.end().getCode()).isEqualTo(Status.Code.OK);
   }
 
@@ -267,6 +268,7 @@ class LaggingMemberTest {
     Answers<SnapshotResponse> backup = new Answers<>();
     MaintenanceGrpc.newStub(lagging).snapshot(SnapshotRequest.getDefaultInstance(), backup);
 
+    cluster.fastForwardDeadline();
     assertEnds(backup, EtcdError.BEHIND);
   }
 

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -196,6 +197,7 @@ final class MainTest {
   }
 
   @Test
+  @Tag("cluster")
   void portInUseIsOneLineAndExitCodeOne() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Process process = run(member(taken.getLocalPort(), freePort()));
@@ -214,6 +216,7 @@ final class MainTest {
   }
 
   @Test
+  @Tag("cluster")
   void memberServesSaysReadyAndStopsGracefullyOnASignal() throws Exception {
     int clientPort = freePort();
     // Native libraries cannot be loaded from there, as from a directory that is mounted noexec.
@@ -247,6 +250,7 @@ final class MainTest {
 
   /** With the limit of files that many systems set. */
   @Test
+  @Tag("cluster")
   void clientsThatOnlyConnectDoNotTakeTheFilesOfStorage() throws Exception {
     int clientPort = freePort();
     List<String> command =

@@ -34,6 +34,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 
 final class AdminPortTest {
   private final HttpClient http = HttpClient.newHttpClient();
@@ -189,12 +190,17 @@ final class AdminPortTest {
               "etcd_server_proposals_pending 0.0",
               "etcd_server_quota_backend_bytes 2.147483648E9")
           .containsPattern("etcd_network_client_grpc_received_bytes_total [1-9]")
-          .containsPattern("etcd_network_client_grpc_sent_bytes_total [1-9]")
-          .containsPattern("process_resident_memory_bytes [1-9]");
+          .containsPattern("etcd_network_client_grpc_sent_bytes_total [1-9]");
       Set<String> documented =
           names(
               Files.readString(Path.of("../docs/reference/metrics.md")),
               "(?m)^\\| `((?:etcd|grpc|process)_(?!network_peer)\\w+)[`{]");
+      if (OS.LINUX.isCurrentOs()) {
+        assertThat(metrics).containsPattern("process_resident_memory_bytes [1-9]");
+      } else {
+        documented.removeAll(
+            Set.of("process_resident_memory_bytes", "process_virtual_memory_bytes"));
+      }
       assertThat(names(metrics, "(?m)^# TYPE (\\w+) ")).containsAll(documented);
       assertThat(documented)
           .containsAll(names(metrics, "(?m)^# TYPE ((?:etcd|grpc)_\\w+(?<!_max)) "));

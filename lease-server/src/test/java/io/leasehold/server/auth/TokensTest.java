@@ -27,6 +27,7 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,13 @@ final class TokensTest {
   private static final long NOW_MILLIS = 1_700_000_000_000L;
 
   @TempDir private Path directory;
+
+  private static RSAKey rsaKey;
+
+  @BeforeAll
+  static void generateKey() throws Exception {
+    rsaKey = new RSAKeyGenerator(2048).keyID("1").generate();
+  }
 
   private static AuthState enabled(String secret) {
     AuthState state = AuthState.INITIAL;
@@ -87,9 +95,7 @@ final class TokensTest {
 
   @Test
   void jsonWebTokensAreSignedWithKeyPairs() throws Exception {
-    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-    generator.initialize(2048);
-    KeyPair pair = generator.generateKeyPair();
+    KeyPair pair = rsaKey.toKeyPair();
     Path publicKey = pem("public.pem", "PUBLIC KEY", pair.getPublic().getEncoded());
     Path privateKey = pem("private.pem", "PRIVATE KEY", pair.getPrivate().getEncoded());
     AuthState auth = enabled("secret");
@@ -124,19 +130,18 @@ final class TokensTest {
   /** An identity provider issues tokens for other services, too, which must not use them here. */
   @Test
   void externalTokenNeedsTheIssuersKeyAndTheRightAudience() throws Exception {
-    RSAKey issuer = new RSAKeyGenerator(2048).keyID("1").generate();
     Path keys =
-        Files.writeString(directory.resolve("keys.json"), new JWKSet(issuer).toString(true));
+        Files.writeString(directory.resolve("keys.json"), new JWKSet(rsaKey).toString(true));
     Tokens tokens =
         Tokens.of(
             new TokenSettings(null, null, null, keys, "sub", "leasehold", TTL_MILLIS),
             () -> NOW_MILLIS);
     AuthState auth = enabled("secret");
-    Tokens.Token read = tokens.read(issued(issuer, "leasehold"), auth);
+    Tokens.Token read = tokens.read(issued(rsaKey, "leasehold"), auth);
     assertThat(read).isNotNull();
     assertThat(read.user()).isEqualTo("ann");
-    assertThat(tokens.read(issued(issuer, "wiki"), auth)).isNull();
-    assertThat(tokens.read(issued(issuer, null), auth)).isNull();
+    assertThat(tokens.read(issued(rsaKey, "wiki"), auth)).isNull();
+    assertThat(tokens.read(issued(rsaKey, null), auth)).isNull();
     RSAKey stranger = new RSAKeyGenerator(2048).keyID("1").generate();
     assertThat(tokens.read(issued(stranger, "leasehold"), auth)).isNull();
     assertThat(tokens.issue("ann", auth, NOW_MILLIS)).isNull();

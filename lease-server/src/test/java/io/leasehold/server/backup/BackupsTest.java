@@ -90,6 +90,7 @@ final class BackupsTest {
   void memberWithoutALeaderServesABackupOfItsLocalState() throws Exception {
     cluster.put("n1", "a", "");
     cluster.elect(null);
+    cluster.fastForwardDeadline();
     assertThat(keys(backup("n2"))).containsExactly("a");
   }
 

@@ -27,7 +27,8 @@ final class EtcdSettingsTest {
   private ServerConfig read(String line) {
     List<String> arguments = new ArrayList<>();
     Map<String, String> environment = new HashMap<>();
-    for (String word : line.replace("DIR/", directory + "/").strip().split("\\s+", -1)) {
+    for (String written : line.strip().split("\\s+", -1)) {
+      String word = written.replace("DIR/", directory + "/");
       if (word.matches("[A-Z][A-Z_0-9]*=.*")) {
         environment.put(word.split("=", 2)[0], word.split("=", 2)[1]);
       } else if (!word.isEmpty()) {

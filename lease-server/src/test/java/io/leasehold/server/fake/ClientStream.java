@@ -71,7 +71,7 @@ public class ClientStream<Q, A> implements ClientResponseObserver<Q, A> {
   public int sendUntilBlocked(Runnable send) {
     int limit = 2_000_000;
     int sent = 0;
-    while (sent < limit && holdsSoon(requests::isReady)) {
+    while (sent < limit && (requests.isReady() || holdsSoon(requests::isReady))) {
       send.run();
       sent++;
     }

@@ -1,6 +1,6 @@
 package io.leasehold.server.fake;
 
-import static org.awaitility.Awaitility.await;
+import static io.leasehold.core.Polling.await;
 
 import io.leasehold.api.v1.RenewBatchRequest;
 import io.leasehold.api.v1.RenewBatchResponse;

@@ -2,7 +2,12 @@ package io.leasehold.server.fake;
 
 import static io.leasehold.core.Polling.await;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
@@ -13,6 +18,7 @@ import io.leasehold.raft.Environment;
 import io.leasehold.server.LeaseholdServer;
 import io.leasehold.server.config.ConfigurationException;
 import io.leasehold.server.config.ServerConfig;
+import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.wiring.StartException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,11 +50,28 @@ public final class TestCluster implements AutoCloseable {
           "--listen-metrics-urls",
           "http://127.0.0.1:0");
 
+  /** Limits each call. The deadline of a stub would limit all its calls together. */
+  private static final ClientInterceptor CALL_DEADLINE =
+      new ClientInterceptor() {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(
+            MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+          return next.newCall(
+              method,
+              options.getDeadline() == null
+                  ? options.withDeadlineAfter(20, TimeUnit.SECONDS)
+                  : options);
+        }
+      };
+
   private final FakeCluster replicas;
   private final Map<String, LeaseholdServer> servers = new LinkedHashMap<>();
-  private final List<ManagedChannel> channels = new ArrayList<>();
+  private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
+  private final Map<String, ManagedChannel> putChannels = new ConcurrentHashMap<>();
+  private final FastForwardClock clock;
 
-  private TestCluster(FakeCluster replicas) {
+  private TestCluster(FakeCluster replicas, NanoClock clock) {
+    this.clock = new FastForwardClock(clock);
     this.replicas = replicas;
   }
 
@@ -65,12 +89,12 @@ public final class TestCluster implements AutoCloseable {
   public static TestCluster startWith(List<String> flags, String... names) {
     List<String> all = new ArrayList<>(IN_PLAIN_TEXT);
     all.addAll(flags);
-    return led(startWithoutLeader(Environment.ofProcess(), all, names), names);
+    return led(startWithoutLeader(Environment.ofProcess().clock(), all, names), names);
   }
 
   /** Starts members with these names. */
   public static TestCluster startWithoutLeader(String... names) {
-    return startWithoutLeader(Environment.ofProcess(), IN_PLAIN_TEXT, names);
+    return startWithoutLeader(Environment.ofProcess().clock(), IN_PLAIN_TEXT, names);
   }
 
   /**
@@ -79,26 +103,23 @@ public final class TestCluster implements AutoCloseable {
    * @param listening the settings that say where it listens and how
    */
   public static TestCluster startListening(List<String> listening) {
-    return led(startWithoutLeader(Environment.ofProcess(), listening, "n1"), "n1");
+    return led(startWithoutLeader(Environment.ofProcess().clock(), listening, "n1"), "n1");
   }
 
   /** As {@link #start(String...)}, with time as the test sees it. */
   public static TestCluster startAt(NanoClock clock, String... names) {
-    Environment process = Environment.ofProcess();
-    return led(
-        startWithoutLeader(
-            new Environment(clock, process.leaseClock(), process.random(), process.routes()),
-            IN_PLAIN_TEXT,
-            names),
-        names);
+    return led(startWithoutLeader(clock, IN_PLAIN_TEXT, names), names);
   }
 
   private static TestCluster startWithoutLeader(
-      Environment environment, List<String> listening, String... names) {
+      NanoClock clock, List<String> listening, String... names) {
     FakeCluster replicas =
         new FakeCluster(
             System::nanoTime, TimeUnit.MILLISECONDS.toNanos(ELECTION_TIMEOUT_MILLIS), names);
-    TestCluster cluster = new TestCluster(replicas);
+    TestCluster cluster = new TestCluster(replicas, clock);
+    Environment process = Environment.ofProcess();
+    Environment environment =
+        new Environment(cluster.clock, process.leaseClock(), process.random(), process.routes());
     Map<String, Integer> peerPorts = new ConcurrentHashMap<>();
     String initialCluster =
         Stream.of(names)
@@ -114,6 +135,8 @@ public final class TestCluster implements AutoCloseable {
               initialCluster,
               "--watch-progress-notify-interval",
               "100ms",
+              "--bcrypt-cost",
+              "4",
               "--heartbeat-interval",
               "50",
               "--election-timeout",
@@ -163,6 +186,13 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  /**
+   * Lets the deadline of the next request pass within a second. Leases keep their time. Call once.
+   */
+  public void fastForwardDeadline() {
+    clock.gain(RequestRouter.DEADLINE_NANOS);
+  }
+
   /** Returns a new connection to a member. */
   public ManagedChannel channel(String name) {
     ManagedChannel channel =
@@ -195,7 +225,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public LeaseGrpc.LeaseBlockingStub leases(String name) {
-    return LeaseGrpc.newBlockingStub(channel(name)).withDeadlineAfter(20, TimeUnit.SECONDS);
+    return LeaseGrpc.newBlockingStub(channel(name)).withInterceptors(CALL_DEADLINE);
   }
 
   public RenewalsGrpc.RenewalsStub renewals(String name) {
@@ -203,7 +233,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public KVGrpc.KVBlockingStub keys(String name) {
-    return KVGrpc.newBlockingStub(channel(name)).withDeadlineAfter(20, TimeUnit.SECONDS);
+    return KVGrpc.newBlockingStub(channel(name)).withInterceptors(CALL_DEADLINE);
   }
 
   public MaintenanceGrpc.MaintenanceBlockingStub maintenance(String name) {
@@ -212,7 +242,11 @@ public final class TestCluster implements AutoCloseable {
 
   /** Writes a key through a member, and returns the revision. */
   public long put(String name, String key, String value) {
-    return keys(name).put(KeyCalls.putRequest(key, value).build()).getHeader().getRevision();
+    return KVGrpc.newBlockingStub(putChannels.computeIfAbsent(name, this::channel))
+        .withInterceptors(CALL_DEADLINE)
+        .put(KeyCalls.putRequest(key, value).build())
+        .getHeader()
+        .getRevision();
   }
 
   @Override

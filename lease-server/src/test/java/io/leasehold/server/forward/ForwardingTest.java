@@ -31,8 +31,6 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests requests through followers during leader changes and connection failures. */
 final class ForwardingTest {
@@ -116,9 +114,9 @@ final class ForwardingTest {
   }
 
   @Test
-  @Execution(ExecutionMode.CONCURRENT) // waits for the deadline of a request
   void grantOfUnknownFateIsReportedAsUnknownWhenNoNewTermBegins() {
     cluster.replicas().commits(Commits.UNKNOWN_LOST);
+    cluster.fastForwardDeadline();
     assertRefused(
         () -> grant("n1", 0),
         Code.UNAVAILABLE,

@@ -246,13 +246,14 @@ final class InsightServiceTest {
   void namesAreFoundAmongVeryManyOtherKeys() {
     grant("n1", 0xa, "web-1");
     grant("n1", 0xb, "web-2");
+    var keys = cluster.keys("n1");
     // More than are looked at for one name stand before the second key of the queue.
     for (int part = 0; part < 100; part++) {
       TxnRequest.Builder many = TxnRequest.newBuilder();
       for (int i = 0; i < 101; i++) {
         many.addSuccess(op(putRequest("jobs/a/" + part + "-" + i)));
       }
-      cluster.keys("n1").txn(many.build());
+      keys.txn(many.build());
     }
     take("n1", "jobs/a", 0xa);
     take("n1", "jobs/b", 0xb);

@@ -83,10 +83,12 @@ final class KeepAliveTest {
   void leaseGrantedOnOneMemberIsRenewedOnTheOtherAtOnce() throws Exception {
     KeepAliveClient onLeader = KeepAliveClient.open(stub("n1"));
     KeepAliveClient onFollower = KeepAliveClient.open(stub("n2"));
+    LeaseGrpc.LeaseBlockingStub leader = cluster.leases("n1");
+    LeaseGrpc.LeaseBlockingStub follower = cluster.leases("n2");
     for (int id = 1; id <= 20; id++) {
-      grant(cluster.leases("n2"), id, 30);
+      grant(follower, id, 30);
       assertThat(onLeader.renew(id)).isEqualTo(30);
-      grant(cluster.leases("n1"), -id, 30);
+      grant(leader, -id, 30);
       assertThat(onFollower.renew(-id)).isEqualTo(30);
     }
   }
@@ -187,6 +189,7 @@ final class KeepAliveTest {
     cluster.elect(null);
     KeepAliveClient client = KeepAliveClient.open(stub("n2"));
     client.send(1);
+    cluster.fastForwardDeadline();
     client.assertEnds(Code.UNAVAILABLE, "etcdserver: no leader");
   }
 

@@ -39,8 +39,9 @@ final class RenewBatchTest {
   }
 
   private void grantAll(long first, long last, long ttlSeconds) {
+    var leader = cluster.leases("n1");
     for (long id = first; id <= last; id++) {
-      grant(cluster.leases("n1"), id, ttlSeconds);
+      grant(leader, id, ttlSeconds);
     }
   }
 
@@ -210,6 +211,7 @@ final class RenewBatchTest {
     assertRenewed(client.next(), 30_000);
     cluster.elect(null);
     client.send(1, 2);
+    cluster.fastForwardDeadline();
     client.assertEnds(Code.UNAVAILABLE, "etcdserver: no leader");
   }
 

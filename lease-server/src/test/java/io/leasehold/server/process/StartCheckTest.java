@@ -31,7 +31,12 @@ final class StartCheckTest {
   }
 
   private List<String> shortened(List<String> lines) {
-    return lines.stream().map(line -> line.replace(directory.toString(), "DIR")).toList();
+    // A command quotes its paths if the directory's name needs that.
+    boolean isQuoted = !directory.toString().matches("[\\w/.-]+");
+    return lines.stream()
+        .map(line -> line.replace(directory.toString(), "DIR"))
+        .map(line -> isQuoted ? line.replaceAll("'(DIR[^']*)'", "$1") : line)
+        .toList();
   }
 
   private void certificate(String name, Instant issued) throws Exception {

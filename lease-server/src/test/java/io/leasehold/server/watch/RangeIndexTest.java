@@ -57,7 +57,7 @@ final class RangeIndexTest {
     for (int i = 0; i < ranges; i++) {
       List<Integer> found = new ArrayList<>();
       index.forEachAt(ByteArray.utf8(String.format("service/%06d/member", i)), found::add);
-      assertThat(found).containsExactly(i);
+      assertThat(found).isEqualTo(List.of(i));
     }
   }
 

@@ -266,9 +266,12 @@ final class WatchHubModelTest {
           expected.add(text(event));
         }
       }
-      assertThat(seen.events.stream().map(event -> RecordingSink.text(withoutPrevious(event))))
+      assertThat(
+              seen.events.stream()
+                  .map(event -> RecordingSink.text(withoutPrevious(event)))
+                  .toList())
           .as("%s created at %d", seen.spec, seen.createdRevision)
-          .containsExactlyElementsOf(expected);
+          .isEqualTo(expected);
       for (Event event : seen.events) {
         checkPrevious(seen, event);
       }
