@@ -252,21 +252,6 @@
         <groupId>com.alipay.sofa</groupId>
         <artifactId>jraft-core</artifactId>
         <version>${jraft.version}</version>
-        <exclusions>
-          <!-- JRaft's own transport. Only RaftGroupService, which starts that, would load it. -->
-          <exclusion>
-            <groupId>com.alipay.sofa</groupId>
-            <artifactId>bolt</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>net.java.dev.jna</groupId>
-            <artifactId>jna</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.google.code.findbugs</groupId>
-            <artifactId>jsr305</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <!-- gRPC needs Gson only for service configurations in DNS, which are off. -->
       <dependency>
@@ -678,7 +663,7 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- Removes Leasehold jars of other versions, which would otherwise be on the class path too. -->
+        <!-- Removes copied jars. After an upgrade, both versions would otherwise be on the class path. -->
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
@@ -693,9 +678,8 @@
                 <fileset>
                   <directory>${project.build.directory}</directory>
                   <includes>
-                    <include>lib/lease-*.jar</include>
-                    <include>dist/lib/lease-*.jar</include>
-                    <include>dist/lib/jraft-core-*.jar</include>
+                    <include>lib/*.jar</include>
+                    <include>dist/lib/*.jar</include>
                   </includes>
                   <excludes>
                     <exclude>**/lease-*-${project.version}*.jar</exclude>
@@ -821,8 +805,6 @@
                 </goals>
                 <configuration>
                   <includeScope>runtime</includeScope>
-                  <!-- Already shaded into lease-raft's jar. -->
-                  <excludeArtifactIds>jraft-core</excludeArtifactIds>
                   <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
                 </configuration>
               </execution>
@@ -835,8 +817,6 @@
                 </goals>
                 <configuration>
                   <includeScope>runtime</includeScope>
-                  <!-- Already shaded into lease-raft's jar. -->
-                  <excludeArtifactIds>jraft-core</excludeArtifactIds>
                   <prefix>lib</prefix>
                   <pathSeparator>:</pathSeparator>
                   <fileSeparator>/</fileSeparator>
@@ -867,27 +847,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Needed only by this build, not by the published artifacts. See tools/stand-in-poms/README.md. -->
-      <id>stand-in-poms</id>
-      <activation>
-        <file>
-          <exists>${maven.multiModuleProjectDirectory}/tools/stand-in-poms/m2</exists>
-        </file>
-      </activation>
-      <repositories>
-        <repository>
-          <id>stand-in-poms</id>
-          <url>file://${maven.multiModuleProjectDirectory}/tools/stand-in-poms/m2</url>
-          <releases>
-            <checksumPolicy>ignore</checksumPolicy>
-          </releases>
-          <snapshots>
-            <enabled>false</enabled>
-          </snapshots>
-        </repository>
-      </repositories>
     </profile>
     <profile>
       <!-- These modules have only tagged tests, and need libraries that no other build should have to fetch. -->

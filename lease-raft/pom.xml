@@ -29,10 +29,17 @@
       <groupId>io.leasehold</groupId>
       <artifactId>lease-net</artifactId>
     </dependency>
-    <!-- Shaded into this module's jar; see maven-shade-plugin below. -->
     <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
+      <exclusions>
+        <!-- JRaft asks for old libraries, and for Bolt, a transport that we replace. What it needs is listed below, so
+             that dependent projects get our versions. -->
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- JRaft's dependencies. -->
     <dependency>
@@ -128,50 +135,6 @@
             <exclude>io/leasehold/raft/time/*.class</exclude>
           </excludes>
         </configuration>
-      </plugin>
-      <!-- Dependent projects cannot resolve JRaft's POM, because its parent was never published. JRaft's classes are
-           therefore shaded into this jar, and this POM declares their dependencies. -->
-      <plugin>
-        <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <dependencyReducedPomLocation>${project.build.directory}/dependency-reduced-pom.xml</dependencyReducedPomLocation>
-              <artifactSet>
-                <includes>
-                  <include>com.alipay.sofa:jraft-core</include>
-                </includes>
-              </artifactSet>
-              <filters>
-                <filter>
-                  <artifact>com.alipay.sofa:jraft-core</artifact>
-                  <excludes>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <!-- Replaced by this module's own RaftRpcFactory. -->
-                    <exclude>META-INF/services/com.alipay.sofa.jraft.rpc.RaftRpcFactory</exclude>
-                  </excludes>
-                </filter>
-                <!-- A second build shades the shaded jar, which has the licence already. -->
-                <filter>
-                  <artifact>io.leasehold:lease-raft</artifact>
-                  <excludes>
-                    <exclude>META-INF/licenses/**</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/licenses/Apache-2.0.txt</resource>
-                  <file>${maven.multiModuleProjectDirectory}/LICENSE</file>
-                </transformer>
-              </transformers>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

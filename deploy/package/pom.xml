@@ -35,11 +35,6 @@
       <artifactId>lease-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Part of lease-raft's jar, and so of the bill of materials. -->
-    <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-core</artifactId>
-    </dependency>
   </dependencies>
 
   <build>
