@@ -73,31 +73,31 @@
 
     <!-- JRaft and its dependencies: versions that resolve and run together. -->
     <jraft.version>1.4.1</jraft.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- Newer versions of the code generator are listed in the repository, but their binaries are missing. -->
-    <grpc.codegen.version>1.82.0</grpc.codegen.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- Generated code refuses an older runtime, and Spring Boot chooses the runtime for users of the test kit. -->
+    <protoc.version>4.36.2</protoc.version>
     <disruptor.version>4.0.0</disruptor.version>
     <jctools.version>4.0.7</jctools.version>
     <metrics-core.version>4.2.40</metrics-core.version>
-    <commons-io.version>2.20.0</commons-io.version>
-    <commons-lang3.version>3.18.0</commons-lang3.version>
-    <asm.version>9.8</asm.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <gson.version>2.14.0</gson.version>
-    <jackson.version>2.20.1</jackson.version>
-    <jna.version>5.18.1</jna.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
+    <asm.version>9.11.1</asm.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <gson.version>2.15.0</gson.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jna.version>5.19.1</jna.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
     <logstash-encoder.version>8.1</logstash-encoder.version>
-    <micrometer.version>1.16.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The version that Micrometer depends on. -->
-    <prometheus.version>1.4.2</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
 
@@ -237,7 +237,22 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Transitive dependencies of which gRPC, protobuf and JRaft request different versions. -->
+      <!-- Transitive dependencies that libraries request in old or in different versions. -->
+      <dependency>
+        <groupId>com.google.api.grpc</groupId>
+        <artifactId>proto-google-common-protos</artifactId>
+        <version>2.85.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>animal-sniffer-annotations</artifactId>
+        <version>1.30.0</version>
+      </dependency>
+      <dependency>
+        <groupId>at.favre.lib</groupId>
+        <artifactId>bytes</artifactId>
+        <version>1.6.1</version>
+      </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
@@ -588,12 +603,12 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protocVersion>${protoc.version}</protocVersion>
             <binaryMavenPlugins>
               <binaryMavenPlugin>
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
-                <version>${grpc.codegen.version}</version>
+                <version>${grpc.version}</version>
                 <options>@generated=omit</options>
               </binaryMavenPlugin>
             </binaryMavenPlugins>
@@ -769,11 +784,6 @@
                     <onlyModified>true</onlyModified>
                     <!-- What signatures name is in neither jar under one name: gRPC is shaded. -->
                     <ignoreMissingClasses>true</ignoreMissingClasses>
-                    <!-- japicmp takes a new attribute of an annotation for an abstract method, despite its default. -->
-                    <excludes>
-                      <exclude>io.leasehold.spring.boot.Locked#fenced()</exclude>
-                      <exclude>io.leasehold.spring.boot.Locked#once()</exclude>
-                    </excludes>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                     <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
                   </parameter>
@@ -861,6 +871,7 @@
         <module>clients/integrations/tests</module>
         <module>clients/integrations/tests/boot-3</module>
         <module>clients/integrations/tests/boot-4</module>
+        <module>clients/integrations/tests/boot-newest</module>
       </modules>
     </profile>
     <profile>

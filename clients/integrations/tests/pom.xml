@@ -11,7 +11,7 @@
   </parent>
   <artifactId>integration-tests</artifactId>
   <packaging>pom</packaging>
-  <description>The integrations against real members, in applications of both lines of Spring Boot: one set of sources, and a module for each line</description>
+  <description>The integrations against real members, in applications of Spring Boot: one set of sources, and a module for each tested version</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

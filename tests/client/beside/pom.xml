@@ -17,8 +17,8 @@
     <grpc.version>1.58.0</grpc.version>
     <protobuf.version>3.21.12</protobuf.version>
     <netty.version>4.1.93.Final</netty.version>
-    <newer.grpc.version>1.85.1</newer.grpc.version>
-    <newer.protobuf.version>4.36.2</newer.protobuf.version>
+    <newer.grpc.version>1.86.0</newer.grpc.version>
+    <newer.protobuf.version>4.37.1</newer.protobuf.version>
   </properties>
 
   <dependencies>

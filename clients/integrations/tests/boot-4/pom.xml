@@ -9,7 +9,7 @@
     <version>0.5.0</version>
   </parent>
   <artifactId>integration-tests-boot-4</artifactId>
-  <description>The integrations in an application of Spring Boot 4</description>
+  <description>The integrations in an application of Spring Boot 4.0</description>
 
   <!-- What Spring Boot manages and the project's own parent does, too. -->
   <properties>

@@ -1,0 +1,36 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: weekly
+    # These modules test old versions on purpose.
+    exclude-paths:
+      - clients/integrations/tests/boot-3/**
+      - clients/integrations/tests/boot-4/**
+      - tests/client/beside/**
+    groups:
+      libraries:
+        update-types: [minor, patch]
+        # Each of these gets a pull request of its own; see docs/internals/upgrading-libraries.md.
+        exclude-patterns: ["com.alipay.sofa:*", "com.google.protobuf:*", "io.grpc:*", "org.rocksdb:*"]
+    # The integrations and the test kit compile against the oldest versions that they support.
+    ignore:
+      - dependency-name: "net.javacrumbs.shedlock:*"
+      - dependency-name: "org.junit*"
+      - dependency-name: "org.liquibase:*"
+      - dependency-name: "org.springframework*"
+      - dependency-name: "org.testcontainers:*"
+
+  - package-ecosystem: npm
+    directory: /clients/node
+    schedule:
+      interval: monthly
+    groups:
+      tools:
+        patterns: ["*"]
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
