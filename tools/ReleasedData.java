@@ -76,7 +76,7 @@ public final class ReleasedData {
       Replica replica = cluster.replica("n1");
       expected.append("state.hash=" + Long.toHexString(replica.state().stateHash()) + "\n");
       expected.append("revision=" + replica.state().revision() + "\n");
-      expected.append("history=" + replica.state().history().id() + "\n");
+      expected.append("history=" + replica.state().incarnation().id() + "\n");
       expected.append("cluster.id=" + cluster.member("n1").clusterId() + "\n");
       expected.append(
           "events="

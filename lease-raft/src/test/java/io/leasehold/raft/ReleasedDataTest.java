@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import org.junit.jupiter.api.Tag;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -59,6 +60,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the data directories that three members of earlier releases have left. */
+@Tag("cluster")
 @Timeout(180)
 class ReleasedDataTest {
   private static final String UNVERSIONED = "without-cluster-version";
@@ -68,6 +70,9 @@ class ReleasedDataTest {
 
   /** Also has an incarnation ID, and a lock with a release, a priority and a hand-over. */
   private static final String RELEASE_0_3 = "0.3.0";
+
+  /** Has the same samples as release 0.3. */
+  private static final String RELEASE_0_4 = "0.4.0";
 
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
@@ -94,7 +99,8 @@ class ReleasedDataTest {
   @CsvSource({
     UNVERSIONED + "," + ClusterVersion.NONE,
     RELEASE_0_2 + "," + ClusterVersion.EVENTS,
-    RELEASE_0_3 + "," + ClusterVersion.LOCKS
+    RELEASE_0_3 + "," + ClusterVersion.LOCKS,
+    RELEASE_0_4 + "," + ClusterVersion.LOCKS
   })
   void stateOfEachMemberHasTheHashThatItHad(String release, int version) throws IOException {
     unpack(release);
@@ -127,7 +133,7 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {UNVERSIONED, RELEASE_0_2, RELEASE_0_3})
+  @ValueSource(strings = {UNVERSIONED, RELEASE_0_2, RELEASE_0_3, RELEASE_0_4})
   void releasedDataIsKeptAndUpgradedToTheNewestClusterVersion(String release) throws Exception {
     unpack(release);
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
@@ -142,7 +148,7 @@ class ReleasedDataTest {
             .until(() -> cluster.replica(name).state().incarnation().isBound());
       }
       cluster.awaitSameState();
-      boolean hasLocks = release.equals(RELEASE_0_3);
+      boolean hasLocks = List.of(RELEASE_0_3, RELEASE_0_4).contains(release);
       NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name), hasLocks ? 5 : 4));
       if (hasLocks) {
         NAMES.forEach(name -> assertKeepsIncarnationAndLocks(cluster.replica(name).state()));

@@ -42,13 +42,7 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
         .filter(which)
         .filter(kind -> fleet.offers(kind.effect) && fleet.voters().size() >= 3)
         .filter(kind -> kind.reach != Reach.NO_WRITES || !fleet.settings.checkpointsSoon())
-        .filter(kind -> fleet.isUpgraded() || !breaksFormerRelease(kind))
         .toList();
-  }
-
-  private static boolean breaksFormerRelease(FaultKind kind) {
-    return kind.reach == Reach.NO_WRITES
-        || Set.of(Effect.SLOW_DISK, Effect.STALE_NAMES, Effect.NEIGHBOUR).contains(kind.effect);
   }
 
   private void endure(FaultKind kind) {

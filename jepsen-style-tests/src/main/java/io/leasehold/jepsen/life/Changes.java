@@ -163,8 +163,6 @@ final class Changes {
   }
 
   void startReplacement(Member member) {
-    // Release 0.3 cannot replace a member that once was the only voter.
-    member.isFormerRelease &= !member.wasOnlyVoter;
     member.useData(fleet.newPath(member.name()));
     member.set("--initial-cluster", Cluster.list(fleet.members()));
     member.replaces = true;

@@ -233,7 +233,6 @@ final class LifeCycleRun {
     String name = "history-" + ++incarnations;
     Recording recording = new Recording(fleet, expect, directory.resolve(name + ".jsonl"), seed);
     boolean isFinished = false;
-    Set<Property> excused = fleet.isUpgraded() ? Set.of() : Set.of(Property.REVOKE_REVISIONS);
     try (recording) {
       recording.begin(name);
       sessions.rest(false);
@@ -254,7 +253,7 @@ final class LifeCycleRun {
       sessions.whileStill(recording::finish);
       isFinished = true;
     } finally {
-      for (Verdict verdict : recording.judge(plan.bound().dividedBy(4), excused)) {
+      for (Verdict verdict : recording.judge(plan.bound().dividedBy(4))) {
         if (isFinished || verdict.ruling() == Ruling.VIOLATED) {
           verdicts.add(verdict);
         }

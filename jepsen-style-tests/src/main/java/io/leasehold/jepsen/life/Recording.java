@@ -143,10 +143,8 @@ final class Recording implements AutoCloseable {
    * Checks the trace, once this is closed.
    *
    * @param lateness how late a lease may end
-   * @param excused what the members' release is known to violate
    */
-  List<Verdict> judge(Duration lateness, Set<Property> excused) throws IOException {
-
+  List<Verdict> judge(Duration lateness) throws IOException {
     RunParameters parameters =
         RunParameters.defaults()
             .withLatenessNanosMax(lateness.toNanos())
@@ -157,7 +155,6 @@ final class Recording implements AutoCloseable {
     return Judge.judge(TraceReader.read(file), parameters).each().stream()
         .filter(verdict -> verdict.property() != Property.RECOVERY)
         .filter(verdict -> verdict.property() != Property.STABLE_LEADER)
-        .filter(verdict -> !excused.contains(verdict.property()))
         .toList();
   }
 

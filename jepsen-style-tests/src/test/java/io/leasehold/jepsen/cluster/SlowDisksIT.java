@@ -66,7 +66,6 @@ final class SlowDisksIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("long")
   void locksOutlastAPauseOfOneDiskWhileAMemberIsDown(boolean isOfLeader) {
     followers.get(0).kill();
     assertPauseKeepsLocks(List.of(isOfLeader ? leader : followers.get(1)));
@@ -106,7 +105,6 @@ final class SlowDisksIT {
 
   @ParameterizedTest
   @CsvSource({"300, 2, 10", "1000, 2, 30", "1000, 1, 30"})
-  @Tag("long")
   void leaderIsElectedOnSlowDisks(int syncMillis, int slowDisks, int seconds) {
     followers
         .subList(2 - slowDisks, 2)
@@ -127,7 +125,6 @@ final class SlowDisksIT {
   }
 
   @Test
-  @Tag("long")
   void busyLeaderWhoseDiskHangsGivesWayToSlowFollowers() {
     LeaseClient writer = client(leader);
     followers.forEach(member -> Syncs.of(member).delay(Duration.ofMillis(800)));

@@ -30,13 +30,11 @@ final class LifeCycleIT {
   }
 
   @Test
-  @Tag("long")
   void membersReplaceThemselvesAfterLosingTheirDisks() {
     assertAllOk(LifeCyclePlan.fast(2, BOUND, Set.of("lost-disk"), List.of()), 6, 1);
   }
 
   @Test
-  @Tag("long")
   void sessionsLiveThroughARestore() {
     assertAllOk(LifeCyclePlan.fast(2, BOUND, Set.of("backup", "restore"), List.of()), 2, 1);
   }

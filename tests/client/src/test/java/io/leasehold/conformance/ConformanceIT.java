@@ -1,5 +1,6 @@
 package io.leasehold.conformance;
 
+import io.leasehold.harness.Distribution;
 import static io.leasehold.conformance.Adapter.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -473,6 +474,27 @@ final class ConformanceIT {
                 .matches("[-0-9T:Z]+")
                 .isIn(before, pair.rival.ask(command));
           }
+        });
+  }
+
+  /** The file is what {@code leasectl lock --once} of that release has stored. */
+  @Test
+  void runsThatRelease04HasRecordedAreSkippedAndKept() throws IOException {
+    String released = Files.readString(Distribution.RELEASED_DATA.resolve("0.4.0-runs.txt"));
+    Parallel.each(
+        pairs,
+        pair -> {
+          String lock = pair + "-released";
+          Bytes key = Bytes.of(lock + ".once/runs");
+          observer.keys().put(key, Bytes.of(released));
+          pair.client.hold("lock", lock, SAFE_TTL);
+          for (String run : List.of("März", "2026-12-31")) {
+            assertThat(pair.client.ask("once " + lock + " " + run)).startsWith("skipped web-1");
+          }
+          assertThat(pair.client.ask("once " + lock + " April")).isEqualTo("working");
+          assertThat(pair.client.ask("finish " + lock + " success")).isEqualTo("recorded");
+          assertThat(observer.keys().get(key).orElseThrow().value().text()).endsWith(released);
+          pair.client.run("release " + lock);
         });
   }
 

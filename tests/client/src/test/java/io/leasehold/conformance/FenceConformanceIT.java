@@ -1,5 +1,7 @@
 package io.leasehold.conformance;
 
+import io.leasehold.harness.Distribution;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.Hold;
@@ -197,6 +199,32 @@ final class FenceConformanceIT {
           rivalWorks(lock);
           assertThat(client.thawAndAsk("sql COMMIT")).startsWith("error");
         });
+  }
+
+  @Test
+  void theTableOfRelease04StillFences() throws Exception {
+    String file = "0.4.0-fence-" + kind.name().toLowerCase(Locale.ROOT) + ".sql";
+    database.execute("ALTER TABLE leasehold_fence RENAME TO current_fence");
+    try {
+      for (String statement : Files.readAllLines(Distribution.RELEASED_DATA.resolve(file))) {
+        database.execute(statement);
+      }
+      for (Adapter client : clients) {
+        client.hold("lock", "released", TTL);
+        client.run("sql BEGIN", "fence released", "sql COMMIT", "release released");
+        client.hold("lock", "released-ahead", TTL);
+        client.run("sql BEGIN");
+        String refusal = client.ask("fence released-ahead");
+        client.run("sql ROLLBACK", "release released-ahead");
+        assertThat(refusal).startsWith("error").contains("9000000");
+      }
+      assertThat(
+              database.execute("SELECT uses FROM leasehold_fence WHERE name = 'team''s/released'"))
+          .isEqualTo(Integer.toString(5 + clients.size()));
+    } finally {
+      database.execute("DROP TABLE IF EXISTS leasehold_fence");
+      database.execute("ALTER TABLE current_fence RENAME TO leasehold_fence");
+    }
   }
 
   @Test

@@ -80,11 +80,10 @@ final class HostsConformanceIT {
   }
 
   @Test
-  @Tag("long")
-  void theFormerReleaseGetsThemInSingleCalls() {
-    OptionalPrograms.assume(Files.isDirectory(Distribution.FORMER), "run tools/former-release");
+  void release03GetsThemInSingleCalls() {
+    Server.RELEASE_0_3.assumeBuilt();
     try (LoopbackCluster former =
-        LoopbackCluster.start(Server.FORMER, home.resolve("former"), "256m", 1)) {
+        LoopbackCluster.start(Server.RELEASE_0_3, home.resolve("former"), "256m", 1)) {
       withEach(former, HostsConformanceIT::burst);
     }
   }

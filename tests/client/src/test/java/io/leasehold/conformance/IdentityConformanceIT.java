@@ -188,7 +188,6 @@ final class IdentityConformanceIT {
   }
 
   @Test
-  @Tag("long")
   void aClientUsesAnAdvertisedAddressOnlyWithoutEndpointsAndOnlyInItsOwnCluster() {
     try (LoopbackCluster own = LoopbackCluster.start(home.resolve("own"), "256m", 1);
         LoopbackCluster other = LoopbackCluster.start(home.resolve("other"), "256m", 1);

@@ -39,7 +39,6 @@ final class CheckpointIT {
 
   /** The two clusters run side by side: each scenario is a minute of waiting. */
   @Test
-  @Tag("long")
   void unrenewedLeaseEndsInTimeAcrossLeaderKillsAndAfterARestartOfAllMembers() throws Exception {
     ExecutorService pool = Executors.newFixedThreadPool(2);
     try {

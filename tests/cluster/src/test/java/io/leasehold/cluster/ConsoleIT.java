@@ -267,7 +267,6 @@ final class ConsoleIT {
   }
 
   @Test
-  @Tag("long")
   void theLeadershipMovesThroughAFollower() throws Exception {
     try (Browser browser = Browser.start(home.resolve("browser"));
         LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"))) {

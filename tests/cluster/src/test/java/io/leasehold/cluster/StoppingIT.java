@@ -58,7 +58,6 @@ final class StoppingIT {
 
   @Test
   @Tag("tools")
-  @Tag("long")
   void watchesOfEtcdctlSurviveAGracefulRestartOfEachMember() {
     Etcdctl.assumeInstalled();
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {

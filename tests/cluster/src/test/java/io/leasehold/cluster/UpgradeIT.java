@@ -1,5 +1,7 @@
 package io.leasehold.cluster;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -41,7 +43,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a rolling upgrade from releases 0.2 and 0.3, and a rollback, under load. */
+/** Tests a rolling upgrade from each earlier release, and a rollback, under load. */
 @Tag("tools")
 @Timeout(600)
 final class UpgradeIT {
@@ -54,17 +56,10 @@ final class UpgradeIT {
 
   @TempDir Path home;
 
-  @BeforeEach
-  void assumeFormerRelease(TestInfo test) {
-    OptionalPrograms.assume(
-        Files.isDirectory(
-            test.getTags().contains("long") ? Distribution.RELEASE_0_2 : Distribution.FORMER),
-        "the earlier release is not built (tools/former-release --all)");
-  }
-
   @Test
   @Tag("long")
   void aMemberOfRelease02GoesOnWithoutEtcdsVariables() {
+    Server.RELEASE_0_2.assumeBuilt();
     int port = FreePorts.run(2);
     Path data = home.resolve("data");
     List<String> flags =
@@ -99,9 +94,42 @@ final class UpgradeIT {
     }
   }
 
-  @Test
-  void formerReleaseIsUpgradedWhileMembersAreBeingReplaced() throws Exception {
-    try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
+  /** Fails if a newer RocksDB writes files that the RocksDB of an earlier release cannot read. */
+  @ParameterizedTest
+  @EnumSource(names = {"FORMER", "RELEASE_0_3"})
+  void earlierReleaseReopensOurDataAndLoadsOurSnapshot(Server release) throws Exception {
+    release.assumeBuilt();
+    try (LoopbackCluster cluster = LoopbackCluster.start(home, "--snapshot-count=100")) {
+      MemberProcess leader = cluster.leader();
+      MemberProcess reopens = cluster.othersThan(leader).get(0);
+      MemberProcess lags = cluster.othersThan(leader).get(1);
+      assertThat(lags.stop()).isZero();
+      List<Long> leases = new ArrayList<>();
+      // A snapshot cuts the log up to the snapshot before it.
+      while (MetricsPage.value(leader, "leasehold_engine_snapshots_saved") < 3) {
+        for (int i = 0; i < 50; i++) {
+          leases.add(LoopbackCluster.grant(leader, 3600));
+        }
+      }
+
+      lags.runBy(release);
+      cluster.startAgain(lags);
+      assertThat(MetricsPage.value(lags, "leasehold_engine_snapshots_loaded")).isPositive();
+      assertThat(reopens.stop()).isZero();
+      reopens.runBy(release);
+      cluster.startAgain(reopens);
+
+      cluster.awaitEqualStates(SOON);
+      leader.kill();
+      assertThat(LoopbackCluster.leaseIds(cluster.leader())).hasSameElementsAs(leases);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FORMER", "RELEASE_0_3"})
+  void earlierReleaseIsUpgradedWhileMembersAreBeingReplaced(Server release) throws Exception {
+    release.assumeBuilt();
+    try (LoopbackCluster cluster = LoopbackCluster.start(release, home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
         KeyWriter writer = new KeyWriter(cluster.members())) {
       List<Long> leases =
@@ -112,10 +140,10 @@ final class UpgradeIT {
       }
 
       replace(cluster, cluster.member(0), Server.LEASEHOLD, Server.LEASEHOLD);
-      replace(cluster, cluster.member(1), Server.FORMER, Server.LEASEHOLD);
-      replace(cluster, last, Server.LEASEHOLD, Server.FORMER);
+      replace(cluster, cluster.member(1), release, Server.LEASEHOLD);
+      replace(cluster, last, Server.LEASEHOLD, release);
       move(cluster, load, Server.LEASEHOLD, last);
-      move(cluster, load, Server.FORMER, cluster.leader());
+      move(cluster, load, release, cluster.leader());
 
       assertThat(writer.stop()).isGreaterThan(100);
       for (MemberProcess member : cluster.members()) {
@@ -143,6 +171,7 @@ final class UpgradeIT {
   @Test
   @Tag("long")
   void upgradeCanBeRolledBackUntilAllMembersAreUpgraded() throws Exception {
+    Server.RELEASE_0_2.assumeBuilt();
     try (LoopbackCluster cluster = LoopbackCluster.start(Server.RELEASE_0_2, home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
         KeyWriter writer = new KeyWriter(cluster.members())) {
@@ -196,6 +225,7 @@ final class UpgradeIT {
   @Test
   @Tag("long")
   void holdersAndWaitersOfBothReleasesKeepTheirPositionsThroughAnUpgrade() throws Exception {
+    Server.RELEASE_0_2.assumeBuilt();
     try (LoopbackCluster cluster = LoopbackCluster.start(Server.RELEASE_0_2, home);
         LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
       Hold holder = client.tryHold("job", Duration.ZERO, SOON).orElseThrow();

@@ -1,5 +1,6 @@
 package io.leasehold.harness;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +18,10 @@ public enum Server implements Backend {
   /** Our last release, where {@code tools/former-release} has built it. No suite runs on it. */
   FORMER(Distribution.FORMER),
 
-  /** Release 0.2, which that script builds too. */
+  /** Release 0.3, which that script builds too. */
+  RELEASE_0_3(Distribution.RELEASE_0_3),
+
+  /** Release 0.2, which that script builds for the long tests. */
   RELEASE_0_2(Distribution.RELEASE_0_2),
 
   /** Debian's {@code etcd-server}; the service of that name need not run. */
@@ -40,6 +44,13 @@ public enum Server implements Backend {
       command.addAll(command.size() - 1, member.jvmOptions());
     }
     return Backend.processes(command, Map.of()).start(member, flags);
+  }
+
+  /** Skips the test unless this earlier release has been built. */
+  public void assumeBuilt() {
+    OptionalPrograms.assume(
+        build != null && Files.exists(build.resolve("commit")),
+        "the earlier release is not built (tools/former-release --all)");
   }
 
   /** Returns the installed servers among those in {@code -Dleasehold.servers}; by default ours. */

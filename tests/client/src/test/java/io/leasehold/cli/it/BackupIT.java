@@ -85,10 +85,10 @@ final class BackupIT {
 
   /** The files were made by {@code tools/released-data}. */
   @ParameterizedTest
-  @CsvSource({"0.2.0, 4", "0.3.0, 5"})
+  @CsvSource({"0.2.0, 4", "0.3.0, 5", "0.4.0, 5"})
   void backupOfAReleaseIsRestoredWhole(String release, int leases) {
     Path file =
-        Distribution.ROOT.resolve("tests/client/src/test/resources/released/" + release + ".db");
+        Distribution.RELEASED_DATA.resolve(release + ".db");
     try (LoopbackCluster cluster =
             LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"), "256m", 1);
         LeaseClient root = LeaseClient.builder(cluster.endpoints()).user("root", "secret").build();
@@ -112,7 +112,6 @@ final class BackupIT {
   }
 
   @Test
-  @Tag("long")
   void survivorOfALostMajorityStartsANewClusterAndTheOthersJoinIt() {
     try (LoopbackCluster cluster =
             LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"));
@@ -281,7 +280,6 @@ final class BackupIT {
   }
 
   @Test
-  @Tag("long")
   void recoverDetectsQuorumDespiteAuthAndLostMembersCanBeRemoved() {
     try (LoopbackCluster cluster =
         LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"))) {

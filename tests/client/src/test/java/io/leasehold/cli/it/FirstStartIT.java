@@ -51,7 +51,6 @@ final class FirstStartIT {
   }
 
   @Test
-  @Tag("long")
   void leasectlSaysForWhomAnInitialMemberWaits() {
     try (ChildProcess alone = ChildProcess.start(Map.of(), member("http", 1))) {
       alone.awaitOutput("waiting for n2, n3");

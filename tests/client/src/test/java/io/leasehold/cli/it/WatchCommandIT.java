@@ -57,7 +57,6 @@ final class WatchCommandIT extends WithLeasectl {
   }
 
   @Test
-  @Tag("long")
   void aWatchGoesOnWhenItsMemberDies() {
     ChildProcess watching = run("watch", "d/", "--prefix");
     Conditions.await(

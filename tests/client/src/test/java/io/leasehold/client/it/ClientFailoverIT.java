@@ -43,7 +43,6 @@ final class ClientFailoverIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(10);
 
   @Test
-  @Tag("long")
   void leasesOutliveTheDeathOfEachMember() throws Exception {
     AtomicInteger lost = new AtomicInteger();
     AtomicInteger atRisk = new AtomicInteger();

@@ -121,7 +121,6 @@ final class WhyIT {
 
   @Test
   @SuppressWarnings("try") // one of the holders ends before the others
-  @Tag("long")
   void theCauseOfEachLossIsNamedThroughTwoLeaderChanges() throws Exception {
     OptionalPrograms.assume(
         OS.LINUX.isCurrentOs(), "only Linux can cut a connection for this test");
