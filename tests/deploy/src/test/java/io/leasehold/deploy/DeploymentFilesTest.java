@@ -135,10 +135,11 @@ final class DeploymentFilesTest {
         HostPrograms.works("systemd-analyze", "--version"), "no systemd-analyze to ask");
     // It looks for the program that the unit starts, which is here as well.
     Path unit = directory.resolve("leasehold.service");
+    Path program = SourceTree.path("leasehold-server").normalize();
     Files.writeString(
         unit,
         SourceTree.text("deploy/systemd/leasehold.service")
-            .replace("/opt/leasehold", SourceTree.ROOT.normalize().toString()));
+            .replace("/opt/leasehold/leasehold-server", "\"" + program + "\""));
     assertThat(output(".", "systemd-analyze", "verify", unit.toString())).isEmpty();
   }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the script that makes CDS or AOT caches in the background, with a fake Java. */
 @Timeout(120)
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs GNU timeout and nice")
 final class InBackgroundTest {
   private static final Duration WAIT_MAX = Duration.ofSeconds(50);
 
@@ -38,6 +38,8 @@ final class InBackgroundTest {
   void startMember() throws IOException {
     member = new ProcessBuilder("sleep", "100").start();
     program("sleep", "exec /bin/sleep 0.01");
+    // Stands for /proc/meminfo: other programs may have left too little memory for a training.
+    program("cat", "echo 'MemAvailable: 8000000 kB'");
   }
 
   @AfterEach
