@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.leasehold.harness.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,8 +72,8 @@ final class DocumentsTest {
   void everyMessageThatTroubleshootingQuotesIsInTheSources() throws IOException {
     StringBuilder literals = new StringBuilder();
     for (String module : List.of("lease-raft", "lease-server", "libs")) {
-      try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
-        for (Path file : files.filter(one -> SOURCE.matcher(one.toString()).matches()).toList()) {
+      for (Path file : Repository.sourceFiles(ROOT.resolve(module))) {
+        if (SOURCE.matcher(file.toString()).matches()) {
           LITERAL
               .matcher(Files.readString(file))
               .results()
@@ -103,12 +104,10 @@ final class DocumentsTest {
   void everyCallOfOurOwnIsListedAmongTheDifferencesFromEtcd() throws IOException {
     String page = Files.readString(ROOT.resolve("docs/reference/divergence.md"));
     String additions = page.substring(page.indexOf("## Additions"));
-    try (Stream<Path> files = Files.list(ROOT.resolve("libs/api/src/main/proto/leasehold/v1"))) {
-      for (Path file : files.toList()) {
-        Matcher call = Pattern.compile("rpc (\\w+)\\(").matcher(Files.readString(file));
-        while (call.find()) {
-          assertThat(additions).containsPattern("[`.]" + call.group(1) + "`");
-        }
+    for (Path file : Repository.sourceFiles(ROOT.resolve("libs/api/src/main/proto/leasehold/v1"))) {
+      Matcher call = Pattern.compile("rpc (\\w+)\\(").matcher(Files.readString(file));
+      while (call.find()) {
+        assertThat(additions).containsPattern("[`.]" + call.group(1) + "`");
       }
     }
   }

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -48,12 +47,8 @@ final class PackageCyclesTest {
 
   private static List<Path> sources() throws IOException {
     Path root = Repository.root();
-    try (Stream<Path> files = Files.walk(root)) {
-      return files
-          .filter(
-              file ->
-                  root.relativize(file).toString().matches("(?!target/).*/src/main/java/.*\\.java"))
-          .toList();
-    }
+    return Repository.sourceFiles(root).stream()
+        .filter(file -> root.relativize(file).toString().matches(".*/src/main/java/.*\\.java"))
+        .toList();
   }
 }

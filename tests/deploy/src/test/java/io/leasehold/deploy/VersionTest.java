@@ -2,16 +2,14 @@ package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPath;
 import javax.xml.xpath.XPathFactory;
@@ -39,15 +37,10 @@ final class VersionTest {
 
   private final XPath paths = XPathFactory.newInstance().newXPath();
 
-  private static Set<Path> poms() throws IOException {
-    Set<Path> poms = new TreeSet<>();
-    try (Stream<Path> files = Files.walk(SourceTree.ROOT, 5)) {
-      files
-          .filter(file -> file.endsWith("pom.xml"))
-          .filter(file -> !SourceTree.ROOT.relativize(file).toString().contains("target"))
-          .forEach(poms::add);
-    }
-    return poms;
+  private static List<Path> poms() throws IOException {
+    return Repository.sourceFiles(SourceTree.ROOT).stream()
+        .filter(file -> file.endsWith("pom.xml"))
+        .toList();
   }
 
   private static Document parse(Path pom) throws Exception {
@@ -85,11 +78,9 @@ final class VersionTest {
     files.add(SourceTree.path("README.md"));
     files.add(SourceTree.path("deploy/package/compose.yaml"));
     for (String directory : List.of("docs", "deploy/kubernetes")) {
-      try (Stream<Path> all = Files.walk(SourceTree.path(directory))) {
-        all.filter(Files::isRegularFile)
-            .filter(file -> !file.toString().endsWith(".png"))
-            .forEach(files::add);
-      }
+      Repository.sourceFiles(SourceTree.path(directory)).stream()
+          .filter(file -> !file.toString().endsWith(".png"))
+          .forEach(files::add);
     }
     int named = 0;
     for (Path file : files) {
