@@ -54,13 +54,18 @@ public final class FreePorts {
       int first = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST - count);
       boolean areFree = reserve(first, count);
       for (int port = first; port < first + count && areFree; port++) {
-        areFree = port != REFUSED_BY_BROWSERS && isFree(new HostPort("127.0.0.1", port));
+        areFree = port != REFUSED_BY_BROWSERS && isUnused(port);
       }
       if (areFree) {
         return first;
       }
     }
     throw new IllegalStateException("no " + count + " free ports in a row");
+  }
+
+  /** macOS binds 127.0.0.1 even while a program, such as AirPlay, listens on all addresses. */
+  private static boolean isUnused(int port) {
+    return isFree(new HostPort("127.0.0.1", port)) && isFree(new HostPort("0.0.0.0", port));
   }
 
   private static synchronized boolean reserve(int first, int count) {
