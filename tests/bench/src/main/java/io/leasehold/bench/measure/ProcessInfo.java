@@ -5,6 +5,7 @@ import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,9 +41,13 @@ public final class ProcessInfo {
 
   /** Returns a version such as {@code 25.0.1}; empty if the process is not a running JVM. */
   public static String javaVersion(long pid) {
+    Optional<String> command = ProcessHandle.of(pid).flatMap(process -> process.info().command());
+    if (command.isEmpty()) {
+      return "";
+    }
     try {
       // The program is bin/java of the JDK.
-      Path program = Path.of("/proc/" + pid + "/exe").toRealPath();
+      Path program = Path.of(command.get()).toRealPath();
       return find(JAVA_VERSION, Files.readString(program.resolveSibling("../release")), "");
     } catch (IOException e) {
       return "";

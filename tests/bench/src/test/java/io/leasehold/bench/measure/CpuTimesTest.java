@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 final class CpuTimesTest {
   private static final Map<String, Long> PIDS = Map.of("n1", 1L, "n2", 2L);
@@ -39,6 +41,7 @@ final class CpuTimesTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "the benchmark reads these figures from /proc")
   void cpuAndMemoryOfThisProcessAreRead() {
     CpuTimes now = CpuTimes.now(Map.of("gone", 0L, "own", ProcessHandle.current().pid()));
     assertThat(now.compilerSeconds()).isStrictlyBetween(0.0, now.generatorSeconds());
