@@ -270,7 +270,9 @@ final class LeasectlTest {
             + "COMP_WORDS=(leasectl get --keys); COMP_CWORD=2; _leasectl; echo ${COMPREPLY[@]}\n"
             + "COMP_WORDS=(leasectl lock a -- l); COMP_CWORD=4; COMPREPLY=(); _leasectl; echo"
             + " none\n";
-    ProcessBuilder builder = new ProcessBuilder("zsh", "-f", "-c", asked);
+    // compinit aborts if other users can write to a directory of functions, as with Homebrew's.
+    String withoutSiteFunctions = "fpath=(${fpath:#*/site-functions})\n";
+    ProcessBuilder builder = new ProcessBuilder("zsh", "-f", "-c", withoutSiteFunctions + asked);
     // Where it keeps what it found.
     builder.environment().put("ZDOTDIR", home.toString());
     Process zsh = builder.redirectErrorStream(true).start();

@@ -125,7 +125,7 @@ final class GuardScriptTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"MARKER", ""})
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "the guard tracks processes through /proc")
   void killDoesNotWaitForAScan(String marker) throws Exception {
     String script =
         """
@@ -155,7 +155,7 @@ final class GuardScriptTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "the guard tracks processes through /proc")
   void killSparesAProcessThatHasBecomeADaemonSinceTheScan() throws Exception {
     String script =
         """
@@ -178,7 +178,7 @@ final class GuardScriptTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "the guard tracks processes through /proc")
   void killSparesAProcessThatHasReusedAnIdSinceTheScan() throws Exception {
     setUptime(100);
     Process command = start("sh", "-c", "trap '' TERM; echo ready; exec sleep 7200");

@@ -100,7 +100,7 @@ final class GuardedCommandTest {
 
   @Test
   void aCommandThatIgnoresTermIsKilledWithItsChildrenBeforeTheLockExpires() throws Exception {
-    String loop = "while :; do date +%s%N >>$HOME_OF_TEST/";
+    String loop = "while :; do echo alive >>$HOME_OF_TEST/";
     GuardedCommand command =
         start(
             "trap '' TERM; ("
@@ -115,8 +115,8 @@ final class GuardedCommandTest {
     for (String file : List.of("own", "child")) {
       List<String> lines = Files.readAllLines(home.resolve(file));
       assertThat(lines).hasSizeGreaterThan(5);
-      long lastNanos = Long.parseLong(lines.get(lines.size() - 1));
-      assertThat(lastNanos / 1_000_000).as(file).isLessThan(endMillis);
+      long lastMillis = Files.getLastModifiedTime(home.resolve(file)).toMillis();
+      assertThat(lastMillis).as(file).isLessThan(endMillis);
     }
   }
 
