@@ -9,8 +9,9 @@ import java.util.stream.Stream;
 /** Creates a temporary directory, and deletes it with its contents on close. */
 record TemporaryDirectory(Path path) implements AutoCloseable {
   static TemporaryDirectory create() {
+    String prefix = "leasehold-testkit-" + ProcessHandle.current().pid() + "-";
     try {
-      return new TemporaryDirectory(Files.createTempDirectory("leasehold-testkit-"));
+      return new TemporaryDirectory(Files.createTempDirectory(prefix));
     } catch (IOException e) {
       throw new ClusterException("no directory for the members' data: " + e, e);
     }

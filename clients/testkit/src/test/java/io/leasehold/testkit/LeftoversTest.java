@@ -75,9 +75,9 @@ final class LeftoversTest {
   }
 
   private static List<Path> dataDirectories() throws IOException {
+    String prefix = "leasehold-testkit-" + ProcessHandle.current().pid() + "-";
     try (Stream<Path> all = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-      return all.filter(path -> path.getFileName().toString().startsWith("leasehold-testkit-"))
-          .toList();
+      return all.filter(path -> path.getFileName().toString().startsWith(prefix)).toList();
     }
   }
 
