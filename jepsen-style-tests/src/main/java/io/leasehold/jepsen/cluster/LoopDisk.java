@@ -112,7 +112,8 @@ public final class LoopDisk implements Disk, AutoCloseable {
 
   /** Unmounts the disks left by finished runs; keeps their files. */
   static void removeLeftovers() {
-    if (!Files.exists(MOUNTS)) {
+    // Only root can unmount them.
+    if (!Files.exists(MOUNTS) || !"root".equals(System.getProperty("user.name"))) {
       return;
     }
     try {
