@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -62,13 +63,14 @@ final class LeaderChangeLateness implements Checker {
           parameters.latenessNanosMax() + survived * parameters.leaderChangeNanosMax();
       if (lateNanos > allowedNanos) {
         findings.violated(
-            "lease %d outlived its TTL of %d s by %.1f s in %d leader changes; %.1f s are allowed"
-                .formatted(
-                    life.leaseId(),
-                    last.ttlSeconds(),
-                    lateNanos / 1e9,
-                    survived,
-                    allowedNanos / 1e9),
+            String.format(
+                Locale.ROOT,
+                "lease %d outlived its TTL of %d s by %.1f s in %d leader changes; %.1f s are allowed",
+                life.leaseId(),
+                last.ttlSeconds(),
+                lateNanos / 1e9,
+                survived,
+                allowedNanos / 1e9),
             last.op(),
             witness);
       }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -65,10 +66,11 @@ final class LockBelief implements Checker {
       }
       if (next.fromNanos() < longest.toNanos()) {
         findings.violated(
-            "two clients took themselves for the holder of %s for %.1f ms"
-                .formatted(
-                    next.lock(),
-                    (Math.min(longest.toNanos(), next.toNanos()) - next.fromNanos()) / 1e6),
+            String.format(
+                Locale.ROOT,
+                "two clients took themselves for the holder of %s for %.1f ms",
+                next.lock(),
+                (Math.min(longest.toNanos(), next.toNanos()) - next.fromNanos()) / 1e6),
             longest.acquired(),
             longest.lastReason(),
             next.acquired());

@@ -2,6 +2,7 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.check.LeaseLife.Promise;
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
+import java.util.Locale;
 
 /**
  * Checks rule S1: an unrevoked lease never ends before the TTL of its last acknowledged grant or
@@ -31,8 +32,12 @@ final class NeverEarly implements Checker {
       narrowestMillis = Math.min(narrowestMillis, (dead.toNanos() - until) / 1e6);
       if (dead.toNanos() < until) {
         findings.violated(
-            "lease %d was gone %.1f ms before its TTL of %d s was over"
-                .formatted(life.leaseId(), (until - dead.toNanos()) / 1e6, strongest.ttlSeconds()),
+            String.format(
+                Locale.ROOT,
+                "lease %d was gone %.1f ms before its TTL of %d s was over",
+                life.leaseId(),
+                (until - dead.toNanos()) / 1e6,
+                strongest.ttlSeconds()),
             strongest.op(),
             dead.entry());
       }

@@ -5,6 +5,7 @@ import io.leasehold.jepsen.trace.Op;
 import io.leasehold.jepsen.trace.Request;
 import io.leasehold.jepsen.trace.Trace;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -70,8 +71,11 @@ final class Recovery implements Checker {
       if (tookNanos > allowedNanos(node.getKey(), trace, parameters)
           && waitedNanos > AT_ONCE_NANOS_MAX) {
         findings.violated(
-            "%s served a write only %.1f s after the last fault was healed"
-                .formatted(node.getKey(), tookNanos / 1e9),
+            String.format(
+                Locale.ROOT,
+                "%s served a write only %.1f s after the last fault was healed",
+                node.getKey(),
+                tookNanos / 1e9),
             first);
       }
     }

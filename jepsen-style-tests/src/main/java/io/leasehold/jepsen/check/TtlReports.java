@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -76,8 +77,12 @@ final class TtlReports implements Checker {
     long owedNanos = Promises.endNanos(strongest, parameters) - op.returnedNanos();
     if (TimeUnit.SECONDS.toNanos(left.remainingSeconds()) < owedNanos - ROUNDING_NANOS) {
       findings.violated(
-          "lease %d has %d s left where %.1f s are owed"
-              .formatted(life.leaseId(), left.remainingSeconds(), owedNanos / 1e9),
+          String.format(
+              Locale.ROOT,
+              "lease %d has %d s left where %.1f s are owed",
+              life.leaseId(),
+              left.remainingSeconds(),
+              owedNanos / 1e9),
           strongest.op(),
           op);
     }
@@ -93,8 +98,11 @@ final class TtlReports implements Checker {
     long until = op.invokedNanos() + parameters.shortestNanos(left.remainingSeconds());
     if (dead.toNanos() < until - ROUNDING_NANOS) {
       findings.violated(
-          "lease %d was gone %.1f s sooner than was reported"
-              .formatted(life.leaseId(), (until - dead.toNanos()) / 1e9),
+          String.format(
+              Locale.ROOT,
+              "lease %d was gone %.1f s sooner than was reported",
+              life.leaseId(),
+              (until - dead.toNanos()) / 1e9),
           op,
           dead.entry());
     }

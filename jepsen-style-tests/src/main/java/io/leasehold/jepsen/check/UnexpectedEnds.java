@@ -4,6 +4,7 @@ import io.leasehold.jepsen.trace.Entry.FaultWindow;
 import io.leasehold.jepsen.trace.Trace;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,8 +31,12 @@ public final class UnexpectedEnds {
         excused++;
       } else {
         findings.violated(
-            "%s ended by itself with exit code %d, %.1f s after the start"
-                .formatted(end.member(), end.exitCode(), end.atNanos() / 1e9));
+            String.format(
+                Locale.ROOT,
+                "%s ended by itself with exit code %d, %.1f s after the start",
+                end.member(),
+                end.exitCode(),
+                end.atNanos() / 1e9));
       }
     }
     findings.figure("ended for a reason", excused);

@@ -136,7 +136,7 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
                     + " "
                     + (value == Math.rint(value)
                         ? Long.toString((long) (double) value)
-                        : "%.1f".formatted(value))));
+                        : String.format(Locale.ROOT, "%.1f", value))));
     return String.join(", ", shown);
   }
 }
