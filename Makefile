@@ -4,6 +4,8 @@ MVN = ./mvnw -B
 # Tests are selected by tags, and then by name.
 ALL = -Dgroups='!containers'
 ONLY_ITS = -Dtest=NoUnitTest -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+NO_CHECKS = -Dspotless.check.skip -Denforcer.skip -Dforbiddenapis.skip
+MODULE ?=
 SEED ?=
 RUNS ?= 10000
 VARIANT ?=
@@ -27,11 +29,11 @@ down: ## Stop the local cluster.
 	./leasehold down
 
 .PHONY: test
-test: ## Run the unit tests, the simulation and the layering rules; starts no member processes.
-	$(MVN) test
+test: ## Run the unit tests, the simulation and the layering rules; starts no clusters.
+	$(MVN) -DexcludedGroups=cluster $(NO_CHECKS) test
 
 .PHONY: verify
-verify: ## Run the static checks, the unit tests and the cluster tests without a tag.
+verify: ## Run the static checks, the unit tests and the cluster tests that need no other program.
 	$(MVN) verify
 
 .PHONY: fmt
@@ -68,6 +70,12 @@ verify-long: ## Run the long tests, and those of verify-tools.
 	./tools/former-release --all
 	$(MVN) -T1 -Dgroups='(tools | long) & !containers' -Dtest.jit=-XX:TieredStopAtLevel=4 -Dit.jdk=newest verify
 
+.PHONY: coverage
+coverage: ## Write a JaCoCo report of each module's unit tests; MODULE=lease-core selects one.
+	find . -name jacoco.exec -delete
+	$(MVN) -P coverage $(NO_CHECKS) $(if $(MODULE),-pl $(MODULE) -am) test
+	@find $(or $(MODULE),.) -path '*/target/site/jacoco/index.html'
+
 .PHONY: sim
 sim: ## Run the simulation; SEED=n traces one run, RUNS=n sets the count, VARIANT=name injects a bug.
 	$(MVN) -q -pl lease-core -am test-compile
@@ -94,8 +102,8 @@ lint-scripts: ## Check the shell scripts and the workflow; needs shellcheck and 
 	actionlint
 
 .PHONY: it-services
-it-services: ## Test the integrations on Spring Boot 3 and 4, and the examples; TEST=Name runs one.
-	$(MVN) $(ALL) -pl clients/integrations/tests/boot-3,clients/integrations/tests/boot-4 -am verify $(ONLY_ITS) $(if $(TEST),-Dit.test=$(TEST))
+it-services: ## Test the integrations on Spring Boot 3.5, 4.0 and the newest, and the examples; TEST=Name runs one.
+	$(MVN) $(ALL) -pl clients/integrations/tests/boot-3,clients/integrations/tests/boot-4,clients/integrations/tests/boot-newest -am verify $(ONLY_ITS) $(if $(TEST),-Dit.test=$(TEST))
 	$(if $(TEST),,./clients/examples/check)
 
 .PHONY: jepsen-build

@@ -11,6 +11,7 @@ MAVEN_LEAST=3.8.6
 MAVEN_VERSION=3.9.11
 MAVEN_ZIP_SHA512=03e2d65d4483a3396980629f260e25cac0d8b6f7f2791e4dc20bc83f9514db8d0f05b0479e699a5f34679250c49c8e52e961262ded468a20de0be254d8207076
 MAVEN_ARCHIVE=https://archive.apache.org/dist/maven/maven-3
+TEST_FORKS_MAX=6
 
 root=$(cd "$(dirname "$0")" && pwd)
 . "$root/deploy/scripts/jdk.sh"
@@ -27,6 +28,20 @@ is_at_least() {
 
 JAVA_HOME=$(jdk_default) || fail "$(jdk_complaint)"
 export JAVA_HOME
+
+# Two modules are built at a time, so about one test JVM runs for each core. Each may start a cluster.
+case "$* ${MAVEN_ARGS:-}" in
+  *-Dtest.forks=*) ;;
+  *)
+    cores=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
+    set -- "-Dtest.forks=$((cores / 2 < TEST_FORKS_MAX ? cores / 2 + 1 : TEST_FORKS_MAX))" "$@"
+    ;;
+esac
+# This collector needs the least CPU time. A JVM that is given two collectors does not start.
+case "${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+  *-XX:+Use*GC*) ;;
+  *) export MAVEN_OPTS="-XX:+UseSerialGC -XX:MetaspaceSize=256m ${MAVEN_OPTS:-}" ;;
+esac
 
 if [ -z "${MVNW_IGNORE_PATH:-}" ] && command -v mvn >/dev/null 2>&1; then
   found=$(mvn -v 2>/dev/null | sed -n 's/.*Apache Maven \([0-9][0-9.]*\).*/\1/p' | head -n 1)

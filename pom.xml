@@ -50,6 +50,7 @@
     <module>clients/testkit</module>
     <module>clients/examples/java</module>
 
+    <module>tests/logs</module>
     <module>tests/sockets</module>
     <module>tests/harness</module>
     <module>tests/client</module>
@@ -142,14 +143,21 @@
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- Layer rules name packages only, so ArchUnit need not read the classes of libraries. -->
     <test.archunit>-Darchunit.resolveMissingDependenciesFromClassPath=false</test.archunit>
-    <test.jvm.args>-Dleasehold.root="${maven.multiModuleProjectDirectory}" -Xmx1g ${test.archunit} -XX:+UseSerialGC ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
+    <!-- Tests compare messages, which must not depend on the user's language. -->
+    <test.locale>-Duser.language=en -Duser.country=US</test.locale>
+    <test.memory>-Xms256m -Xmx1g -XX:MetaspaceSize=256m -XX:+UseSerialGC</test.memory>
+    <test.jvm.args>-Dleasehold.root="${maven.multiModuleProjectDirectory}" ${test.memory} ${test.archunit} ${test.locale} ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
     <test.native.args/>
-    <!-- How many test classes run in parallel, each in its own JVM. Tests spend most of their time waiting. -->
+    <test.coverage.args/>
+    <!-- How many test classes of a module run in parallel, each in its own JVM. ./mvnw derives it from the cores. -->
     <test.forks>2</test.forks>
     <!-- The JDK that scripts use in tests. Each further JDK would train CDS or AOT caches of its own. -->
     <it.jdk>${java.home}</it.jdk>
-    <!-- Selects tests by their JUnit tags: tools, long, containers. See docs/internals/testing.md. -->
-    <groups>none()</groups>
+    <!-- Selects tests by their JUnit tags. See docs/internals/testing.md. -->
+    <groups>!tools &amp; !long &amp; !containers</groups>
+    <!-- The output of each test class goes to a file beside its report. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.printSummary>false</surefire.printSummary>
   </properties>
 
   <dependencyManagement>
@@ -497,7 +505,13 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
-            <argLine>${test.jvm.args} ${test.native.args}</argLine>
+            <environmentVariables>
+              <LANGUAGE>en</LANGUAGE>
+            </environmentVariables>
+            <systemPropertyVariables>
+              <leasehold.reports>${project.build.directory}/surefire-reports</leasehold.reports>
+            </systemPropertyVariables>
+            <argLine>${test.jvm.args} ${test.native.args} @{test.coverage.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -509,8 +523,14 @@
             <runOrder>alphabetical</runOrder>
             <environmentVariables>
               <JDK_ONLY>${it.jdk}</JDK_ONLY>
+              <LANGUAGE>en</LANGUAGE>
             </environmentVariables>
-            <argLine>${test.jvm.args} ${test.native.args}</argLine>
+            <systemPropertyVariables>
+              <leasehold.reports>${project.build.directory}/failsafe-reports</leasehold.reports>
+              <!-- Keeps the members' logs of a failed test. -->
+              <junit.jupiter.tempdir.cleanup.mode.default>on_success</junit.jupiter.tempdir.cleanup.mode.default>
+            </systemPropertyVariables>
+            <argLine>${test.jvm.args} ${test.native.args} @{test.coverage.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -884,6 +904,40 @@
         <plugins>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Writes target/site/jacoco/index.html in each module, for that module's tests: make coverage. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>test.coverage.args</propertyName>
+                  <includes>
+                    <include>io.leasehold.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -13,11 +13,6 @@
   <name>Leasehold test kit</name>
   <description>A real cluster in the JVM of a test, with buttons for what may happen to its members</description>
 
-  <properties>
-    <!-- LeftoversTest must see no temporary directories of other tests. -->
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>
@@ -77,6 +72,12 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-test-logs</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

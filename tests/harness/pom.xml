@@ -36,7 +36,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <!-- For OnEachServer and OptionalPrograms, which only tests load. -->
+      <!-- For the classes and methods that only tests use. -->
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -50,6 +50,11 @@
       <version>${testcontainers.version}</version>
       <!-- For Compose. -->
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-test-logs</artifactId>
+      <version>${project.version}</version>
     </dependency>
   </dependencies>
 </project>

@@ -19,12 +19,14 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests clients that are in use while their cluster enables auth. */
 @Timeout(60)
+@Tag("cluster")
 final class EnableAuthTest {
   /** A client asks once a minute by itself whether it has to log in. */
   private static final long SECONDS_MAX = 10;

@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(90)
+@Tag("cluster")
 final class HandOverTest {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(3);
 

@@ -18,8 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 final class LeftoversTest {
   /**
    * Threads that JRaft and the JDK keep for reuse across the JVM. JRaft has at most 16 of the first

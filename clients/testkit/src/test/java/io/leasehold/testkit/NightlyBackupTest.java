@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the documentation's example, written as a user would write it. */
 @Timeout(60)
+@Tag("cluster")
 final class NightlyBackupTest {
   // tag::example
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(3);

@@ -14,11 +14,13 @@ import io.leasehold.client.ServiceInstance;
 import io.leasehold.client.Session;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests a service against one cluster, and again with some of its keys in a second cluster. */
 @Timeout(120)
+@Tag("cluster")
 final class SeveralClustersTest {
   private static final Duration TTL = Duration.ofSeconds(10);
 

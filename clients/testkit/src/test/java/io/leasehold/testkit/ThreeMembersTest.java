@@ -16,11 +16,13 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
+@Tag("cluster")
 final class ThreeMembersTest {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(3);
 

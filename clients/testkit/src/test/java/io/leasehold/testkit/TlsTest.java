@@ -8,12 +8,14 @@ import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.Session;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests members that use TLS, and a client that connects with three PEM files. */
 @Timeout(120)
+@Tag("cluster")
 final class TlsTest {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(3).withTls();
 

@@ -10,12 +10,14 @@ import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.Session;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a secured cluster with mutual TLS, users and permissions. */
 @Timeout(120)
+@Tag("cluster")
 final class UsersTest {
   @RegisterExtension
   static final LeaseholdCluster cluster =

@@ -1,11 +1,11 @@
 package io.leasehold.jepsen.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.jepsen.trace.Json;
 import java.io.File;
 import java.nio.file.Files;
@@ -62,8 +62,7 @@ class BrowserIT {
     command.add(directory.toUri() + page);
 
     File log = directory.resolve("browser.log").toFile();
-    OptionalPrograms.assume(
-        HostPrograms.works(command.get(0), "--version"), "Chromium is not installed");
+    assumeTrue(HostPrograms.works(command.get(0), "--version"), "Chromium is not installed");
     ChildProcess browser =
         ChildProcess.start(
             new ProcessBuilder(command).redirectError(log),

@@ -12,9 +12,11 @@ import io.leasehold.jepsen.trace.Request;
 import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the data behind plots and tables. */
+@Tag("tools")
 class PlotsTest {
   private static final long SECOND = 1_000_000_000;
 

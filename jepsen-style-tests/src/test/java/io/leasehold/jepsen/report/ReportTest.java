@@ -23,12 +23,14 @@ import java.util.Locale;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
 import org.jsoup.nodes.Element;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the report pages without running scripts, including the embedded plot data. */
+@Tag("tools")
 class ReportTest {
   private static final String HOSTILE = "</script><script>alert('x')</script><b a=\"&\u0000";
 

@@ -3,6 +3,7 @@ package io.leasehold.jmh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.openjdk.jmh.runner.Runner;
@@ -14,6 +15,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Tests that each benchmark runs and does the work that it claims to measure. */
 @Timeout(120)
+@Tag("tools")
 final class BenchmarksTest {
   private static final int LEASES = 2000;
 

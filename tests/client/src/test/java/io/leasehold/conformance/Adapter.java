@@ -1,11 +1,11 @@
 package io.leasehold.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -53,7 +53,7 @@ final class Adapter implements AutoCloseable {
      * Returns Python and Node, and skips the test unless their development packages are installed.
      */
     static List<Language> scripted() {
-      OptionalPrograms.assume(
+      assumeTrue(
           HostPrograms.works(PYTHON, "-c", "import freezegun, psycopg2, pymysql, pytest")
               && Files.isDirectory(CLIENTS.resolve("node/node_modules")),
           "needs the Python packages that .ci/run names, and npm install in clients/node");

@@ -1,6 +1,7 @@
 package io.leasehold.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Hold;
@@ -10,7 +11,6 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,7 +92,7 @@ final class CommandConformanceIT {
   }
 
   private static void assumeInstalled(String shell) {
-    OptionalPrograms.assume(Files.exists(Path.of("/bin", shell)), shell + " is not installed");
+    assumeTrue(Files.exists(Path.of("/bin", shell)), shell + " is not installed");
   }
 
   @ParameterizedTest

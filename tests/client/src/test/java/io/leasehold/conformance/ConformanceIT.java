@@ -1,9 +1,9 @@
 package io.leasehold.conformance;
 
-import io.leasehold.harness.Distribution;
 import static io.leasehold.conformance.Adapter.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.cli.it.Operator;
 import io.leasehold.client.Bytes;
@@ -14,11 +14,11 @@ import io.leasehold.client.Operation.Read;
 import io.leasehold.conformance.Adapter.Language;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Distribution;
 import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,7 +199,7 @@ final class ConformanceIT {
 
   @Test
   void aClientThatCountsFromTheAnswerFails() throws IOException {
-    OptionalPrograms.assume(Language.hasPython(), "Python 3.10 is not installed");
+    assumeTrue(Language.hasPython(), "Python 3.10 is not installed");
     Path copy = Files.createDirectory(home.resolve("clients"));
     HostPrograms.run("cp", "-r", Adapter.CLIENTS.resolve("python").toString(), copy.toString());
     Path file = copy.resolve("python/leasehold/_leases.py");
@@ -489,7 +489,8 @@ final class ConformanceIT {
           observer.keys().put(key, Bytes.of(released));
           pair.client.hold("lock", lock, SAFE_TTL);
           for (String run : List.of("März", "2026-12-31")) {
-            assertThat(pair.client.ask("once " + lock + " " + run)).startsWith("skipped web-1");
+            assertThat(pair.client.ask("once " + lock + " " + run))
+                .startsWith("skipped process 11");
           }
           assertThat(pair.client.ask("once " + lock + " April")).isEqualTo("working");
           assertThat(pair.client.ask("finish " + lock + " success")).isEqualTo("recorded");

@@ -1,10 +1,11 @@
 package io.leasehold.conformance;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.OptionalPrograms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,8 +57,7 @@ final class FaultyHosts implements AutoCloseable {
   /** The clock of each host is {@code skew} behind that of the one before. */
   FaultyHosts(Path home, Duration skew) {
     List<Adapter.Language> languages = Adapter.Language.own();
-    OptionalPrograms.assume(
-        HostPrograms.works("faketime", "--version"), "faketime is not installed");
+    assumeTrue(HostPrograms.works("faketime", "--version"), "faketime is not installed");
     cluster = LoopbackCluster.start(home);
     hosts =
         languages.stream()

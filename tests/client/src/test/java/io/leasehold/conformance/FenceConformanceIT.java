@@ -1,15 +1,15 @@
 package io.leasehold.conformance;
 
-import io.leasehold.harness.Distribution;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.SqlFence;
+import io.leasehold.harness.Distribution;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.SqlServer;
 import io.leasehold.harness.SqlServer.Kind;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;

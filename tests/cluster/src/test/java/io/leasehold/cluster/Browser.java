@@ -1,12 +1,13 @@
 package io.leasehold.cluster;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HarnessException;
-import io.leasehold.harness.OptionalPrograms;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -82,7 +83,7 @@ final class Browser implements AutoCloseable {
             .flatMap(path -> Stream.of(path + "/chromium", path + "/google-chrome"))
             .filter(program -> Files.isExecutable(Path.of(program)))
             .toList();
-    OptionalPrograms.assume(!programs.isEmpty(), "Chromium is not installed");
+    assumeTrue(!programs.isEmpty(), "Chromium is not installed");
     List<String> command =
         new ArrayList<>(
             List.of(

@@ -1,12 +1,12 @@
 package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.FirstUsers;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import io.leasehold.harness.TlsFixtures;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ final class GatewayExamplesIT {
 
   @Test
   void documentedCommandsPrintTheDocumentedOutput() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         HostPrograms.works("curl", "--version"), "curl is not installed (Debian package curl)");
     try (LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
       run("http://" + cluster.member(0).endpoint(), "");
@@ -42,7 +42,7 @@ final class GatewayExamplesIT {
   /** With users, too: a certificate names its holder over HTTP as well. */
   @Test
   void documentedCommandsWorkWithTlsAndAuth() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         HostPrograms.works("curl", "--version"), "curl is not installed (Debian package curl)");
     String files = "--cacert certs/ca.pem --cert certs/billing.pem --key certs/billing.key";
     assertThat(Files.readString(PAGE)).contains("`" + files + "`");

@@ -1,6 +1,7 @@
 package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
@@ -11,7 +12,6 @@ import io.leasehold.harness.HostPrograms.Ended;
 import io.leasehold.harness.LogEnd;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,7 +55,7 @@ final class PatroniIT {
 
   @Test
   void thereIsOnePrimaryThroughSwitchoverAndFailover() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         HostPrograms.works("patroni", "--version") && Files.isDirectory(POSTGRESQL),
         "Patroni or PostgreSQL is not installed (Debian packages patroni, python3-etcd,"
             + " postgresql)");

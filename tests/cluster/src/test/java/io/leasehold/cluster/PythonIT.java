@@ -1,11 +1,11 @@
 package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
-import io.leasehold.harness.OptionalPrograms;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ final class PythonIT extends OnEachServer {
 
   @Test
   void leaseLockTransactionAndWatchWork() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         HostPrograms.works(PYTHON, "-c", "import etcd3"),
         "python-etcd3 is not installed (Debian package python3-etcd3)");
     Path script = home.resolve("etcd3_smoke.py");

@@ -1,6 +1,7 @@
 package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -12,7 +13,6 @@ import io.leasehold.cluster.Answers.Answer;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +58,7 @@ final class SameAnswersIT {
 
   private void compare(Server server) {
     List<Server> present = Server.present();
-    OptionalPrograms.assume(
+    assumeTrue(
         present.contains(Server.ETCD) && present.contains(server),
         "etcd or " + server + " is not there to be compared with");
     long seed = Long.getLong("seed", SEED);

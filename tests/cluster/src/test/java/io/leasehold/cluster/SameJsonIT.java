@@ -1,13 +1,13 @@
 package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.io.BufferedReader;
 import java.io.InputStream;
@@ -101,7 +101,7 @@ final class SameJsonIT {
 
   @Test
   void jsonResponsesMatchEtcd() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         Server.present().containsAll(List.of(Server.ETCD, Server.LEASEHOLD)),
         "etcd or Leasehold is not there to be compared with");
     try (LoopbackCluster etcd = LoopbackCluster.start(Server.ETCD, home.resolve("etcd"), "64m", 1);

@@ -1,6 +1,7 @@
 package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
@@ -8,7 +9,6 @@ import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -36,7 +36,7 @@ final class TraefikIT {
   @Test
   void takesNewRoutesWhileItsTokensExpireAndTheMembersRestart() {
     Etcdctl.assumeInstalled();
-    OptionalPrograms.assume(
+    assumeTrue(
         HostPrograms.works("traefik", "version"),
         "traefik is not installed (conda-forge package traefik)");
     try (LoopbackCluster cluster =

@@ -1,7 +1,5 @@
 package io.leasehold.cluster;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -24,7 +22,6 @@ import io.leasehold.harness.Distribution;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MetricsPage;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.RenewalLoad;
 import io.leasehold.harness.Server;
 import io.leasehold.sockets.FreePorts;
@@ -36,12 +33,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests a rolling upgrade from each earlier release, and a rollback, under load. */
 @Tag("tools")

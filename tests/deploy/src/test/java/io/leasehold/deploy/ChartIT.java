@@ -2,6 +2,7 @@ package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.marcnuri.helm.Helm;
@@ -11,7 +12,6 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.KubeApiServer;
 import io.leasehold.harness.LoopbackCluster;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import io.leasehold.harness.TlsFixtures;
 import java.io.IOException;
@@ -89,7 +89,7 @@ final class ChartIT {
 
   @Test
   void anUpgradeFromRelease02IsRefusedWhileAMemberIsDown() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         Files.isDirectory(Distribution.RELEASE_0_2),
         "release 0.2 is not built (tools/former-release --all)");
     helm(Distribution.RELEASE_0_2.resolve("deploy/helm/leasehold"));

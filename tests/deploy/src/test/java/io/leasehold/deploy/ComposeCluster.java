@@ -1,9 +1,10 @@
 package io.leasehold.deploy;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.leasehold.harness.Cluster;
 import io.leasehold.harness.Compose;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.OptionalPrograms;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -14,7 +15,7 @@ final class ComposeCluster extends Cluster<MemberProcess> {
   /** Waits until they serve, or skips the test without an engine, Compose and the image. */
   ComposeCluster(Path home) {
     String reason = Compose.reasonMissing();
-    OptionalPrograms.assume(reason == null, String.valueOf(reason));
+    assumeTrue(reason == null, String.valueOf(reason));
     compose = own(new Compose(home, 3, List.of()));
     compose.machines().forEach(machine -> members().add(new MemberProcess(compose, machine, home)));
     startAndAwait(members());

@@ -1,12 +1,12 @@
 package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.leasehold.harness.Compose;
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class DeploymentFilesTest {
         .forEach(match -> tested.add(match.group(1)));
     assertThat(tested).isEqualTo(alerts());
 
-    OptionalPrograms.assume(
+    assumeTrue(
         HostPrograms.works("promtool", "--version"),
         "no promtool (Debian: apt install prometheus) to run the alerts' tests with");
     assertThat(output("deploy/prometheus", "promtool", "test", "rules", "alerts.test.yml"))
@@ -65,7 +65,7 @@ final class DeploymentFilesTest {
 
   @Test
   void composeTakesBothFilesAndEachMemberKnowsAllOthers() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         Compose.isInstalled(), "neither docker compose nor docker-compose to read the files with");
     assertCluster("docker-compose.yml", 3);
     assertCluster("deploy/docker-compose.5.yml", 5);
@@ -73,7 +73,7 @@ final class DeploymentFilesTest {
 
   @Test
   void securedComposeMembersUseOnlyTlsAndSeparateCertificates() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         Compose.isInstalled(), "neither docker compose nor docker-compose to read the file with");
     JsonNode services = services("docker-compose.yml", "tls");
     String issued = services.path("certificates").path("command").toString();
@@ -131,8 +131,7 @@ final class DeploymentFilesTest {
 
   @Test
   void unitFilePassesSystemdVerification(@TempDir Path directory) throws Exception {
-    OptionalPrograms.assume(
-        HostPrograms.works("systemd-analyze", "--version"), "no systemd-analyze to ask");
+    assumeTrue(HostPrograms.works("systemd-analyze", "--version"), "no systemd-analyze to ask");
     // It looks for the program that the unit starts, which is here as well.
     Path unit = directory.resolve("leasehold.service");
     Path program = SourceTree.path("leasehold-server").normalize();
@@ -145,7 +144,7 @@ final class DeploymentFilesTest {
 
   @Test
   void packagedComposeFileDefinesThreeMembers() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         Compose.isInstalled(), "neither docker compose nor docker-compose to read the file with");
     List<String> command = new ArrayList<>(Compose.command());
     command.addAll(List.of("-f", "deploy/package/compose.yaml", "config"));
@@ -173,7 +172,7 @@ final class DeploymentFilesTest {
 
   @Test
   void eachImageIsBuiltByOneServiceAndTheConsoleIsOpen() throws Exception {
-    OptionalPrograms.assume(Compose.isInstalled(), "no Compose to read the files with");
+    assumeTrue(Compose.isInstalled(), "no Compose to read the files with");
     for (String file : List.of("docker-compose.yml", "deploy/docker-compose.5.yml")) {
       JsonNode services = services(file, "tls");
       assertThat(services.findParents("build"))

@@ -1,9 +1,9 @@
 package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class ImageIT {
 
   @Test
   void aMemberServesFromTheImageAndIsHealthy() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         "root".equals(System.getProperty("user.name"))
             && HostPrograms.works("buildah", "--version"),
         "running an image without an engine takes root and buildah (Debian: apt install buildah)");

@@ -1,7 +1,8 @@
 package io.leasehold.deploy;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,14 +24,14 @@ final class Machines implements AutoCloseable {
 
   /** Skips the test, and says why, where there can be no such machines. */
   static void assumeUsable() {
-    OptionalPrograms.assume("root".equals(System.getProperty("user.name")), "machines take root");
+    assumeTrue("root".equals(System.getProperty("user.name")), "machines take root");
     for (List<String> program :
         List.of(
             List.of("debootstrap", "--version"),
             List.of("systemd-nspawn", "--version"),
             List.of("ip", "-V"),
             List.of("nsenter", "--version"))) {
-      OptionalPrograms.assume(
+      assumeTrue(
           HostPrograms.works(program.get(0), program.get(1)),
           "no " + program.get(0) + " (Debian: debootstrap, systemd-container, iproute2)");
     }

@@ -1,7 +1,8 @@
 package io.leasehold.deploy;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ final class Packages {
 
   /** Skips the test, and says why, unless the package is there. */
   static void assume(Path file) {
-    OptionalPrograms.assume(Files.exists(file), "no " + file + "; build it with make dist");
+    assumeTrue(Files.exists(file), "no " + file + "; build it with make dist");
   }
 
   /** Returns the lines of the code in deployment.md or backup.md that contains a text. */

@@ -1,9 +1,9 @@
 package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,10 +32,9 @@ final class PageInContainersIT {
 
   @Test
   void documentedContainerStepsStartAThreeMemberCluster() throws Exception {
-    OptionalPrograms.assume(
+    assumeTrue(
         DockerClientFactory.instance().isDockerAvailable(), "no container engine can be reached");
-    OptionalPrograms.assume(
-        HostPrograms.works("docker", "compose", "version"), "docker has no compose plugin");
+    assumeTrue(HostPrograms.works("docker", "compose", "version"), "docker has no compose plugin");
     Packages.assume(Packages.archive("all"));
     Packages.assume(Packages.image());
     for (Path file : List.of(Packages.archive("all"), Packages.image())) {

@@ -1,10 +1,10 @@
 package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +39,7 @@ final class ReleaseIT {
     sh(
         "cp -r \"$0\"/. . && mv project.xml pom.xml && install -D Lock.java src/main/java/Lock.java",
         SourceTree.path("tests/deploy/src/test/resources/consumer"));
+    sh("install -D $0 src/test/java/$0", "KitTest.java");
     sh("tar -xf $0", archive.getFileName());
     int port = FreePorts.run(2);
     endpoint = "127.0.0.1:" + port;
@@ -67,18 +68,34 @@ final class ReleaseIT {
     return HostPrograms.run(directory, variables, List.of("sh", "-c", script, argument.toString()));
   }
 
-  private static void assertLocks(String tool, String script, String argument) {
-    OptionalPrograms.assume(HostPrograms.works(tool, "--version"), tool + " is not installed");
-    assertThat(sh(script, argument)).containsPattern("token \\d+");
+  private static String assertLocks(String tool, String script, String argument) {
+    assumeTrue(HostPrograms.works(tool, "--version"), tool + " is not installed");
+    String output = sh(script, argument);
+    assertThat(output).containsPattern("token \\d+");
+    return output;
+  }
+
+  /** JRaft's own POM asks for older libraries, and for a transport that we replace. */
+  private static void assertKitRanWithOurLibraries(String output) {
+    String shipped =
+        sh(
+            "cd leasehold-$RELEASE/lib && ls jraft-core-* rocksdbjni-* protobuf-java-* disruptor-*",
+            "");
+    assertThat(output)
+        .contains("the kit ran with")
+        .contains(shipped.lines().toList())
+        .doesNotContain("/bolt-", "/hessian-", "/netty-all-");
   }
 
   @Test
   void maven() {
     String mvnw = SourceTree.path("mvnw").toString();
-    assertLocks(
-        mvnw,
-        "\"$0\" -B -q -Dmaven.repo.local=m2 test-compile org.codehaus.mojo:exec-maven-plugin:3.6.2:java -Dexec.mainClass=Lock",
-        mvnw);
+    String output =
+        assertLocks(
+            mvnw,
+            "\"$0\" -B -q -Dmaven.repo.local=m2 test org.codehaus.mojo:exec-maven-plugin:3.6.2:java -Dexec.mainClass=Lock",
+            mvnw);
+    assertKitRanWithOurLibraries(output);
   }
 
   @Test
@@ -104,7 +121,8 @@ final class ReleaseIT {
 
   @Test
   void gradle() {
-    assertLocks("gradle", "gradle --no-daemon -g gradle-home $0", "run");
+    assertKitRanWithOurLibraries(
+        assertLocks("gradle", "gradle --no-daemon -g gradle-home $0", "run test"));
   }
 
   @Test

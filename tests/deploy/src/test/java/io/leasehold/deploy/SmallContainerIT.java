@@ -1,10 +1,10 @@
 package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.Compose;
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,7 +16,7 @@ final class SmallContainerIT {
   @Test
   void leasectlDiesBeforeTheMember() {
     String reason = Compose.reasonMissing();
-    OptionalPrograms.assume(reason == null, String.valueOf(reason));
+    assumeTrue(reason == null, String.valueOf(reason));
     String name = "leasehold-small-" + ProcessHandle.current().pid();
     HostPrograms.run(
         "docker",

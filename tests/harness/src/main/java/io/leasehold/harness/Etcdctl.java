@@ -1,5 +1,7 @@
 package io.leasehold.harness;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.leasehold.harness.HostPrograms.Ended;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +12,7 @@ public final class Etcdctl {
 
   /** Skips the test, and says so, where etcdctl is not installed. */
   public static void assumeInstalled() {
-    OptionalPrograms.assume(
+    assumeTrue(
         HostPrograms.works("etcdctl", "version"),
         "etcdctl is not installed (Debian package etcd-client)");
   }

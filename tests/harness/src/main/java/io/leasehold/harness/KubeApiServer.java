@@ -1,5 +1,7 @@
 package io.leasehold.harness;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.leasehold.sockets.FreePorts;
 import io.leasehold.tls.ClientTls;
 import java.io.IOException;
@@ -27,7 +29,7 @@ public final class KubeApiServer implements AutoCloseable {
 
   /** Skips the test unless the programs of Kubernetes are installed. */
   public static void assumeInstalled() {
-    OptionalPrograms.assume(
+    assumeTrue(
         HostPrograms.works("kube-apiserver", "--version")
             && HostPrograms.works("kube-controller-manager", "--version"),
         "kube-apiserver and kube-controller-manager are not installed (conda-forge package"

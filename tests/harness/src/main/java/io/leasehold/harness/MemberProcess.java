@@ -20,6 +20,7 @@ import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.MoveLeaderRequest;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.logs.MemberLogFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -189,6 +190,7 @@ public class MemberProcess implements AutoCloseable {
     }
     Program started =
         backend.start(this, Stream.concat(flags.stream(), Stream.of(further)).toList());
+    MemberLogFiles.add(log);
     program = started;
     isFrozen = false;
     exit = started.exit().thenApply(this::exited);

@@ -1,6 +1,7 @@
 package io.leasehold.harness;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("io.leasehold.harness.Server#chosen")
 @Timeout(180)
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
+@Tag("each-server")
 public abstract class OnEachServer {
   @TempDir protected static Path home;
   protected static LoopbackCluster cluster;

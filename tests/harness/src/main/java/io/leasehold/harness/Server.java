@@ -1,5 +1,7 @@
 package io.leasehold.harness;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +50,7 @@ public enum Server implements Backend {
 
   /** Skips the test unless this earlier release has been built. */
   public void assumeBuilt() {
-    OptionalPrograms.assume(
+    assumeTrue(
         build != null && Files.exists(build.resolve("commit")),
         "the earlier release is not built (tools/former-release --all)");
   }

@@ -1,5 +1,7 @@
 package io.leasehold.harness;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +63,7 @@ public final class SqlServer implements AutoCloseable {
 
   /** Starts a server, or skips the test if it is not installed. */
   public static SqlServer start(Kind kind) throws IOException, SQLException {
-    OptionalPrograms.assume(Files.exists(Path.of(kind.installed)), kind + " is not installed");
+    assumeTrue(Files.exists(Path.of(kind.installed)), kind + " is not installed");
     SqlServer server = new SqlServer(kind);
     server.process.awaitOutput(
         kind == Kind.POSTGRESQL ? "ready to accept connections" : "ready for connections");

@@ -9,8 +9,10 @@ import io.leasehold.api.v1.RenewBatchResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class BatchRenewalMessagesTest {
   private final LeaseRange leases = LeaseRange.numbered(1, 2, 25);
   private final BatchRenewalMessages renewals = new BatchRenewalMessages(leases, 8);

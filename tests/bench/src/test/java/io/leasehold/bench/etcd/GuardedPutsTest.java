@@ -10,8 +10,10 @@ import io.leasehold.api.etcdserverpb.ResponseOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.mvccpb.KeyValue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class GuardedPutsTest {
   private static final ByteString VALUE = ByteString.copyFromUtf8("value");
 

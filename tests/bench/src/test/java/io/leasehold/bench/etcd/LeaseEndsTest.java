@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.within;
 import com.google.protobuf.ByteString;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.KeyValue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class LeaseEndsTest {
   private static final long SECOND = 1_000_000_000;
   private static final long MILLI = 1_000_000;

@@ -3,8 +3,10 @@ package io.leasehold.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class LatenciesTest {
   private static final long MILLI = 1_000_000;
 

@@ -2,8 +2,10 @@ package io.leasehold.bench.measure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class ProcessInfoTest {
   @Test
   void ownVersionIsFound() {

@@ -3,8 +3,10 @@ package io.leasehold.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.DoubleStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class SamplesTest {
   private static Samples of(Figure.Better better, double... values) {
     return new Samples(

@@ -6,8 +6,10 @@ import io.leasehold.bench.measure.CpuUse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class ScenarioResultTest {
   @Test
   void jsonIsOneLineThatStartsWithRunMetadata() {

@@ -11,12 +11,14 @@ import io.leasehold.bench.scenario.Scenario;
 import io.leasehold.bench.scenario.Scenarios;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
+@Tag("tools")
 final class RunOptionsTest {
   @Test
   void everyOptionIsRead() {

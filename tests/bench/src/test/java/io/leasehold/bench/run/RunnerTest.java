@@ -12,8 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class RunnerTest {
   @Test
   void leaseholdOnlyScenariosAreSkippedOnEtcd() throws Exception {

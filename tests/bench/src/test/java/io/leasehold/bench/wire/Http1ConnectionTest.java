@@ -17,11 +17,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the HTTP/1.1 client against an in-process JDK server. */
 @Timeout(60)
+@Tag("tools")
 final class Http1ConnectionTest {
   private static final String PATH = "/v3/kv/put";
   private static final String LEAVE = "leave";

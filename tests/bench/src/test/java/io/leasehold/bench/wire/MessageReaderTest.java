@@ -8,8 +8,10 @@ import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class MessageReaderTest {
   private static final String[] SAID = {"first", "", "the third, which is longer"};
 

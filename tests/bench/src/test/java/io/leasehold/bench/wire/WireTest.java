@@ -40,11 +40,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the minimal gRPC client against gRPC's own server, in process. */
 @Timeout(60)
+@Tag("tools")
 final class WireTest {
   private static final Method GRANT = Method.of("etcdserverpb.Lease/LeaseGrant");
   private static final Method REVOKE = Method.of("etcdserverpb.Lease/LeaseRevoke");

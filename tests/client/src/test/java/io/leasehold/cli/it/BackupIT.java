@@ -5,6 +5,7 @@ import static io.leasehold.cli.it.Operator.refusal;
 import static io.leasehold.cli.it.Operator.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
@@ -17,7 +18,6 @@ import io.leasehold.harness.Distribution;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,8 +87,7 @@ final class BackupIT {
   @ParameterizedTest
   @CsvSource({"0.2.0, 4", "0.3.0, 5", "0.4.0, 5"})
   void backupOfAReleaseIsRestoredWhole(String release, int leases) {
-    Path file =
-        Distribution.RELEASED_DATA.resolve(release + ".db");
+    Path file = Distribution.RELEASED_DATA.resolve(release + ".db");
     try (LoopbackCluster cluster =
             LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"), "256m", 1);
         LeaseClient root = LeaseClient.builder(cluster.endpoints()).user("root", "secret").build();
@@ -161,7 +160,7 @@ final class BackupIT {
   }
 
   private static void assumeEtcd() {
-    OptionalPrograms.assume(
+    assumeTrue(
         HostPrograms.works("etcd", "--version") && HostPrograms.works("etcdutl", "version"),
         "etcd 3.5 or newer is not installed");
   }

@@ -1,12 +1,12 @@
 package io.leasehold.cli.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.sockets.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ final class FirstStartIT {
 
   @Test
   void aDirectoryThatIsMountedReadOnlyIsNotBlamedOnItsOwner() {
-    OptionalPrograms.assume(HostPrograms.works("unshare", "-m", "true"), "no mount namespaces");
+    assumeTrue(HostPrograms.works("unshare", "-m", "true"), "no mount namespaces");
     List<String> protect =
         List.of(
             "unshare", "-m", "sh", "-c", "mount -o bind,ro $0 $0 && exec \"$@\"", home.toString());

@@ -1,6 +1,7 @@
 package io.leasehold.cli.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.client.KeyEntry;
 import io.leasehold.client.Session;
@@ -8,7 +9,6 @@ import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MetricsPage;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,7 +94,7 @@ final class LockCommandIT extends WithLeasectl {
 
   @Test
   void lockUsesTheServiceAndSendsNoTransaction() throws IOException {
-    OptionalPrograms.assume(server == Server.LEASEHOLD, "etcd has only the recipe");
+    assumeTrue(server == Server.LEASEHOLD, "etcd has only the recipe");
     List<String> before = transactionCounts();
     assertThat(run("lock", "direct", "--", "true").awaitExit(SOON)).isZero();
     assertThat(transactionCounts()).isEqualTo(before);

@@ -1,12 +1,12 @@
 package io.leasehold.cli.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ final class RegisterCommandIT extends WithLeasectl {
 
   @Test
   void coreDnsServesTheInstancesAsTheDocsSay() throws IOException {
-    OptionalPrograms.assume(
+    assumeTrue(
         HostPrograms.works("coredns", "-version") && HostPrograms.works("dig", "-v"),
         "CoreDNS (conda-forge package coredns) or dig is not installed");
     List<String> blocks =

@@ -2,6 +2,7 @@ package io.leasehold.client.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.client.DistributedLock;
 import io.leasehold.client.GrantedLease;
@@ -19,7 +20,6 @@ import io.leasehold.client.LossReason;
 import io.leasehold.client.Session;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ final class ClientFailoverIT extends WithClient {
   @Test
   @Tag("long")
   void aFrozenMemberCostsNoLease() {
-    OptionalPrograms.assume(
+    assumeTrue(
         server == Server.LEASEHOLD, "etcd's leader ends leases that others renewed while it stood");
     List<LeaseEvent> events = new CopyOnWriteArrayList<>();
     List<KeptLease> kept = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.leasehold.client.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.client.DistributedLock;
 import io.leasehold.client.Hold;
@@ -14,7 +15,6 @@ import io.leasehold.client.Session;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Etcdctl;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -258,7 +258,7 @@ final class ClientLocksIT extends WithClient {
 
   @Test
   void aLockWithItsOwnLeaseTakesTwoLogEntries() throws Exception {
-    OptionalPrograms.assume(server == Server.LEASEHOLD, "etcd's recipe takes four");
+    assumeTrue(server == Server.LEASEHOLD, "etcd's recipe takes four");
     long before = logIndex();
 
     for (int i = 0; i < 30; i++) {
@@ -271,7 +271,7 @@ final class ClientLocksIT extends WithClient {
 
   @Test
   void lostAnswersCostNeitherTheLockNorItsRelease() throws Exception {
-    OptionalPrograms.assume(server == Server.LEASEHOLD, "etcd remembers no release");
+    assumeTrue(server == Server.LEASEHOLD, "etcd remembers no release");
     try (NetworkLink link = new NetworkLink(cluster.follower().clientPort());
         LeaseClient linked = LeaseClient.builder(link.endpoint()).discoverMembers(false).build()) {
       linked.tryHold("l/unanswered", Duration.ZERO, SOON).orElseThrow().close();

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests lock holders whose whole process is paused. */
 @Timeout(400)
 @Tag("tools")
+@Tag("each-server")
 final class PausedClientIT {
   private static final Duration SOON = Duration.ofSeconds(30);
 

@@ -1,6 +1,7 @@
 package io.leasehold.client.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.cli.it.Tool;
 import io.leasehold.client.LeaseClient;
@@ -9,7 +10,6 @@ import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -122,8 +122,7 @@ final class WhyIT {
   @Test
   @SuppressWarnings("try") // one of the holders ends before the others
   void theCauseOfEachLossIsNamedThroughTwoLeaderChanges() throws Exception {
-    OptionalPrograms.assume(
-        OS.LINUX.isCurrentOs(), "only Linux can cut a connection for this test");
+    assumeTrue(OS.LINUX.isCurrentOs(), "only Linux can cut a connection for this test");
     try (LeaseClient client = LeaseClient.builder(cluster.endpoints()).name("heir-of-all").build();
         Session heir = client.openSession(Duration.ofSeconds(20));
         NetworkLink link = new NetworkLink(cluster.leader().clientPort());
