@@ -6,18 +6,28 @@ on:
   pull_request:
   schedule:
     - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
+# Each change runs the stages of .ci/run. Each night, and on request, all stages run.
 jobs:
-  test:
+  stage:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: >-
+          ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
+          && '["lint", "gates", "verify", "tools", "etcd", "long", "life"]'
+          || '["lint", "gates", "verify", "tools"]') }}
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 60 }}
-    # The tests use Debian's packages, and root for network namespaces, loop devices and a container engine.
+    timeout-minutes: ${{ matrix.stage == 'long' && 360 || 90 }}
+    # The tests use Debian's packages, and root for network namespaces and loop devices.
     container:
       image: debian:12
-      options: --privileged --init --volume /tmp
+      options: --privileged --init --volume /tmp --volume /var/lib/containers
     steps:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates curl git iproute2 make procps unzip
       - uses: actions/checkout@v4
@@ -36,11 +46,43 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run ${{ github.event_name == 'schedule' && '--all' || '' }}
+      - run: .ci/run ${{ matrix.stage }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: ./.github/actions/upload-reports
         with:
-          name: reports
-          path: |
-            **/target/*-reports
-            **/target/runs
+          name: ${{ matrix.stage }}
+
+  # Runs directly on the runner. In a job's container, the tests would use the host's Docker and not reach its ports.
+  containers:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run containers
+      - if: failure()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: containers
+
+  # The two commands of the README.
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./leasehold up && ./leasehold down
+      - run: ./mvnw -B -ntp -fae verify
+      - if: failure()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: macos

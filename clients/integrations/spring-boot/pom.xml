@@ -12,6 +12,11 @@
   <name>Leasehold for Spring Boot</name>
   <description>Auto-configuration of the client for Spring Boot 3.5 and 4; lease-spring-boot-starter is what applications name</description>
 
+  <properties>
+    <!-- That of the oldest supported Spring Boot. -->
+    <micrometer.version>1.15.4</micrometer.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>
