@@ -56,7 +56,7 @@ final class Adapter implements AutoCloseable {
       assumeTrue(
           HostPrograms.works(PYTHON, "-c", "import freezegun, psycopg2, pymysql, pytest")
               && Files.isDirectory(CLIENTS.resolve("node/node_modules")),
-          "needs the Python packages that .ci/run names, and npm install in clients/node");
+          "needs the Python packages that .ci/install.sh names, and npm install in clients/node");
       return List.of(python(CLIENTS), node(CLIENTS));
     }
 

@@ -35,9 +35,11 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the responses to invalid requests, and that the cluster loses nothing because of them. */
 final class BadInputIT extends OnSharedCluster {
+  @TempDir static Path home;
 
   @ThroughLeaderAndFollower
   void tooShortTimesToLiveAreRaisedToTheMinimum() {

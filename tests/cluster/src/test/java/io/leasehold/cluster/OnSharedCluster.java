@@ -10,7 +10,6 @@ import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeResponse;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -18,15 +17,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Runs a suite of tests against one cluster. Each test has its own key prefix and leaves no lease
- * behind; nothing else writes while it runs.
+ * Runs a suite of tests against a cluster that other suites use too. Each test has its own key
+ * prefix and leaves no lease behind; nothing else writes while it runs.
  */
 @Timeout(180)
 abstract class OnSharedCluster {
@@ -36,7 +34,10 @@ abstract class OnSharedCluster {
   static final long TTL_SECONDS = 600;
   private static final long ANSWER_SECONDS_MAX = 10;
 
-  @TempDir static Path home;
+  @RegisterExtension
+  static final SharedCluster SHARED =
+      new SharedCluster("--watch-progress-notify-interval", PROGRESS_INTERVAL.toMillis() + "ms");
+
   static LoopbackCluster cluster;
   private static int tests;
 
@@ -46,15 +47,8 @@ abstract class OnSharedCluster {
   MemberProcess member;
 
   @BeforeAll
-  static void start() {
-    cluster =
-        LoopbackCluster.start(
-            home, "--watch-progress-notify-interval", PROGRESS_INTERVAL.toMillis() + "ms");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+  static void useSharedCluster() {
+    cluster = SHARED.get();
   }
 
   /** Whatever a test did, members agree on the outcome. */
