@@ -4,7 +4,8 @@ MVN = ./mvnw -B
 # Tests are selected by tags, and then by name.
 ALL = -Dgroups='!containers'
 ONLY_ITS = -Dtest=NoUnitTest -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
-NO_CHECKS = -Dspotless.check.skip -Denforcer.skip -Dforbiddenapis.skip
+# Some modules compile against the shaded client, which exists only after the phase package.
+UNIT_TESTS = -Dspotless.check.skip -Denforcer.skip -Dforbiddenapis.skip -Dmaven.deploy.skip package
 MODULE ?=
 SEED ?=
 RUNS ?= 10000
@@ -30,7 +31,7 @@ down: ## Stop the local cluster.
 
 .PHONY: test
 test: ## Run the unit tests, the simulation and the layering rules; starts no clusters.
-	$(MVN) -DexcludedGroups=cluster $(NO_CHECKS) test
+	$(MVN) -DexcludedGroups=cluster $(UNIT_TESTS)
 
 .PHONY: verify
 verify: ## Run the static checks, the unit tests and the cluster tests that need no other program.
@@ -73,7 +74,7 @@ verify-long: ## Run the long tests, and those of verify-tools.
 .PHONY: coverage
 coverage: ## Write a JaCoCo report of each module's unit tests; MODULE=lease-core selects one.
 	find . -name jacoco.exec -delete
-	$(MVN) -P coverage $(NO_CHECKS) $(if $(MODULE),-pl $(MODULE) -am) test
+	$(MVN) -P coverage $(if $(MODULE),-pl $(MODULE) -am) $(UNIT_TESTS)
 	@find $(or $(MODULE),.) -path '*/target/site/jacoco/index.html'
 
 .PHONY: sim
