@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,15 +43,15 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
 
   @Override
   public void write(long newRevision, List<KeyEvent> events) {
-    require(newRevision == revision + 1, "revision " + newRevision + " after " + revision);
-    require(!events.isEmpty(), "a revision without changes");
+    require(newRevision == revision + 1, () -> "revision " + newRevision + " after " + revision);
+    require(!events.isEmpty(), () -> "a revision without changes");
     for (KeyEvent event : events) {
       VersionedKeyValue before = get(event.key(), revision);
-      require(event.revision() == newRevision, event + " at " + newRevision);
-      require(before != null || event instanceof KeyEvent.Put, "no key for " + event);
+      require(event.revision() == newRevision, () -> event + " at " + newRevision);
+      require(before != null || event instanceof KeyEvent.Put, () -> "no key for " + event);
       KeyEvent twice =
           versions.computeIfAbsent(event.key(), key -> new TreeMap<>()).put(newRevision, event);
-      require(twice == null, "a second change: " + event);
+      require(twice == null, () -> "a second change: " + event);
     }
     history.put(newRevision, List.copyOf(events));
     revision = newRevision;
@@ -74,10 +75,10 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
   @Override
   public void attach(long leaseId, Attachment attachment) {
     ByteArray key = attachment.key();
-    require(leaseId != 0, "attached to no lease: " + key);
+    require(leaseId != 0, () -> "attached to no lease: " + key);
     Attachment before =
         attached.computeIfAbsent(leaseId, id -> new TreeMap<>()).put(key, attachment);
-    require(before == null, key + " is attached to " + leaseId + " already");
+    require(before == null, () -> key + " is attached to " + leaseId + " already");
   }
 
   @Override
@@ -88,7 +89,7 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
   @Override
   public void detach(long leaseId, ByteArray key) {
     TreeMap<ByteArray, Attachment> keys = attached.get(leaseId);
-    require(keys != null && keys.remove(key) != null, key + " is not attached to " + leaseId);
+    require(keys != null && keys.remove(key) != null, () -> key + " is not attached to " + leaseId);
   }
 
   @Override
@@ -118,8 +119,8 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
 
   @Override
   public void compact(long newCompacted) {
-    require(newCompacted > compactedRevision, newCompacted + " is compacted already");
-    require(newCompacted <= revision, newCompacted + " is still to come");
+    require(newCompacted > compactedRevision, () -> newCompacted + " is compacted already");
+    require(newCompacted <= revision, () -> newCompacted + " is still to come");
     compactedRevision = newCompacted;
     history.headMap(newCompacted).clear();
     for (NavigableMap<Long, KeyEvent> changes : versions.values()) {
@@ -134,7 +135,7 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
 
   @Override
   public void skipTo(long newRevision) {
-    require(newRevision > revision, newRevision + " is not above " + revision);
+    require(newRevision > revision, () -> newRevision + " is not above " + revision);
     revision = newRevision;
     compact(newRevision);
   }
@@ -151,7 +152,8 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
 
   @Override
   public @Nullable VersionedKeyValue get(ByteArray key, long atRevision) {
-    require(atRevision >= compactedRevision && atRevision <= revision, "asked for " + atRevision);
+    require(
+        atRevision >= compactedRevision && atRevision <= revision, () -> "asked for " + atRevision);
     NavigableMap<Long, KeyEvent> changes = versions.get(key);
     return changes == null ? null : at(changes, atRevision);
   }
@@ -165,8 +167,9 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
 
   @Override
   public void forEach(KeyBounds range, long atRevision, Visitor<VersionedKeyValue> visitor) {
-    require(atRevision >= compactedRevision && atRevision <= revision, "asked for " + atRevision);
-    require(!range.isEmpty(), "visited an empty range: " + range);
+    require(
+        atRevision >= compactedRevision && atRevision <= revision, () -> "asked for " + atRevision);
+    require(!range.isEmpty(), () -> "visited an empty range: " + range);
     for (NavigableMap<Long, KeyEvent> changes : versionsIn(range).values()) {
       VersionedKeyValue keyValue = at(changes, atRevision);
       if (keyValue != null && !visitor.visit(keyValue)) {
@@ -196,7 +199,8 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
 
   @Override
   public void forEachEvent(long first, long last, Visitor<KeyEvent> visitor) {
-    require(first >= compactedRevision && last <= revision, "asked for " + first + " to " + last);
+    require(
+        first >= compactedRevision && last <= revision, () -> "asked for " + first + " to " + last);
     for (List<KeyEvent> events : history.subMap(first, true, last, true).values()) {
       for (KeyEvent event : events) {
         if (!visitor.visit(event)) {
@@ -220,9 +224,9 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
     }
   }
 
-  private static void require(boolean holds, String message) {
+  private static void require(boolean holds, Supplier<String> message) {
     if (!holds) {
-      throw new IllegalStateException(message);
+      throw new IllegalStateException(message.get());
     }
   }
 }

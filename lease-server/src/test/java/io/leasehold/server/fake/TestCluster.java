@@ -67,7 +67,7 @@ public final class TestCluster implements AutoCloseable {
   private final FakeCluster replicas;
   private final Map<String, LeaseholdServer> servers = new LinkedHashMap<>();
   private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
-  private final Map<String, ManagedChannel> putChannels = new ConcurrentHashMap<>();
+  private final Map<String, ManagedChannel> sharedChannels = new ConcurrentHashMap<>();
   private final FastForwardClock clock;
 
   private TestCluster(FakeCluster replicas, NanoClock clock) {
@@ -204,6 +204,11 @@ public final class TestCluster implements AutoCloseable {
     return channel;
   }
 
+  /** Returns the same connection each time, for calls in a loop. */
+  public Channel sharedChannel(String name) {
+    return sharedChannels.computeIfAbsent(name, this::channel);
+  }
+
   /** Returns a member's metrics. */
   public String metrics(String name) {
     URI page = URI.create("http://127.0.0.1:" + server(name).adminPort() + "/metrics");
@@ -242,7 +247,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Writes a key through a member, and returns the revision. */
   public long put(String name, String key, String value) {
-    return KVGrpc.newBlockingStub(putChannels.computeIfAbsent(name, this::channel))
+    return KVGrpc.newBlockingStub(sharedChannel(name))
         .withInterceptors(CALL_DEADLINE)
         .put(KeyCalls.putRequest(key, value).build())
         .getHeader()

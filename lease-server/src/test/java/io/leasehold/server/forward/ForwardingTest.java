@@ -13,6 +13,7 @@ import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.CompactionResponse;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeResponse;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -37,7 +39,11 @@ final class ForwardingTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 
   private LeaseGrantResponse grant(String member, long leaseId) {
-    return LeaseCalls.grant(cluster.leases(member), leaseId, 30);
+    return LeaseCalls.grant(
+        LeaseGrpc.newBlockingStub(cluster.sharedChannel(member))
+            .withDeadlineAfter(20, TimeUnit.SECONDS),
+        leaseId,
+        30);
   }
 
   private LeaseRevokeResponse revoke(String member, long leaseId) {

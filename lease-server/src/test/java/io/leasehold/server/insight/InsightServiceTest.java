@@ -54,7 +54,7 @@ final class InsightServiceTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 
   private InsightGrpc.InsightBlockingStub insight(String member) {
-    return InsightGrpc.newBlockingStub(cluster.channel(member))
+    return InsightGrpc.newBlockingStub(cluster.sharedChannel(member))
         .withDeadlineAfter(20, TimeUnit.SECONDS);
   }
 

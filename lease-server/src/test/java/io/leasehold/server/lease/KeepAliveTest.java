@@ -231,7 +231,8 @@ final class KeepAliveTest {
   void unrenewedLeaseExpires() {
     grant(cluster.leases("n2"), 1, 1);
     assertThat(timeToLive(cluster.leases("n2"), 1).getTTL()).isBetween(0L, 1L);
-    await().until(() -> timeToLive(cluster.leases("n2"), 1).getTTL() == -1);
+    LeaseGrpc.LeaseBlockingStub follower = cluster.leases("n2");
+    await().until(() -> timeToLive(follower, 1).getTTL() == -1);
     assertThat(cluster.replica("n1").leases().size()).isZero();
   }
 
