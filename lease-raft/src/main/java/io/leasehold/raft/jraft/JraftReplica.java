@@ -93,7 +93,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
             raft.node::get,
             raft.replicators::isSendingSnapshot,
             context.timer(),
-            context.config().snapshotEntries(),
+            context.config().engine().snapshotEntries(),
             applied.appliedIndex());
     stateMachine =
         new LeaseStateMachineAdapter(

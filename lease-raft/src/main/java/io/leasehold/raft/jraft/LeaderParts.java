@@ -84,8 +84,8 @@ final class LeaderParts {
     RaftMemberConfig config = context.config();
     return LessorConfig.of(context.electionNanos(), checkpointEveryNanos(config))
         .withExpiry(
-            config.revokeRatePerSecond(),
-            TimeUnit.MILLISECONDS.toNanos(config.expiryMarginMillis()));
+            config.engine().revokeRatePerSecond(),
+            TimeUnit.MILLISECONDS.toNanos(config.engine().expiryMarginMillis()));
   }
 
   /**
@@ -94,8 +94,8 @@ final class LeaderParts {
    * configured interval, checkpoints are taken that much earlier, as far as the interval allows.
    */
   private static long checkpointEveryNanos(RaftMemberConfig config) {
-    long intervalMillis = config.checkpointIntervalMillis();
-    long leaderlessMillis = LEADERLESS_ELECTIONS * (long) config.electionTimeoutMillis();
+    long intervalMillis = config.engine().checkpointIntervalMillis();
+    long leaderlessMillis = LEADERLESS_ELECTIONS * (long) config.engine().electionTimeoutMillis();
     return Math.max(intervalMillis / 2, intervalMillis - leaderlessMillis) * 1_000_000L;
   }
 

@@ -49,7 +49,10 @@ final class NodeParts {
     this.stickiness = stickiness;
     lease =
         new LeaderLease(
-            clock, terms::term, config.usesLeaderLease(), new VoteWindow(context.electionNanos()));
+            clock,
+            terms::term,
+            config.engine().usesLeaderLease(),
+            new VoteWindow(context.electionNanos()));
     leadership =
         new LeadershipTracker(
             config.name(),

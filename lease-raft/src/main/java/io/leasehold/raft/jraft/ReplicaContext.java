@@ -33,7 +33,7 @@ public record ReplicaContext(
   }
 
   int electionMillis() {
-    return config.electionTimeoutMillis();
+    return config.engine().electionTimeoutMillis();
   }
 
   long electionNanos() {

@@ -181,7 +181,7 @@ public final class RaftMember implements AutoCloseable {
         new PeerIdentity(
             roster,
             directory.identity(),
-            config.electionTimeoutMillis(),
+            config.engine().electionTimeoutMillis(),
             config.ownAddress(),
             admission,
             refusals);
@@ -322,7 +322,7 @@ public final class RaftMember implements AutoCloseable {
                 inbound,
                 twins),
             forMembers);
-    Pulse pulse = new Pulse(timer, config.electionTimeoutMillis());
+    Pulse pulse = new Pulse(timer, config.engine().electionTimeoutMillis());
     pulse.every(RECONNECT_MILLIS, channels::skipBackoff);
     new PeriodicCheck(workers, () -> votingRight.isChanged(log), () -> votingRight.persist(log))
         .start(pulse, RECONNECT_MILLIS);
@@ -345,7 +345,7 @@ public final class RaftMember implements AutoCloseable {
             environment.clock(),
             timer,
             workers,
-            config.electionTimeoutMillis() * 1_000_000L,
+            config.engine().electionTimeoutMillis() * 1_000_000L,
             replica::voteMillis);
     replica.start(
         isInitialMember ? roster.own().cluster().raftAddresses().values() : List.of(),

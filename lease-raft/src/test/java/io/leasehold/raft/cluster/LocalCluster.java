@@ -17,6 +17,7 @@ import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.ClusterMembers.Answer;
 import io.leasehold.raft.ClusterMembers.ChangeResult;
 import io.leasehold.raft.CountingObserver;
+import io.leasehold.raft.EngineSettings;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.FatalError;
 import io.leasehold.raft.Leadership;
@@ -273,13 +274,14 @@ public final class LocalCluster implements AutoCloseable {
         state,
         TOKEN,
         List.of("http://127.0.0.1:1/" + name),
-        HEARTBEAT_MILLIS,
-        ELECTION_TIMEOUT_MILLIS,
-        CHECKPOINT_INTERVAL_MILLIS,
-        snapshotEntries,
-        0,
-        0,
-        true,
+        new EngineSettings(
+            HEARTBEAT_MILLIS,
+            ELECTION_TIMEOUT_MILLIS,
+            snapshotEntries,
+            CHECKPOINT_INTERVAL_MILLIS,
+            0,
+            0,
+            true),
         replace,
         autoReplaces);
   }

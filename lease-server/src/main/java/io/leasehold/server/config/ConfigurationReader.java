@@ -2,6 +2,7 @@ package io.leasehold.server.config;
 
 import io.leasehold.core.command.Command;
 import io.leasehold.core.lease.TtlBounds;
+import io.leasehold.raft.EngineSettings;
 import io.leasehold.server.config.AddressReader.Addresses;
 import io.leasehold.server.config.Settings.Setting;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.leasehold.server.config;
 
+import io.leasehold.raft.EngineSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -7,8 +8,8 @@ import java.util.Map;
 /**
  * Holds the checked settings of a member, in one group for each consumer.
  *
- * <p>Only the readers in this package create the groups. Tests get theirs from flags, so a new
- * setting changes no test.
+ * <p>The readers in this package create the groups. The server's tests get theirs from flags, so a
+ * new setting changes none of those tests.
  */
 public record ServerConfig(
     String name,

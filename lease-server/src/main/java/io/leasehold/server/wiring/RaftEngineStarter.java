@@ -113,13 +113,7 @@ public final class RaftEngineStarter implements MemberEngine.Starter {
             : RaftMemberConfig.ClusterState.NEW,
         config.cluster().token(),
         config.clientPort().advertisedUrls().stream().map(HttpUrl::toString).toList(),
-        config.engine().heartbeatMillis(),
-        config.engine().electionTimeoutMillis(),
-        config.engine().checkpointIntervalMillis(),
-        config.engine().snapshotEntries(),
-        config.engine().revokeRatePerSecond(),
-        config.engine().expiryMarginMillis(),
-        config.engine().usesLeaderLease(),
+        config.engine(),
         config.cluster().isReplacement(),
         config.cluster().autoReplaces());
   }

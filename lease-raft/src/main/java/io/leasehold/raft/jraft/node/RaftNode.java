@@ -72,7 +72,7 @@ public final class RaftNode {
     this.storages =
         new MemberStorageFactory(terms, directory, fault, raftOptions, workers, clock, logWritten);
     this.votingRight = votingRight;
-    this.voteTimeout = new VoteTimeout(config.electionTimeoutMillis(), this::syncMicros);
+    this.voteTimeout = new VoteTimeout(config.engine().electionTimeoutMillis(), this::syncMicros);
   }
 
   /**

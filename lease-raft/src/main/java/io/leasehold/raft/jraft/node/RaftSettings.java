@@ -96,11 +96,11 @@ public final class RaftSettings {
     options.setSharedStepDownTimer(true);
     options.setSharedSnapshotTimer(true);
     options.setSnapshotUri(directory.raftSnapshot().toString());
-    options.setElectionTimeoutMs(config.electionTimeoutMillis());
-    options.setStepDownMillis((int) (config.electionTimeoutMillis() * STEP_DOWN_SHARE));
+    options.setElectionTimeoutMs(config.engine().electionTimeoutMillis());
+    options.setStepDownMillis((int) (config.engine().electionTimeoutMillis() * STEP_DOWN_SHARE));
     options.setSnapshotIntervalSecs(SNAPSHOT_INTERVAL_SECONDS);
     options.setSnapshotLogIndexMargin(
-        Math.min(SNAPSHOT_MARGIN_ENTRIES_MAX, config.snapshotEntries() / 2));
+        Math.min(SNAPSHOT_MARGIN_ENTRIES_MAX, config.engine().snapshotEntries() / 2));
     // Changes of membership go through our own service.
     options.setDisableCli(true);
     // By default a member may lack 1,000 entries when it gets its vote, which can be the whole log.
@@ -124,11 +124,12 @@ public final class RaftSettings {
     RaftOptions options = new RaftOptions();
     // JRaft's default delay of 1 s would dominate the time without a leader, whatever the election
     // timeout.
-    options.setMaxElectionDelayMs(delay(config.electionTimeoutMillis(), ELECTION_DELAY_SHARE));
+    options.setMaxElectionDelayMs(
+        delay(config.engine().electionTimeoutMillis(), ELECTION_DELAY_SHARE));
     options.setElectionHeartbeatFactor(
         Math.max(
             HEARTBEATS_PER_ELECTION_MIN,
-            config.electionTimeoutMillis() / config.heartbeatMillis()));
+            config.engine().electionTimeoutMillis() / config.engine().heartbeatMillis()));
     options.setSync(true);
     options.setSyncMeta(true);
     options.setEnableLogEntryChecksum(true);
