@@ -157,7 +157,6 @@
     <groups>!tools &amp; !long &amp; !containers</groups>
     <!-- The output of each test class goes to a file beside its report. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <surefire.printSummary>false</surefire.printSummary>
   </properties>
 
   <dependencyManagement>

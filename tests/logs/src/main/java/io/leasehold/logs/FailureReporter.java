@@ -54,7 +54,7 @@ public final class FailureReporter implements TestExecutionListener {
     }
     StringBuilder text = new StringBuilder("Failed " + name);
     if (reports != null) {
-      text.append("\n  stack trace and output: " + reports + "/" + testClass + "*.txt");
+      text.append("\n  report and output: " + reports + "/" + testClass + "*.txt");
     }
     MemberLogFiles.existing().forEach(log -> text.append("\n  log of a member: ").append(log));
     console.println(text);

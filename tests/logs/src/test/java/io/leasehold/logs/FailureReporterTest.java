@@ -49,7 +49,7 @@ final class FailureReporterTest {
     assertThat(report(TestExecutionResult.failed(new AssertionError())).lines())
         .containsExactly(
             "Failed a.LocksIT.waits()",
-            "  stack trace and output: reports/a.LocksIT*.txt",
+            "  report and output: reports/a.LocksIT*.txt",
             "  log of a member: " + shared);
   }
 
