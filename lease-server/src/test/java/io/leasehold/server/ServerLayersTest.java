@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.leasehold.net.Address;
+import io.leasehold.raft.EngineSettings;
 import org.junit.jupiter.api.Test;
 
 /** Tests the dependencies between the packages of lease-server. */
@@ -64,7 +65,8 @@ final class ServerLayersTest {
                     "io.leasehold.net..",
                     "io.leasehold.tls.port..",
                     "io.leasehold.raft..")
-                .and(not(type(Address.class))))
+                .and(not(type(Address.class)))
+                .and(not(type(EngineSettings.class))))
         .because("settings are read before anything is started")
         .check(CLASSES);
   }

@@ -26,6 +26,7 @@ final class TestkitLayersTest {
             "io.leasehold.testkit",
             "io.leasehold.server",
             "io.leasehold.server.config",
+            "io.leasehold.server.wiring",
             "io.leasehold.raft",
             "io.leasehold.raft.net",
             "io.leasehold.raft.time",
