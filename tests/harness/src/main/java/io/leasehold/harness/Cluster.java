@@ -108,10 +108,10 @@ public class Cluster<M extends MemberProcess> implements AutoCloseable {
         member.start();
       }
       // A member that has exited never gets ready.
-      Conditions.await(
-          "all members follow one leader",
-          startMax(),
-          () -> !running().containsAll(some) || isReady());
+      if (!Conditions.untilStarted(startMax(), () -> !running().containsAll(some) || isReady())) {
+        throw new HarnessException(
+            "not within " + startMax().toMillis() + " ms: all members follow one leader");
+      }
       requireRunning(some);
     } catch (IOException | RuntimeException e) {
       String logs = lastLines();
@@ -139,7 +139,7 @@ public class Cluster<M extends MemberProcess> implements AutoCloseable {
   }
 
   public void awaitReady(Duration max) {
-    if (!Conditions.until(max, this::isReady)) {
+    if (!Conditions.untilStarted(max, this::isReady)) {
       throw new HarnessException(
           "not within %d ms: all running members follow one leader\n%s"
               .formatted(max.toMillis(), lastLines()));

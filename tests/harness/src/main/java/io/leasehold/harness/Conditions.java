@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Conditions {
   private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration START_POLL = Duration.ofMillis(100);
 
   private final Callable<Boolean> condition;
   private boolean holds;
@@ -30,13 +31,18 @@ public final class Conditions {
 
   /** Waits until a condition holds, and returns whether it did in time. Checks it at least once. */
   public static boolean until(Duration max, Callable<Boolean> condition) {
-    return new Conditions(condition).holdsWithin(max);
+    return new Conditions(condition).holdsWithin(max, POLL);
+  }
+
+  /** As {@link #until}, but polls less often, which leaves the CPU to members that are starting. */
+  static boolean untilStarted(Duration max, Callable<Boolean> condition) {
+    return new Conditions(condition).holdsWithin(max, START_POLL);
   }
 
   /** Waits until a condition holds, and throws if it does not in time. */
   public static void await(String what, Duration max, Callable<Boolean> condition) {
     Conditions wait = new Conditions(condition);
-    if (!wait.holdsWithin(max)) {
+    if (!wait.holdsWithin(max, POLL)) {
       throw new HarnessException("not within " + max.toMillis() + " ms: " + what, wait.lastFailure);
     }
   }
@@ -74,13 +80,13 @@ public final class Conditions {
     }
   }
 
-  private boolean holdsWithin(Duration max) {
+  private boolean holdsWithin(Duration max, Duration poll) {
     try {
-      if (!check() && max.compareTo(POLL) > 0) {
+      if (!check() && max.compareTo(poll) > 0) {
         Awaitility.await()
             .dontCatchUncaughtExceptions()
             .pollInSameThread()
-            .pollInterval(POLL)
+            .pollInterval(poll)
             .atMost(max)
             .until(this::check);
       }

@@ -8,6 +8,8 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -17,6 +19,9 @@ import java.util.function.Supplier;
  */
 public final class TcpRelay implements Closeable {
   private static final int BUFFER_BYTES = 128 << 10;
+
+  /** Members reconnect to a stopped peer many times a second, so connections reuse threads. */
+  private static final Executor THREADS = Executors.newCachedThreadPool(TcpRelay::daemon);
 
   private final ServerSocket listener;
   private final Thread acceptor;
@@ -46,7 +51,8 @@ public final class TcpRelay implements Closeable {
     } catch (IOException e) {
       throw new UncheckedIOException(address.toString(), e);
     }
-    acceptor = spawn(() -> accept(filters));
+    acceptor = daemon(() -> accept(filters));
+    acceptor.start();
   }
 
   public int port() {
@@ -65,7 +71,7 @@ public final class TcpRelay implements Closeable {
         Socket called = new Socket();
         Filter filter = filters.get();
         connections.put(filter, List.of(caller, called));
-        spawn(() -> serve(filter, caller, called));
+        THREADS.execute(() -> serve(filter, caller, called));
       }
     } catch (IOException closed) {
       disconnect(filter -> true);
@@ -75,7 +81,7 @@ public final class TcpRelay implements Closeable {
   private void serve(Filter filter, Socket caller, Socket called) {
     try {
       called.connect(filter.target().address());
-      spawn(() -> copy(filter, false, called, caller));
+      THREADS.execute(() -> copy(filter, false, called, caller));
       copy(filter, true, caller, called);
     } catch (IOException refused) {
       end(filter);
@@ -116,10 +122,9 @@ public final class TcpRelay implements Closeable {
     }
   }
 
-  private static Thread spawn(Runnable task) {
+  private static Thread daemon(Runnable task) {
     Thread thread = new Thread(task, "relay");
     thread.setDaemon(true);
-    thread.start();
     return thread;
   }
 
