@@ -34,7 +34,7 @@ test: ## Run the unit tests, the simulation and the layering rules; starts no cl
 	$(MVN) -DexcludedGroups=cluster $(UNIT_TESTS)
 
 .PHONY: verify
-verify: ## Run the static checks, the unit tests and the cluster tests that need no other program.
+verify: ## Run the static checks, the unit tests and the basic cluster tests.
 	$(MVN) verify
 
 .PHONY: fmt

@@ -11,7 +11,7 @@ MAVEN_LEAST=3.8.6
 MAVEN_VERSION=3.9.11
 MAVEN_ZIP_SHA512=03e2d65d4483a3396980629f260e25cac0d8b6f7f2791e4dc20bc83f9514db8d0f05b0479e699a5f34679250c49c8e52e961262ded468a20de0be254d8207076
 MAVEN_ARCHIVE=https://archive.apache.org/dist/maven/maven-3
-TEST_FORKS_MAX=6
+TEST_FORKS_MAX=4
 
 root=$(cd "$(dirname "$0")" && pwd)
 . "$root/deploy/scripts/jdk.sh"
@@ -29,7 +29,8 @@ is_at_least() {
 JAVA_HOME=$(jdk_default) || fail "$(jdk_complaint)"
 export JAVA_HOME
 
-# Two modules are built at a time, so about one test JVM runs for each core. Each may start a cluster.
+# The number of test JVMs for each of the two modules that are built at a time. Each JVM may start clusters, so the
+# upper limit protects the memory of a laptop with many cores.
 case "$* ${MAVEN_ARGS:-}" in
   *-Dtest.forks=*) ;;
   *)

@@ -4,10 +4,10 @@ updates:
     directory: /
     schedule:
       interval: weekly
-    # These modules test old versions on purpose.
+    # These modules choose their versions on purpose: the oldest supported, or those of a Spring Boot.
     exclude-paths:
-      - clients/integrations/tests/boot-3/**
-      - clients/integrations/tests/boot-4/**
+      - clients/integrations/**
+      - clients/java-core/**
       - tests/client/beside/**
     groups:
       libraries:
@@ -29,8 +29,11 @@ updates:
     groups:
       tools:
         patterns: ["*"]
+    ignore:
+      - dependency-name: "@types/node" # follows the oldest supported Node
+        update-types: ["version-update:semver-major"]
 
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, "/.github/actions/*"]
     schedule:
       interval: monthly

@@ -13,6 +13,11 @@
   <name>Leasehold Java client core</name>
   <description>The code of the Java client, without copies of its libraries. For leasectl; applications use lease-client</description>
 
+  <properties>
+    <!-- Users bring their own Micrometer. This is that of the oldest supported Spring Boot. -->
+    <micrometer.version>1.15.4</micrometer.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>

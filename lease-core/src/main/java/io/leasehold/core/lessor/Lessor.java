@@ -253,7 +253,7 @@ public final class Lessor implements LeaseChangeListener {
    *
    * <p>The outcome is {@link Outcome.Revoked} with count 0 when there was no such lease.
    *
-   * @param command one with an {@link Command#endedLeaseId}
+   * @param command one that ends a lease, see {@link Command#leaseEndedBy}
    */
   public void revoke(LoggedCommand command, CommandLog.Callback callback) {
     context.post(
