@@ -8,6 +8,8 @@ updates:
     exclude-paths:
       - clients/integrations/**
       - clients/java-core/**
+      - libs/api/**
+      - libs/raft-proto/**
       - tests/client/beside/**
     groups:
       libraries:

@@ -15,6 +15,8 @@
   <properties>
     <!-- Most of this module is generated code. -->
     <lint.args>-Xlint:none</lint.args>
+    <!-- Compiled against a newer runtime, generated code calls methods that the older one lacks. -->
+    <protobuf.version>${protoc.version}</protobuf.version>
   </properties>
   <dependencies>
     <dependency>

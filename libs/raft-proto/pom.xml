@@ -16,6 +16,8 @@
     <!-- This module contains only generated code. -->
     <lint.args>-Xlint:none</lint.args>
     <spotless.check.skip>true</spotless.check.skip>
+    <!-- Compiled against a newer runtime, generated code calls methods that the older one lacks. -->
+    <protobuf.version>${protoc.version}</protobuf.version>
   </properties>
   <dependencies>
     <dependency>

@@ -18,5 +18,7 @@
     <micrometer.version>1.15.4</micrometer.version>
     <logback.version>1.5.18</logback.version>
     <assertj.version>3.27.4</assertj.version>
+    <!-- The application's own grpc-netty. Later versions need a newer Netty than this Spring Boot has. -->
+    <grpc.version>1.85.1</grpc.version>
   </properties>
 </project>

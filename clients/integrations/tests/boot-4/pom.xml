@@ -19,6 +19,8 @@
     <logback.version>1.5.21</logback.version>
     <assertj.version>3.27.6</assertj.version>
     <commons-lang3.version>3.19.0</commons-lang3.version>
+    <!-- The application's own grpc-netty. Later versions need a newer Netty than this Spring Boot has. -->
+    <grpc.version>1.85.1</grpc.version>
   </properties>
 
   <dependencyManagement>
