@@ -1,10 +1,15 @@
 package io.leasehold.logs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestExecutionResult.Status;
@@ -56,7 +61,26 @@ public final class FailureReporter implements TestExecutionListener {
     if (reports != null) {
       text.append("\n  report and output: " + reports + "/" + testClass + "*.txt");
     }
-    MemberLogFiles.existing().forEach(log -> text.append("\n  log of a member: ").append(log));
+    for (Path log : MemberLogFiles.existing()) {
+      text.append("\n  log of a member: ").append(copyToReports(log));
+    }
     console.println(text);
+  }
+
+  /**
+   * Returns the copy, or the log itself if there can be none. JUnit deletes the temporary directory
+   * of a parameterized class even after a failure.
+   */
+  private Path copyToReports(Path log) {
+    if (reports == null) {
+      return log;
+    }
+    try {
+      Path copy = Path.of(reports, "members", log.toAbsolutePath().normalize().toString());
+      Files.createDirectories(requireNonNull(copy.getParent()));
+      return Files.copy(log, copy, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      return log;
+    }
   }
 }

@@ -18,8 +18,9 @@ import org.junit.platform.launcher.TestIdentifier;
 
 final class FailureReporterTest {
   @TempDir Path home;
+  @TempDir Path reports;
 
-  private static String report(TestExecutionResult result) {
+  private String report(TestExecutionResult result) {
     UniqueId id = UniqueId.parse("[engine:junit-jupiter]/[class:a.LocksIT]/[method:waits()]");
     TestDescriptor test =
         new AbstractTestDescriptor(id, "waits()") {
@@ -29,14 +30,15 @@ final class FailureReporterTest {
           }
         };
     ByteArrayOutputStream console = new ByteArrayOutputStream();
-    new FailureReporter(new PrintStream(console, true, UTF_8), "reports")
+    new FailureReporter(new PrintStream(console, true, UTF_8), reports.toString())
         .executionFinished(TestIdentifier.from(test), result);
     return console.toString(UTF_8);
   }
 
   @Test
-  void onlyAFailureNamesTheLogsThatStillExist() throws IOException {
-    Path shared = Files.createFile(home.resolve("shared.log"));
+  void onlyAFailureKeepsAndNamesTheLogsThatStillExist() throws IOException {
+    Path shared = Files.writeString(home.resolve("shared.log"), "ready");
+    Path copy = Path.of(reports + "/members" + shared);
     MemberLogFiles.add(shared);
     MemberLogFiles.add(shared);
     for (int i = 0; i < 2 * MemberLogFiles.FILES_MAX; i++) {
@@ -49,8 +51,9 @@ final class FailureReporterTest {
     assertThat(report(TestExecutionResult.failed(new AssertionError())).lines())
         .containsExactly(
             "Failed a.LocksIT.waits()",
-            "  report and output: reports/a.LocksIT*.txt",
-            "  log of a member: " + shared);
+            "  report and output: " + reports + "/a.LocksIT*.txt",
+            "  log of a member: " + copy);
+    assertThat(copy).hasContent("ready");
   }
 
   @Test
