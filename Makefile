@@ -119,6 +119,11 @@ jepsen-matrix: jepsen-build ## Run every workload under every fault group and pr
 soak: jepsen-build ## Run fault-injection tests of all kinds for HOURS=h hours and print a table; SEED=n.
 	./jepsen-style-tests/jepsen soak --hours $(HOURS) $(if $(SEED),--seed $(SEED)) $(ARGS)
 
+.PHONY: soak-megabytes
+soak-megabytes: jepsen-build ## Write values of 500 kB for an hour at the chart's sizes; disk and memory must level off; MINUTES=n.
+	./jepsen-style-tests/jepsen run --sizes chart --workload lease-steady-100 --faults leader-kill --checkpoint-seconds 60 \
+	  --snapshot-count 100000 --seconds $$((60 * $(or $(MINUTES),60))) $(if $(SEED),--seed $(SEED)) $(ARGS)
+
 .PHONY: jepsen-life
 jepsen-life: jepsen-build ## Run life-cycle runs with fresh seeds; ARGS="--hours 2", ARGS=--processes, SEED=n.
 	./tools/former-release

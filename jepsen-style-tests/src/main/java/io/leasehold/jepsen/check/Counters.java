@@ -3,6 +3,7 @@ package io.leasehold.jepsen.check;
 import io.leasehold.jepsen.trace.Answer;
 import io.leasehold.jepsen.trace.Entry.Counter;
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import io.leasehold.jepsen.trace.Entry.ResourceUse;
 import io.leasehold.jepsen.trace.Entry.WatchAnswer;
 import io.leasehold.jepsen.trace.Op;
 import io.leasehold.jepsen.trace.Request;
@@ -19,8 +20,8 @@ import java.util.TreeMap;
  * second}, {@code leases}, {@code leases ended}, {@code grants at stake}, {@code puts at stake} and
  * {@code transactions at stake}, which were acknowledged before the last fault began, {@code
  * renewals acknowledged}, {@code leader changes}, {@code faults}, {@code fault <kind>}, {@code
- * watch events}, {@code locks taken}, {@code stalled share}, and {@code counter <name>} for a
- * member counter, totalled over all members.
+ * watch events}, {@code locks taken}, {@code MiB written}, {@code stalled share}, and {@code
+ * counter <name>} for a member counter, totalled over all members.
  */
 public final class Counters {
   private Counters() {}
@@ -52,6 +53,9 @@ public final class Counters {
     }
     for (WatchAnswer answer : trace.all(WatchAnswer.class)) {
       add(counters, "watch events", answer.events().size());
+    }
+    for (ResourceUse use : trace.all(ResourceUse.class)) {
+      counters.put("MiB written", (double) use.written());
     }
     for (Counter counter : trace.all(Counter.class)) {
       add(counters, "counter " + counter.name(), (double) counter.value());

@@ -1,6 +1,9 @@
 package io.leasehold.jepsen.check;
 
+import io.leasehold.jepsen.trace.Entry.Demand;
 import io.leasehold.jepsen.trace.Entry.Held;
+import io.leasehold.jepsen.trace.Entry.ResourceUse;
+import io.leasehold.jepsen.trace.Sizes;
 import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +43,13 @@ public final class Judge {
     List<Held> holds = trace.all(Held.class);
     if (!holds.isEmpty()) {
       verdicts.addAll(Holds.judge(holds, List.of()));
+    }
+    for (Sizes sizes : trace.all(Sizes.class)) {
+      verdicts.add(BoundedResources.judge(sizes, trace.all(ResourceUse.class)));
+    }
+    List<Demand> demands = trace.all(Demand.class);
+    if (!demands.isEmpty()) {
+      verdicts.add(Availability.judge(demands));
     }
     Map<String, Double> counters = Counters.of(evidence);
     return new Verdicts(verdicts, counters, missing(counters, parameters));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Lateness implements Checker {
 
   /** Name fragments of faults that delay peer messages without losing any. */
-  private static final List<String> HOLDING = List.of("LINKS", "PARTITION", "PAUSE");
+  private static final List<String> HOLDING = List.of("LINK", "PARTITION", "PAUSE");
 
   private static final String CUT = "PARTITION";
 

@@ -21,7 +21,7 @@ public final class MemberLogs {
 
   /** What must not be there. */
   private enum Sign {
-    OUT_OF_MEMORY("ran out of memory", "OutOfMemoryError|\\b[Oo]ut of memory\\b"),
+    OUT_OF_MEMORY("ran out of memory", "OutOf(Direct)?MemoryError|\\b[Oo]ut of memory\\b"),
     CRASH("crashed", "A fatal error has been detected by the Java Runtime|^#\\s+SIG[A-Z]+"),
     PANIC("gave up", "^panic:|^goroutine \\d+ \\[|\"level\":\"(panic|fatal)\""),
     UNCAUGHT("let an exception pass", "^Exception in thread |Uncaught exception"),

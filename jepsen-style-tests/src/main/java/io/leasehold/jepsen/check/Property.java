@@ -27,8 +27,9 @@ public enum Property {
   NO_CRASHES("no crashes", "no member stops without a reason"),
   ONE_HOLDER("one holder", "the Java client gives a lock to one session at a time"),
   GROWING_TOKENS("growing tokens", "each holder's token is larger than all before it"),
-  // Only life-cycle runs check the rest.
+  BOUNDED_RESOURCES("bounded resources", "disk and memory stay within the documented bounds"),
   AVAILABILITY("availability", "a majority serves whenever it can talk"),
+  // Only life-cycle runs check the rest.
   CHANGES_COMPLETE("changes complete", "a change of members ends in time"),
   AGREED_VOTERS("agreed voters", "all members agree with the operator on who votes"),
   CLIENTS_RECOVER("clients recover", "sessions get locks, and caches follow"),
@@ -57,7 +58,13 @@ public enum Property {
   /** Whether it has a time limit, which an overloaded machine can exceed. */
   public boolean isLiveness() {
     return Set.of(
-            BOUNDED_LATE, BOUNDED_EXTENSION, RENEWALS_SUCCEED, STABLE_LEADER, RECOVERY, NO_HANGS)
+            BOUNDED_LATE,
+            BOUNDED_EXTENSION,
+            RENEWALS_SUCCEED,
+            STABLE_LEADER,
+            RECOVERY,
+            NO_HANGS,
+            AVAILABILITY)
         .contains(this);
   }
 

@@ -9,6 +9,7 @@ import io.leasehold.jepsen.trace.Event;
 import io.leasehold.jepsen.trace.Op;
 import io.leasehold.jepsen.trace.RecordedKeyValue;
 import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.Sizes;
 import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +72,8 @@ final class Watches implements Checker {
       this.trace = evidence.trace();
       this.parameters = parameters;
       this.lastFaultNanos = trace.faults().stream().mapToLong(FaultWindow::toNanos).max().orElse(0);
-      long highest = 0;
+      // Members compact by themselves when large values fill their quota.
+      long highest = trace.all(Sizes.class).isEmpty() ? 0 : log.last();
       for (Op op : trace.ops()) {
         if (op.mayHaveHappened() && op.request() instanceof Request.Compact compact) {
           highest = Math.max(highest, compact.revision());

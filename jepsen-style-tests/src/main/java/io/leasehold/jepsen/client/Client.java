@@ -1,6 +1,8 @@
 package io.leasehold.jepsen.client;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.jepsen.client.Exchange.Answered;
@@ -9,6 +11,7 @@ import io.leasehold.jepsen.trace.Op.Result;
 import io.leasehold.jepsen.trace.Request;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Sends the requests of one Jepsen client process, one at a time and without retries, and returns
@@ -49,6 +52,10 @@ public final class Client {
 
   /** As above, with a custom deadline, for example for a contended lock. */
   public Op call(Request request, Duration ownDeadline) {
+    return call(request, ownDeadline, connections::to);
+  }
+
+  private Op call(Request request, Duration ownDeadline, Function<String, Channel> channels) {
     String member = choice.next();
     SendTracer sending = new SendTracer();
     CallOptions options =
@@ -56,7 +63,7 @@ public final class Client {
             CallOptions.DEFAULT.withDeadlineAfter(ownDeadline.toNanos(), TimeUnit.NANOSECONDS));
     long invokedNanos = clock.nowNanos();
     try {
-      Answered answered = new Exchange(connections.to(member), options).make(request);
+      Answered answered = new Exchange(channels.apply(member), options).make(request);
       long returnedNanos = clock.nowNanos();
       return Op.ok(
           process,
@@ -72,6 +79,15 @@ public final class Client {
       return unanswered(
           member, request, e.getStatus(), sending.maybeSent(), invokedNanos, returnedNanos);
     }
+  }
+
+  /** Runs an operation whose answer stays unread for a while, and is then read in small pieces. */
+  public Op callSlowly(Request request, Duration unread) {
+    return call(
+        request,
+        unread.plus(deadline),
+        member ->
+            ClientInterceptors.intercept(connections.narrowTo(member), new LateReading(unread)));
   }
 
   private Op unanswered(

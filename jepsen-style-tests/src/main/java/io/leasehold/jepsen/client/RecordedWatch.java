@@ -129,7 +129,8 @@ public final class RecordedWatch implements AutoCloseable {
   }
 
   /**
-   * The revision from which another watch resumes without a gap; 0 if this one received nothing.
+   * The revision from which another watch resumes, with a gap only after a compaction; 0 if this
+   * one received nothing.
    */
   public long nextRevision() {
     return nextRevision;
@@ -158,6 +159,7 @@ public final class RecordedWatch implements AutoCloseable {
     public void onNext(WatchResponse answer) {
       long atNanos = clock.nowNanos();
       if (answer.getCanceled()) {
+        nextRevision = Math.max(nextRevision, answer.getCompactRevision());
         end(answer.getCompactRevision(), reason(answer), atNanos);
         call.cancel("cancelled by the member", null);
       } else if (answer.getCreated()) {

@@ -62,7 +62,7 @@ final class RequestMessages {
   static PutRequest of(Request.Put put) {
     return PutRequest.newBuilder()
         .setKey(bytes(put.key()))
-        .setValue(bytes(put.value()))
+        .setValue(PaddedValues.expand(put.value()))
         .setLease(put.leaseId())
         .setPrevKv(put.previous())
         .build();
@@ -155,7 +155,7 @@ final class RequestMessages {
   private static RecordedKeyValue key(io.leasehold.api.mvccpb.KeyValue message) {
     return new RecordedKeyValue(
         message.getKey().toStringUtf8(),
-        message.getValue().toStringUtf8(),
+        PaddedValues.shorten(message.getValue()),
         message.getCreateRevision(),
         message.getModRevision(),
         message.getVersion(),

@@ -47,6 +47,8 @@ public enum Capability {
   /** Packets between members can be dropped or throttled. */
   LINKS,
 
+  /** Clients write large values. */
+  LARGE_VALUES,
   /** Packets between members can be delayed. */
   DELAYS
 }

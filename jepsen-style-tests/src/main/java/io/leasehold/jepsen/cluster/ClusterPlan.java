@@ -1,8 +1,10 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.jepsen.trace.Sizes;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Specifies the cluster that a fault run creates.
@@ -16,6 +18,7 @@ import java.util.List;
  * @param diskMebibytes size of the disk that each member gets for itself; 0 for a directory
  * @param hooks fault injection hooks for clocks, syncs and packets
  * @param hasTls whether members use mutual TLS and check permissions
+ * @param sizes of heaps, and of disks where the machine has loop devices; null without large values
  */
 @RecordBuilder
 public record ClusterPlan(
@@ -27,7 +30,8 @@ public record ClusterPlan(
     List<Path> classesFirst,
     int diskMebibytes,
     FaultHooks hooks,
-    boolean hasTls)
+    boolean hasTls,
+    @Nullable Sizes sizes)
     implements ClusterPlanBuilder.With {
   private static final int SIZE_MAX = 9;
 
@@ -46,6 +50,6 @@ public record ClusterPlan(
   /** Returns a default three-member plan with extra flags. */
   public static ClusterPlan of(Path home, ServerProgram target, String... flags) {
     return new ClusterPlan(
-        home, target, 3, 0, List.of(flags), List.of(), 0, FaultHooks.NONE, false);
+        home, target, 3, 0, List.of(flags), List.of(), 0, FaultHooks.NONE, false, null);
   }
 }

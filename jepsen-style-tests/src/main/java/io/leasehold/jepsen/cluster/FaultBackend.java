@@ -58,7 +58,9 @@ public enum FaultBackend {
    * Returns a one-line reason why this backend cannot run the plan on any machine; null if it can.
    */
   @Nullable String reasonUnlike(ClusterPlan plan) {
-    if (this != CONTAINERS) {
+    if (plan.sizes() != null && (this == CONTAINERS || plan.target() != ServerProgram.LEASEHOLD)) {
+      return "heaps and disks are set and measured only for processes of Leasehold";
+    } else if (this != CONTAINERS) {
       return this == RELAY && (plan.hasTls() || plan.target() != ServerProgram.LEASEHOLD)
           ? "relays know a caller only by Leasehold's headers in plain text"
           : null;

@@ -12,6 +12,7 @@ import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.RunTag;
 import io.leasehold.harness.Server;
 import io.leasehold.harness.TlsFixtures;
+import io.leasehold.jepsen.trace.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,12 +85,17 @@ public final class FaultCluster extends Testbed<MemberProcess> {
       FaultHooks.removeLeftovers();
       this.<AutoCloseable>own(FaultHooks::removeLeftovers);
     }
-    List<String> program = plan.target().command(plan.classesFirst());
+    List<String> program = plan.target().command(plan.classesFirst(), plan.sizes());
+    Sizes sizes = plan.sizes();
+    int diskMebibytes =
+        sizes != null && LoopDisk.reasonUnmountable() == null
+            ? sizes.diskMebibytes()
+            : plan.diskMebibytes();
     Path library = plan.hooks().shim() ? NativeHelpers.shim(plan.home()) : null;
     for (int i = 0; i < members().size(); i++) {
       MemberProcess member = member(i);
-      if (plan.diskMebibytes() > 0) {
-        disks.put(member, own(LoopDisk.make(plan.home(), member.name(), plan.diskMebibytes())));
+      if (diskMebibytes > 0) {
+        disks.put(member, own(LoopDisk.make(plan.home(), member.name(), diskMebibytes)));
         member.useData(disk(member).directory().resolve("data"));
       }
       if (library != null) {
@@ -162,5 +168,18 @@ public final class FaultCluster extends Testbed<MemberProcess> {
   @Override
   public List<Path> classesFirst() {
     return plan.classesFirst();
+  }
+
+  @Override
+  public @Nullable Sizes sizes() {
+    return plan.sizes();
+  }
+
+  @Override
+  public Footprint footprint(MemberProcess member) {
+    LoopDisk disk = disks.get(member);
+    return disk == null
+        ? super.footprint(member)
+        : disk.whileMounted(() -> super.footprint(member));
   }
 }

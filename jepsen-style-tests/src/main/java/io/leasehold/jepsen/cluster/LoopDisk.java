@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,15 +30,21 @@ public final class LoopDisk implements Disk, AutoCloseable {
 
   /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   static @Nullable String reasonMissing() {
+    String reason = reasonUnmountable();
+    return reason != null || HostPrograms.works("xfs_io", "-V")
+        ? reason
+        : "disks of their own for members need xfs_io (Debian package xfsprogs)";
+  }
+
+  /** As {@link #reasonMissing}, for a disk whose power is never cut. */
+  public static @Nullable String reasonUnmountable() {
     if (!HostPrograms.works("sh", "-c", "[ \"$(id -u)\" = 0 ] && losetup -f")) {
       return "disks of their own for members need root and loop devices";
     }
     if (!HostPrograms.works("mkfs.ext4", "-V")) {
       return "disks of their own for members need mkfs.ext4 (Debian package e2fsprogs)";
     }
-    return HostPrograms.works("xfs_io", "-V")
-        ? null
-        : "disks of their own for members need xfs_io (Debian package xfsprogs)";
+    return null;
   }
 
   static LoopDisk make(Path home, String member, int mebibytes) {
@@ -76,6 +83,11 @@ public final class LoopDisk implements Disk, AutoCloseable {
     } catch (IOException e) {
       // Another writer used the remaining space: the disk is full, as intended.
     }
+  }
+
+  /** Keeps a power cut from unmounting the disk while a reader has its folders open. */
+  synchronized <T> T whileMounted(Supplier<T> reader) {
+    return reader.get();
   }
 
   public long bytesFree() {

@@ -20,7 +20,7 @@ public final class Neighbours extends Cluster<MemberProcess> {
     Path home = model.log().resolveSibling("neighbours-" + System.nanoTime());
     Backend nextDoor =
         Backend.processes(
-            ServerProgram.LEASEHOLD.command(ours.classesFirst()),
+            ServerProgram.LEASEHOLD.command(ours.classesFirst(), null),
             Map.of(
                 "LD_PRELOAD",
                 ours.shim(model).library().toString(),

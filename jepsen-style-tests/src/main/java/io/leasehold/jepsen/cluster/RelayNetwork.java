@@ -15,11 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 /**
- * Relays the connections to the machines of a run, and delays, holds, refuses or misdirects them
- * without root.
+ * Relays the connections to the machines of a run, and delays, throttles, holds, refuses or
+ * misdirects them without root.
  *
  * <p>A caller's machine is known from the peer URL that a member sends with each call. A cut is
  * directed as in a firewall: it affects the connections that one machine opens to another.
@@ -44,6 +45,13 @@ public final class RelayNetwork implements Network {
   private final Map<String, Long> budgets = new HashMap<>();
 
   private final Map<String, Integer> delaysMillis = new HashMap<>();
+  private final Map<String, Integer> kilobitsPerSecond = new HashMap<>();
+
+  /**
+   * When each narrow link has carried the bytes that it has accepted, by {@link System#nanoTime}.
+   */
+  private final Map<List<String>, Long> busyUntilNanos = new HashMap<>();
+
   private int usualDelayMillis;
   private long hindered;
 
@@ -151,6 +159,14 @@ public final class RelayNetwork implements Network {
   @Override
   public synchronized void degrade(Set<String> hit, LinkQuality link) {
     hit.forEach(machine -> delaysMillis.put(machine, link.delayMillis()));
+    if (link.kilobitsPerSecond() > 0) {
+      hit.forEach(machine -> kilobitsPerSecond.put(machine, link.kilobitsPerSecond()));
+    }
+  }
+
+  /** Returns 0 if no link is narrow. */
+  synchronized int narrowestKilobitsPerSecond() {
+    return kilobitsPerSecond.values().stream().min(Integer::compare).orElse(0);
   }
 
   @Override
@@ -166,11 +182,16 @@ public final class RelayNetwork implements Network {
     misdirected.clear();
     budgets.clear();
     delaysMillis.clear();
+    kilobitsPerSecond.clear();
     changed();
   }
 
   public synchronized boolean isHealed() {
-    return silent.isEmpty() && refused.isEmpty() && misdirected.isEmpty() && budgets.isEmpty();
+    return silent.isEmpty()
+        && refused.isEmpty()
+        && misdirected.isEmpty()
+        && budgets.isEmpty()
+        && kilobitsPerSecond.isEmpty();
   }
 
   /** Returns whether one machine can call another, and will until the next fault. */
@@ -226,7 +247,7 @@ public final class RelayNetwork implements Network {
         if (from.equals(UNKNOWN_PEER) && isFromCaller && length > 0) {
           identify(new String(bytes, 0, length, StandardCharsets.ISO_8859_1));
         }
-        delayMillis = from.equals(CLIENT) ? 0 : charge(length);
+        delayMillis = from.equals(CLIENT) ? 0 : charge(length) + queue(isFromCaller, length);
       }
       Thread.sleep(delayMillis);
       synchronized (RelayNetwork.this) {
@@ -260,6 +281,25 @@ public final class RelayNetwork implements Network {
       boolean isMisdirected = misdirected.containsKey(to.name());
       hindered += delayMillis > 0 || isMisdirected || isAmong(silent) || isAmong(refused) ? 1 : 0;
       return delayMillis + usualDelayMillis;
+    }
+
+    /**
+     * Returns the milliseconds until bytes have crossed a narrow link, which all connections
+     * between two machines share.
+     */
+    private int queue(boolean isFromCaller, int bytes) {
+      int rate = kilobitsPerSecond.getOrDefault(from, kilobitsPerSecond.getOrDefault(to.name(), 0));
+      if (rate == 0 || bytes <= 0) {
+        return 0;
+      }
+      hindered++;
+      List<String> link = isFromCaller ? List.of(from, to.name()) : List.of(to.name(), from);
+      long nowNanos = System.nanoTime();
+      long waitNanos =
+          Math.max(0, busyUntilNanos.getOrDefault(link, nowNanos) - nowNanos)
+              + TimeUnit.MILLISECONDS.toNanos(bytes) * Byte.SIZE / rate;
+      busyUntilNanos.put(link, nowNanos + waitNanos);
+      return (int) TimeUnit.NANOSECONDS.toMillis(waitNanos);
     }
 
     boolean isAmong(Set<DirectedPair> pairs) {

@@ -3,6 +3,7 @@ package io.leasehold.jepsen.cluster;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.Repository;
+import io.leasehold.jepsen.trace.Sizes;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,13 +25,18 @@ public enum ServerProgram {
     }
 
     @Override
-    public List<String> command(List<Path> classesFirst) {
+    public List<String> command(List<Path> classesFirst, @Nullable Sizes sizes) {
       String jdk =
           HostPrograms.run("sh", "-c", FIND_JDK, "sh", Repository.root().toString()).strip();
       List<String> member = Distribution.jvmArguments(Repository.root(), jdk);
       List<String> command = new ArrayList<>();
       command.add(jdk + "/bin/java");
-      command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+      command.add("-XX:TieredStopAtLevel=1");
+      // Where memory is judged, members have the collector that they have in production.
+      command.addAll(
+          sizes == null
+              ? List.of("-Xmx256m", "-XX:+UseSerialGC")
+              : List.of("-Xmx" + sizes.heapBytes(), "-XX:+UseG1GC"));
       List<String> further = new ArrayList<>(member);
       further.addAll(furtherOptions());
       command.addAll(classesFirst.isEmpty() ? further : withoutArchives(further));
@@ -55,7 +61,7 @@ public enum ServerProgram {
     }
 
     @Override
-    public List<String> command(List<Path> classesFirst) {
+    public List<String> command(List<Path> classesFirst, @Nullable Sizes sizes) {
       return List.of("etcd");
     }
   };
@@ -71,7 +77,7 @@ public enum ServerProgram {
   public abstract @Nullable String reasonMissing();
 
   /** Returns the command of a member, to which its flags are added. */
-  public abstract List<String> command(List<Path> classesFirst);
+  public abstract List<String> command(List<Path> classesFirst, @Nullable Sizes sizes);
 
   /** Where the server's distribution has its classes, in jars. */
   public static Path libraries() {

@@ -60,7 +60,7 @@ record BadDays(Fleet fleet, Journal journal, Expectations expect, Faults faults)
           kind.reach.spares(leader, hit) && fleet.leaderNow().equals(Optional.of(leader));
       boolean wasIdle = expect.isIdle;
       // The neighbours' JVMs need the processors to start.
-      expect.isIdle = wasIdle || kind.effect == Effect.NEIGHBOUR;
+      expect.isIdle = (wasIdle && kind.effect != Effect.LAG) || kind.effect == Effect.NEIGHBOUR;
       faults.begin(kind.effect, hit);
       expect.isIdle = wasIdle;
       var unused = Probe.write(leader, "pending");

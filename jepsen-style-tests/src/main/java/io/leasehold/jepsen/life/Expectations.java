@@ -52,7 +52,9 @@ final class Expectations {
   void await(Property property, Supplier<String> complaint, Callable<Boolean> condition) {
     RunClock clock = new RunClock();
     Callable<Boolean> isOver = () -> fleet.crash().isPresent() || condition.call();
-    boolean holds = Conditions.until(bound, isOver) || Conditions.until(overtime(), isOver);
+    boolean holds =
+        Conditions.until(bound, isOver)
+            || Conditions.until(overtime().plus(fleet.transferTime()), isOver);
 
     if (fleet.crash().isPresent()) {
       throw new BrokenPromise(Property.NO_CRASHES, fleet.crash().orElseThrow());
@@ -121,6 +123,15 @@ final class Expectations {
           }
           return served.size() >= needed;
         });
+  }
+
+  /** Checks that the cluster has room for another large value. */
+  void largeWrite() {
+    long before = fleet.writtenBytes.get();
+    await(
+        Property.AVAILABILITY,
+        () -> "no large value is accepted",
+        () -> fleet.writtenBytes.get() > before);
   }
 
   /** Grants a lease that outlasts a step. */

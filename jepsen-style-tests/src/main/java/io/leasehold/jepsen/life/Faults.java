@@ -2,6 +2,7 @@ package io.leasehold.jepsen.life;
 
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.cluster.Syncs;
 import io.leasehold.jepsen.nemesis.Effect;
 import io.leasehold.jepsen.nemesis.Fault;
@@ -33,6 +34,12 @@ final class Faults {
     fleet.activeFaults.add(fault);
     fault.inject();
     journal.note("  " + fault);
+    fault.demands.forEach(
+        (what, met) -> {
+          if (!met) {
+            throw new BrokenPromise(Property.AVAILABILITY, "not in time: " + what);
+          }
+        });
     return fault;
   }
 

@@ -3,6 +3,7 @@ package io.leasehold.jepsen.life;
 import io.leasehold.harness.Machine;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.Program;
+import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Disk;
 import io.leasehold.jepsen.cluster.Network;
 import io.leasehold.jepsen.cluster.RelayNetwork;
@@ -11,6 +12,7 @@ import io.leasehold.jepsen.cluster.Syncs;
 import io.leasehold.jepsen.cluster.Testbed;
 import io.leasehold.jepsen.nemesis.Effect;
 import io.leasehold.jepsen.nemesis.Fault;
+import io.leasehold.jepsen.trace.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,12 +52,16 @@ final class Fleet extends Testbed<Member> {
   private final Launcher launcher;
   private final Journal journal;
   private final Path directory;
+  private final @Nullable Sizes sizes;
   private final Map<String, Machine> initialMembers = new TreeMap<>();
   private int paths;
   private @Nullable Member lastStarted;
   private volatile @Nullable String crash;
 
-  Fleet(Launcher launcher, Journal journal, Path directory, Settings settings) throws IOException {
+  Fleet(
+      Launcher launcher, Journal journal, Path directory, Settings settings, @Nullable Sizes sizes)
+      throws IOException {
+    this.sizes = sizes;
     this.launcher = launcher;
     this.journal = journal;
     this.directory = directory;
@@ -82,6 +88,9 @@ final class Fleet extends Testbed<Member> {
             new Member(
                 (it, flags) -> launch((Member) it, flags), name, machine, data, log, isStray));
     member.add(settings.flags());
+    if (sizes != null) {
+      member.add(List.of(sizes.quotaFlag()));
+    }
     member.listenOn(machine);
     member.set("--initial-cluster-token", token);
     member.set("--initial-cluster-state", "new");
@@ -117,7 +126,7 @@ final class Fleet extends Testbed<Member> {
       recorded.put(machine.name(), member);
       lastStarted = member;
     }
-    return behindRelays(member, launcher.member(member, flags));
+    return behindRelays(member, launcher.member(member, flags, sizes));
   }
 
   /** Lets the relays do what the system would for a process, since a member may only be threads. */
@@ -173,7 +182,17 @@ final class Fleet extends Testbed<Member> {
   }
 
   boolean offers(Effect effect) {
-    return launcher.capabilities().containsAll(effect.requires());
+    return effect.requires().stream()
+        .allMatch(
+            needed ->
+                needed == Capability.LARGE_VALUES
+                    ? sizes != null
+                    : launcher.capabilities().contains(needed));
+  }
+
+  @Override
+  public @Nullable Sizes sizes() {
+    return sizes;
   }
 
   @Override

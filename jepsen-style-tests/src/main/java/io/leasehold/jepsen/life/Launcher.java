@@ -11,6 +11,7 @@ import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.NativeHelpers;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.cluster.Shim;
+import io.leasehold.jepsen.trace.Sizes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ final class Launcher implements AutoCloseable {
           Capability.RELAYS);
   private final List<SharedJvm> jvms = new ArrayList<>();
   private final List<SharedJvm> strayJvms = new ArrayList<>();
-  private List<String> memberCommand = List.of();
+  private final Map<@Nullable Sizes, List<String>> memberCommands = new HashMap<>();
 
   /**
    * @param classesFirst class directories that precede the product's
@@ -82,20 +83,23 @@ final class Launcher implements AutoCloseable {
     return Objects.requireNonNull(shim);
   }
 
-  /** Starts a member. One of the former release always has a process to itself. */
-  Program member(Member member, List<String> flags) {
+  /**
+   * Starts a member. One of the former release, or with a heap of a given size, always has a
+   * process to itself.
+   */
+  Program member(Member member, List<String> flags, @Nullable Sizes sizes) {
     if (member.isFormerRelease) {
       return Backend.processes(Distribution.formerCommand("256m", List.of()), environment)
           .start(member, flags);
     }
-    if (!usesProcesses) {
+    if (!usesProcesses && sizes == null) {
       // JRaft allows one node of an address in a JVM, and a member that moved keeps its first one.
       return jvmWithout(member.name(), member.isStray ? strayJvms : jvms)
           .start("member", member.name(), member.log(), flags);
     }
-    if (memberCommand.isEmpty()) {
-      memberCommand = ServerProgram.LEASEHOLD.command(classesFirst);
-    }
+    List<String> memberCommand =
+        memberCommands.computeIfAbsent(
+            sizes, key -> ServerProgram.LEASEHOLD.command(classesFirst, sizes));
     return Backend.processes(memberCommand, environment).start(member, flags);
   }
 

@@ -9,6 +9,7 @@ import io.leasehold.jepsen.nemesis.Effect;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
 import io.leasehold.jepsen.trace.Reach;
+import io.leasehold.jepsen.trace.Sizes;
 import io.leasehold.jepsen.trace.Trace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Draws the steps of one life-cycle run from its seed, takes them, and collects the verdicts. */
@@ -61,7 +63,11 @@ final class LifeCycleRun {
     size = journal.any(Bootstraps.SIZES);
     Settings settings = Settings.draw(journal);
     journal.note("seed %d: %d members, %s".formatted(seed, size, settings));
-    fleet = new Fleet(launcher, journal, directory, settings);
+    Sizes sizes = plan.scaleOf(seed).sizes(seed);
+    if (sizes != null) {
+      journal.note(sizes.toString());
+    }
+    fleet = new Fleet(launcher, journal, directory, settings, sizes);
     expect = new Expectations(fleet, journal, plan.bound());
     faults = new Faults(fleet, journal);
     changes = new Changes(fleet, journal, expect, faults);
@@ -70,7 +76,7 @@ final class LifeCycleRun {
     sessions = new SessionClients(fleet, expect, journal.clock());
     bootstraps = new Bootstraps(fleet, journal, expect, changes, sessions);
     Set<String> unknown = new TreeSet<>(plan.only());
-    for (Step step : steps()) {
+    for (Step step : Stream.concat(steps().stream(), largeSteps().stream()).toList()) {
       // A run that favours a few kinds of steps combines them more often than an even mix does.
       int emphasis = journal.any(List.of(1, 1, 2, 4));
       if (unknown.remove(step.name()) || plan.only().isEmpty()) {
@@ -106,7 +112,10 @@ final class LifeCycleRun {
         new Step("failing-disk", 2, offers(Effect.POWER_CUT), faults::failDisk),
         new Step("power-cut", 3, offers(Effect.POWER_CUT), faults::cutPower),
         new Step("clock-jump", 2, offers(Effect.CLOCK_JUMP), faults::jumpClocks),
-        badDays.step("pausing-disks", 8, kind -> kind.reach == Reach.NO_WRITES),
+        badDays.step(
+            "pausing-disks",
+            8,
+            kind -> kind.reach == Reach.NO_WRITES && kind.effect == Effect.HANGING_DISK),
         badDays.step(
             "slow-disks",
             8,
@@ -148,6 +157,16 @@ final class LifeCycleRun {
         mistake("started-alone", 3, always, Mistakes::startedAlone),
         mistake("replace-living", 5, voters(3), Mistakes::replaceLiving),
         mistake("former-member", 3, () -> !fleet.retired.isEmpty(), Mistakes::formerMember));
+  }
+
+  private List<Step> largeSteps() {
+    if (fleet.sizes() == null) {
+      return List.of();
+    }
+    return List.of(
+        new Step("narrow-link", 15, voters(2), () -> faults.begin(Effect.NARROW_LINKS)),
+        badDays.step("overloaded-links", 10, kind -> kind.effect == Effect.NARROW_LINKS),
+        badDays.step("lagging-majority", 25, FaultKind.LAGGING_MAJORITY::equals));
   }
 
   private BooleanSupplier voters(int least) {
@@ -202,7 +221,9 @@ final class LifeCycleRun {
     try (fleet;
         sessions) {
       faults.delay();
-      boolean isFormerRelease = journal.chance(0.15) && plan.hasFormerRelease();
+      // The former release does not keep the bounds on disk and memory.
+      boolean isFormerRelease =
+          journal.chance(0.15) && plan.hasFormerRelease() && fleet.sizes() == null;
       fleet.autoReplaces = seed % 2 == 0;
       journal.note("auto-replace-member: " + fleet.autoReplaces);
 
@@ -234,7 +255,7 @@ final class LifeCycleRun {
     Recording recording = new Recording(fleet, expect, directory.resolve(name + ".jsonl"), seed);
     boolean isFinished = false;
     try (recording) {
-      recording.begin(name);
+      recording.begin(name, journal::note);
       sessions.rest(false);
       while (taken.size() < plan.steps()
           && nextIncarnation == null
@@ -244,6 +265,10 @@ final class LifeCycleRun {
       journal.note("check " + name);
       recording.duringOutage(expect::wholeCluster);
       expect.isIdle = false;
+      if (fleet.sizes() != null) {
+        expect.largeWrite();
+        expect.renewals();
+      }
       sessions.requireProgress();
       // Locks stay held into the next incarnation.
       if (nextIncarnation == null) {

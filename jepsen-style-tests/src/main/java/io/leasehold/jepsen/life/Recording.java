@@ -19,6 +19,7 @@ import io.leasehold.jepsen.trace.RecordedKeyRange;
 import io.leasehold.jepsen.trace.Request;
 import io.leasehold.jepsen.trace.TraceReader;
 import io.leasehold.jepsen.workload.CanonicalWatches;
+import io.leasehold.jepsen.workload.LargeValues;
 import io.leasehold.jepsen.workload.LifeCycleLoad;
 import io.leasehold.jepsen.workload.Observation;
 import io.leasehold.jepsen.workload.WorkloadContext;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -71,12 +73,13 @@ final class Recording implements AutoCloseable {
   }
 
   /** Reads the keys that the incarnation has inherited, and starts the clients. */
-  void begin(String name) {
+  void begin(String name, Consumer<String> notes) {
     Op inherited = readAll(fleet.members().get(0));
     context.record(new Phase(Phase.INHERITED, clock.nowNanos()));
     watches = new CanonicalWatches(context, WatchPlan.everything().from(inherited.revision() + 1));
 
     new LifeCycleLoad(name, () -> expect.isIdle, expect.writingTurns).begin(context);
+    LargeValues.begin(context, fleet, watches, () -> expect.isIdle, notes);
   }
 
   private @Nullable MemberState poll(String machine, long round) {

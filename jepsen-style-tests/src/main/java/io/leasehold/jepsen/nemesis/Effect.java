@@ -40,6 +40,8 @@ public enum Effect {
   LOSSY_LINKS(NetworkFaults::losePackets, Capability.LINKS),
   SLOW_LINKS(NetworkFaults::limitBandwidth, Capability.LINKS),
   LATE_LINKS(NetworkFaults::delay, Capability.DELAYS),
+  NARROW_LINKS(NetworkFaults::narrow, Capability.RELAYS, Capability.LARGE_VALUES),
+  LAG(LaggingMajority::inject, Capability.RELAYS, Capability.LARGE_VALUES),
   CUT_AFTER_BYTES(NetworkFaults::cutAfterBytes, Capability.RELAYS),
   STALE_NAMES(NetworkFaults::rotateNames, Capability.RELAYS),
   LATE_NAME(NetworkFaults::withholdName, Capability.RELAYS),
@@ -58,6 +60,7 @@ public enum Effect {
           FULL_DISK,
           POWER_CUT,
           FAILING_DISK,
+          LAG,
           STALE_NAMES,
           LATE_NAME);
 

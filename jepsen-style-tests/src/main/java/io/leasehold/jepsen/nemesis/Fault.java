@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -22,6 +24,9 @@ public final class Fault {
 
   /** How long an effect that acts continuously goes on. */
   final Duration length;
+
+  /** What the cluster had to do during the injection, and whether it did. */
+  public final Map<String, Boolean> demands = new LinkedHashMap<>();
 
   private final Effect effect;
   private final Deque<Runnable> healing = new ArrayDeque<>();

@@ -1,6 +1,7 @@
 package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,6 +16,7 @@ import java.util.TreeSet;
  *     the run was interrupted
  * @param hasHappened whether its effect was observed on the machine
  * @param complaint the error from injecting or healing it, else empty
+ * @param demands what the cluster had to do meanwhile, and whether it did
  */
 public record FaultReport(
     FaultKind kind,
@@ -24,9 +26,11 @@ public record FaultReport(
     long toNanos,
     long readyNanos,
     boolean hasHappened,
-    String complaint) {
+    String complaint,
+    Map<String, Boolean> demands) {
   public FaultReport {
     members = Set.copyOf(members);
+    demands = Map.copyOf(demands);
   }
 
   /** Returns the trace entry, if the fault took effect. */

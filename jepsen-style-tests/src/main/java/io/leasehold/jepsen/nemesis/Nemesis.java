@@ -90,6 +90,7 @@ public final class Nemesis {
         toNanos,
         readyNanos,
         fault.hasHappened(),
-        all.complaint());
+        all.complaint(),
+        fault.demands);
   }
 }

@@ -58,6 +58,11 @@ final class NetworkFaults {
     degrade(fault, LinkQuality.slow(fault.random.nextInt(250, 2001)));
   }
 
+  /** Leaves links between 40 % and 150 % of the bandwidth that the large values need. */
+  static void narrow(Fault fault) {
+    degrade(fault, LinkQuality.slow(fault.random.nextInt(16_000, 60_001)));
+  }
+
   static void delay(Fault fault) {
     degrade(fault, LinkQuality.delayed(fault.drawMillis(5, 10), fault.drawMillis(0, 5)));
   }

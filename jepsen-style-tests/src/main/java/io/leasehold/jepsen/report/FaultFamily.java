@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
  * pauses and disk faults. Each has a colour in page.css. Public for the templates.
  */
 public enum FaultFamily {
-  GONE("KILL|STOP|RESTART|REPLACE|GROW", "a member is killed, restarted, added or removed"),
+  GONE("KILL|STOP|RESTART|REPLACE|GROW|LAGGING", "a member is killed, restarted, added or removed"),
   WRONG_TIME("CLOCK", "a clock is wrong"),
-  HINDERED("LINKS", "what members send gets lost, or comes slowly or late"),
+  HINDERED("LINK", "what members send gets lost, or comes slowly or late"),
   FROZEN("PAUSE|SUSPEND|CPU", "a member is paused, suspended or throttled"),
   CUT("PARTITION|CUT_OFF|NAME|NEIGHBOUR", "members cannot reach each other"),
   TRANSFERRED("TRANSFER", "leadership is transferred"),

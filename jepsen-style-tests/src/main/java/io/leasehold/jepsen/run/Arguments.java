@@ -3,6 +3,7 @@ package io.leasehold.jepsen.run;
 import io.leasehold.harness.Repository;
 import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.ServerProgram;
+import io.leasehold.jepsen.trace.Scale;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -62,6 +63,12 @@ final class Arguments {
       description = "members and clients speak mutual TLS, and rights are checked")
   boolean hasTls;
 
+  @Option(
+      names = "--sizes",
+      paramLabel = "S",
+      description = "of values, heaps and disks: small, large (drawn from the seed) or chart")
+  @Nullable Scale scale;
+
   @Option(names = "--out", paramLabel = "DIRECTORY", description = "where runs are stored")
   @Nullable Path out;
 
@@ -109,6 +116,7 @@ final class Arguments {
         target,
         checkpointSeconds,
         snapshotCount == null ? snapshotCountOtherwise : snapshotCount,
-        hasTls);
+        hasTls,
+        scale);
   }
 }

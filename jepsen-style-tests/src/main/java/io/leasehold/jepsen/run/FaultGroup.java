@@ -44,6 +44,7 @@ record FaultGroup(String name, List<FaultKind> kinds) {
     NAMED.put("bad-days", containing("SLOW_DISK|HANGING|CPU|LATE_LINKS|BYTES|NAME|NEIGHBOUR"));
     NAMED.put("failing-disk", List.of(FAILING_DISK_ONE, FAILING_DISK_LEADER));
     NAMED.put("slow-network", containing("_LINKS_"));
+    NAMED.put("megabytes", containing("LAGGING|NARROW|KILL_LEADER|WIPE"));
     List<FaultKind> mixed =
         new ArrayList<>(
             List.of(

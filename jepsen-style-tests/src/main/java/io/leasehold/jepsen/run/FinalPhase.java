@@ -4,16 +4,19 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MetricsPage;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.MemberReading;
+import io.leasehold.jepsen.client.PaddedValues;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.trace.Answer;
 import io.leasehold.jepsen.trace.Entry.Counter;
+import io.leasehold.jepsen.trace.Entry.Demand;
 import io.leasehold.jepsen.trace.Entry.MemberState;
 import io.leasehold.jepsen.trace.Entry.Phase;
 import io.leasehold.jepsen.trace.Op;
 import io.leasehold.jepsen.trace.Op.Result;
 import io.leasehold.jepsen.trace.RecordedKeyRange;
 import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.Sizes;
 import io.leasehold.jepsen.workload.CanonicalWatches;
 import io.leasehold.jepsen.workload.WorkloadContext;
 import java.io.IOException;
@@ -71,6 +74,28 @@ final class FinalPhase {
                               "recovery/" + member, "at " + clock.nowNanos(), 0, false)))
                   .isOk());
     }
+    Sizes sizes = cluster.sizes();
+    if (sizes != null) {
+      context.members().forEach(member -> demandRoom(member, sizes, max));
+    }
+  }
+
+  /** A cluster that large values have filled must free space by itself. */
+  private void demandRoom(String member, Sizes sizes, Duration max) {
+    Client client = context.pinned(member);
+    boolean hasRoom =
+        Conditions.until(
+            max,
+            () -> {
+              String value = PaddedValues.name("at" + clock.nowNanos(), sizes.valueBytes());
+              return context.record(client.call(new Request.Grant(0, 2))).isOk()
+                  && context
+                      .record(client.call(new Request.Put("large/0", value, 0, false)))
+                      .isOk();
+            });
+    context.record(
+        new Demand(
+            member + " accepts a grant and a large value at the end", hasRoom, clock.nowNanos()));
   }
 
   /**

@@ -5,6 +5,7 @@ import io.leasehold.jepsen.bugs.Bug;
 import io.leasehold.jepsen.bugs.BugBank;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.report.Report;
+import io.leasehold.jepsen.trace.Scale;
 import io.leasehold.jepsen.workload.Workloads;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -47,7 +48,8 @@ public final class JepsenCommands {
           "slow-disk",
           "failing-disk",
           "slow-network",
-          "bad-days");
+          "bad-days",
+          "megabytes");
 
   /** Single-member faults that a client that renews on time must not notice. */
   private static final List<String> RENEWALS_FAULTS =
@@ -260,6 +262,9 @@ public final class JepsenCommands {
               .withCheckpointSeconds(CHECKPOINT_SECONDS[random.nextInt(CHECKPOINT_SECONDS.length)])
               .withSnapshotCount(SNAPSHOT_COUNTS[random.nextInt(SNAPSHOT_COUNTS.length)])
               .withFaults(any(SOAK_FAULTS, random));
+      if (arguments.scale == null) {
+        spec = spec.withScale(Scale.draw(spec.seed()));
+      }
       if (random.nextInt(3) == 0) {
         spec =
             spec.withCheckpointSeconds(DEFAULT_CHECKPOINT_SECONDS)

@@ -5,6 +5,7 @@ import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.life.LifeCyclePlan;
 import io.leasehold.jepsen.life.LifeCycleRuns;
 import io.leasehold.jepsen.series.Series;
+import io.leasehold.jepsen.trace.Scale;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,12 @@ final class LifeCycleCommand {
   @Option(names = "--processes", description = "each member and command is a process")
   boolean usesProcesses;
 
+  @Option(
+      names = "--sizes",
+      paramLabel = "S",
+      description = "of values and heaps: small, large or chart; by default the seed decides")
+  @Nullable Scale scale;
+
   @Option(names = "--no-former-release", description = "no run begins with the former release")
   boolean skipsFormerRelease;
 
@@ -65,7 +72,8 @@ final class LifeCycleCommand {
             usesProcesses,
             isFormerBuilt && !skipsFormerRelease,
             only,
-            List.of());
+            List.of(),
+            scale);
     int runsMax = runs != null ? runs : hours == null ? 10 : Integer.MAX_VALUE;
     double nanosMax = hours == null ? Double.MAX_VALUE : hours * Duration.ofHours(1).toNanos();
     RunClock clock = new RunClock();

@@ -21,11 +21,15 @@ import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.nemesis.FaultReport;
 import io.leasehold.jepsen.nemesis.Nemesis;
 import io.leasehold.jepsen.trace.Entry.Counter;
+import io.leasehold.jepsen.trace.Entry.Demand;
 import io.leasehold.jepsen.trace.Json;
 import io.leasehold.jepsen.trace.Recorder;
+import io.leasehold.jepsen.trace.Scale;
+import io.leasehold.jepsen.trace.Sizes;
 import io.leasehold.jepsen.trace.Trace;
 import io.leasehold.jepsen.trace.TraceReader;
 import io.leasehold.jepsen.workload.CanonicalWatches;
+import io.leasehold.jepsen.workload.LargeValues;
 import io.leasehold.jepsen.workload.LastingLeases;
 import io.leasehold.jepsen.workload.Observation;
 import io.leasehold.jepsen.workload.Workload;
@@ -50,6 +54,7 @@ final class Run {
   private static final String CLUSTER = "cluster";
   private static final String LOG = ".log";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration CHART_POLL_INTERVAL = Duration.ofSeconds(1);
   private static final int POLLS_PER_LEASE_COUNT = 8;
 
   /** Startup time of three members on an idle machine. */
@@ -118,6 +123,10 @@ final class Run {
         plan.spec().target(),
         plan.spec().backend(),
         plan.spec().hasTls() ? ", TLS" : "");
+    Sizes sizes = plan.spec().sizes();
+    if (sizes != null) {
+      out.println("  " + sizes + ", disk " + sizes.diskMebibytes() + " MiB");
+    }
     plan.leftOut().forEach(reason -> out.println("  left out: " + reason));
     RunNotes aside;
     ClusterPlan members = plan.cluster(directory.resolve(CLUSTER)).withClassesFirst(classesFirst);
@@ -188,12 +197,12 @@ final class Run {
                 plan.spec().seed(),
                 reading,
                 states,
-                POLL_INTERVAL);
+                plan.spec().scale() == Scale.CHART ? CHART_POLL_INTERVAL : POLL_INTERVAL);
         CanonicalWatches watches = new CanonicalWatches(seen.context, WatchPlan.everything())) {
       WorkloadContext context = seen.context;
       context.record(new Counter(Counter.START_MILLIS, "", start.toMillis()));
       FinalPhase ending = new FinalPhase(cluster, context, reading, clock);
-      List<String> complaints = act(cluster, clock, seen, ending, start);
+      List<String> complaints = act(cluster, clock, seen, watches, ending, start);
       ending.drain(plan.workload().longestTtl());
       ending.read(watches);
 
@@ -203,14 +212,20 @@ final class Run {
 
   /** Runs the workload and faults for the planned time and until the cluster has recovered. */
   private List<String> act(
-      FaultCluster cluster, RunClock clock, Observation seen, FinalPhase ending, Duration start) {
+      FaultCluster cluster,
+      RunClock clock,
+      Observation seen,
+      CanonicalWatches watches,
+      FinalPhase ending,
+      Duration start) {
     Workload workload = plan.workload();
     WorkloadContext context = seen.context;
     Nemesis breaking = new Nemesis(cluster, clock);
     try (RunProgress progress =
         new RunProgress(
             out, () -> progressLine(clock, seen.recorder, seen.poll, breaking.current()))) {
-      LastingLeases.begin(context);
+      LastingLeases.begin(context, plan.spec().seconds());
+      LargeValues.begin(context, cluster, watches, () -> false, progress::note);
       workload.begin(context);
       long endNanos = clock.nowNanos() + Duration.ofSeconds(plan.spec().seconds()).toNanos();
       List<String> complaints =
@@ -219,6 +234,9 @@ final class Run {
               plan.schedule(),
               fault -> {
                 fault.window().ifPresent(seen.recorder);
+                fault
+                    .demands()
+                    .forEach((what, met) -> context.record(new Demand(what, met, fault.toNanos())));
                 progress.note(line(fault));
               });
       Conditions.letPass(Duration.ofNanos(endNanos - clock.nowNanos()));

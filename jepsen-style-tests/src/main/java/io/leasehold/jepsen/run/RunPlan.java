@@ -6,10 +6,13 @@ import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.ClusterPlan;
 import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.FaultHooks;
+import io.leasehold.jepsen.cluster.LoopDisk;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.nemesis.Schedule;
 import io.leasehold.jepsen.trace.Reach;
+import io.leasehold.jepsen.trace.Scale;
+import io.leasehold.jepsen.trace.Sizes;
 import io.leasehold.jepsen.workload.Workload;
 import io.leasehold.jepsen.workload.Workloads;
 import java.nio.file.Path;
@@ -65,6 +68,11 @@ record RunPlan(
   /** Time per fault, including the waits before and after it; a third may be lost. */
   private static final int SECONDS_PER_FAULT_MOST = 30;
 
+  /** As above, where members must copy large values. */
+  private static final int SECONDS_PER_LARGE_FAULT_MOST = 90;
+
+  private static final int CHART_QUIET_SECONDS = 150;
+
   RunPlan {
     flags = List.copyOf(flags);
     leftOut = List.copyOf(leftOut);
@@ -96,13 +104,17 @@ record RunPlan(
               + " and "
               + lower(spec.target()));
     }
+    String noDisks = spec.sizes() == null ? null : LoopDisk.reasonUnmountable();
+    if (noDisks != null) {
+      leftOut.add(noDisks + "; their directories are only measured");
+    }
     Workload workload = Workloads.of(spec.workload());
     Schedule schedule =
         Schedule.random(
             spec.seed(),
             faults.kinds(),
             Duration.ofSeconds(spec.seconds()),
-            new Schedule.Lengths(QUIET_LEAST, QUIET_MOST),
+            quiet(spec),
             new Schedule.Lengths(LENGTH_LEAST, LENGTH_MOST));
     return new RunPlan(
         spec,
@@ -112,6 +124,15 @@ record RunPlan(
         hooks(spec, faults, leftOut),
         leftOut,
         parameters(spec, faults, schedule, workload));
+  }
+
+  /** A restart hides a leak, so members of the chart's sizes run for minutes between faults. */
+  private static Schedule.Lengths quiet(RunSpec spec) {
+    if (spec.scale() != Scale.CHART) {
+      return new Schedule.Lengths(QUIET_LEAST, QUIET_MOST);
+    }
+    Duration least = Duration.ofSeconds(Math.min(spec.seconds() / 4, CHART_QUIET_SECONDS));
+    return new Schedule.Lengths(least, least.multipliedBy(2));
   }
 
   /** Faults requested by name must be supported; for a group, the supported subset suffices. */
@@ -182,6 +203,10 @@ record RunPlan(
     if (spec.target() == ServerProgram.LEASEHOLD) {
       flags.addAll(List.of("--lease-checkpoint-interval", spec.checkpointSeconds() + "s"));
     }
+    Sizes sizes = spec.sizes();
+    if (sizes != null) {
+      flags.add(sizes.quotaFlag());
+    }
     return flags;
   }
 
@@ -225,7 +250,10 @@ record RunPlan(
                     : 3 * (2 * ELECTION_SECONDS) + spec.checkpointSeconds();
           };
       lateness.put(kind.name(), TimeUnit.SECONDS.toNanos(seconds));
-      if (leavesNoMajority(kind, spec.size())) {
+      // On an overloaded link, the end of a lease waits behind large values.
+      boolean isOverloaded =
+          spec.sizes() != null && kind.effect.requires().contains(Capability.LINKS);
+      if (isOverloaded || leavesNoMajority(kind, spec.size())) {
         ofAll.add(kind.name());
       }
     }
@@ -251,11 +279,20 @@ record RunPlan(
   private static Map<String, Double> minimums(
       RunSpec spec, FaultGroup faults, Schedule schedule, Workload workload) {
     Map<String, Double> minimums = new HashMap<>();
+    // Clients can do nothing for most of the time in which a lagging majority recovers.
+    int divisor = faults.kinds().contains(FaultKind.LAGGING_MAJORITY) ? 8 : 2;
     workload
         .minimumsPerSecond()
-        .forEach((name, least) -> minimums.put(name, least * spec.seconds() / 2));
+        .forEach((name, least) -> minimums.put(name, least * spec.seconds() / divisor));
+    Sizes sizes = spec.sizes();
+    long secondsPerFault = SECONDS_PER_FAULT_MOST;
+    if (sizes != null) {
+      double share = spec.scale() == Scale.CHART ? 0.75 : 0.1;
+      minimums.put("MiB written", share * sizes.bytesPerSecond() * spec.seconds() / (1 << 20));
+      secondsPerFault = SECONDS_PER_LARGE_FAULT_MOST + quiet(spec).most().toSeconds();
+    }
     if (!faults.kinds().isEmpty()) {
-      int least = Math.max(1, spec.seconds() / SECONDS_PER_FAULT_MOST);
+      long least = Math.max(1, spec.seconds() / secondsPerFault);
       minimums.put("faults", (double) least);
       // The first faults cannot have been skipped for lack of time.
       schedule.steps().stream()
@@ -284,6 +321,7 @@ record RunPlan(
         .withHasTls(spec.hasTls())
         .withSpares(needsSpares() ? SPARES : 0)
         .withHooks(hooks)
+        .withSizes(spec.sizes())
         .withDiskMebibytes(diskMebibytes);
   }
 

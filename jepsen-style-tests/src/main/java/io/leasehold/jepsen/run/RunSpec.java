@@ -3,6 +3,8 @@ package io.leasehold.jepsen.run;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.ServerProgram;
+import io.leasehold.jepsen.trace.Scale;
+import io.leasehold.jepsen.trace.Sizes;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointSeconds how long a lease goes unrenewed before it is checkpointed
  * @param snapshotCount log entries between snapshots
  * @param tls whether mutual TLS and auth are enabled; null means no
+ * @param scale null means small
  */
 @RecordBuilder
 record RunSpec(
@@ -27,7 +30,8 @@ record RunSpec(
     ServerProgram target,
     int checkpointSeconds,
     int snapshotCount,
-    @Nullable Boolean tls)
+    @Nullable Boolean tls,
+    @Nullable Scale scale)
     implements RunSpecBuilder.With {
   static final int CHECKPOINT_SECONDS = 5;
   static final int SNAPSHOT_COUNT = 2000;
@@ -53,7 +57,16 @@ record RunSpec(
         ServerProgram.LEASEHOLD,
         CHECKPOINT_SECONDS,
         SNAPSHOT_COUNT,
+        null,
         null);
+  }
+
+  /** Returns null for a run without large values. Faults that need them make a small run large. */
+  @Nullable Sizes sizes() {
+    if (scale != null && scale != Scale.SMALL) {
+      return scale.sizes(seed);
+    }
+    return FaultGroup.of(faults).needs(Capability.LARGE_VALUES) ? Scale.LARGE.sizes(seed) : null;
   }
 
   boolean hasTls() {
@@ -99,6 +112,7 @@ record RunSpec(
                 target.name().toLowerCase(Locale.ROOT),
                 checkpointSeconds,
                 snapshotCount)
+        + (scale == null ? "" : " " + scale.option())
         + (hasTls() ? " --tls" : "");
   }
 }

@@ -10,6 +10,9 @@ import java.util.List;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 public sealed interface Entry
     permits Op,
+        Sizes,
+        Entry.ResourceUse,
+        Entry.Demand,
         Entry.FaultWindow,
         Entry.Stall,
         Entry.Phase,
@@ -166,4 +169,20 @@ public sealed interface Entry
    */
   record WatchClosed(long stream, long compactRevision, String reason, long atNanos)
       implements Entry {}
+
+  /**
+   * Records what one member takes of its machine. All sizes are in MiB.
+   *
+   * @param log allocated in the Raft log's folder
+   * @param data allocated in the data directory, with hard links counted once
+   * @param memory resident now; 0 if the system does not report it
+   * @param peakMemory the most that was resident since the process started
+   * @param written the acknowledged large values so far
+   */
+  record ResourceUse(
+      String node, long atNanos, long log, long data, long memory, long peakMemory, long written)
+      implements Entry {}
+
+  /** Records whether the cluster did in time what the run waited for. */
+  record Demand(String what, boolean met, long atNanos) implements Entry {}
 }

@@ -1,11 +1,13 @@
 package io.leasehold.jepsen.trace;
 
 import io.leasehold.jepsen.trace.Entry.Counter;
+import io.leasehold.jepsen.trace.Entry.Demand;
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
 import io.leasehold.jepsen.trace.Entry.FencedWrite;
 import io.leasehold.jepsen.trace.Entry.Held;
 import io.leasehold.jepsen.trace.Entry.MemberState;
 import io.leasehold.jepsen.trace.Entry.Phase;
+import io.leasehold.jepsen.trace.Entry.ResourceUse;
 import io.leasehold.jepsen.trace.Entry.Stall;
 import io.leasehold.jepsen.trace.Entry.WatchAnswer;
 import io.leasehold.jepsen.trace.Entry.WatchClosed;
@@ -139,6 +141,10 @@ public final class Trace {
       return write.atNanos();
     } else if (entry instanceof Held held) {
       return held.toNanos();
+    } else if (entry instanceof ResourceUse use) {
+      return use.atNanos();
+    } else if (entry instanceof Demand demand) {
+      return demand.atNanos();
     } else if (entry instanceof WatchOpened opened) {
       return opened.atNanos();
     } else if (entry instanceof WatchAnswer answer) {

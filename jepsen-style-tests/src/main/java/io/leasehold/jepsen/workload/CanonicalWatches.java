@@ -59,6 +59,11 @@ public final class CanonicalWatches implements AutoCloseable {
     return Conditions.until(max, () -> haveReached(members, revision));
   }
 
+  /** Returns whether any member has delivered a revision. */
+  synchronized boolean hasSeen(long revision) {
+    return streams.values().stream().anyMatch(stream -> stream.nextRevision() > revision);
+  }
+
   private synchronized boolean haveReached(List<String> members, long revision) {
     return streams.values().stream()
         .filter(stream -> members.contains(stream.member()))

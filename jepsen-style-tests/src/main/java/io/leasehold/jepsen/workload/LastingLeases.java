@@ -12,14 +12,15 @@ public final class LastingLeases {
 
   private LastingLeases() {}
 
-  public static void begin(WorkloadContext context) {
+  public static void begin(WorkloadContext context, long runSeconds) {
+    long ttlSeconds = Math.max(WorkloadContext.LASTING_TTL_SECONDS, 2 * runSeconds);
     AtomicInteger granted = new AtomicInteger();
     context.startClient(
         "lasting",
         1,
         client -> {
           if (granted.get() < LEASES_MAX) {
-            Long lease = client.grant(WorkloadContext.LASTING_TTL_SECONDS);
+            Long lease = client.grant(ttlSeconds);
             if (lease != null) {
               granted.incrementAndGet();
               context.lasts(lease);

@@ -36,6 +36,10 @@ final class WorkloadClient {
     return context.record(client.call(request, deadline));
   }
 
+  Op callSlowly(Request request, Duration unread) {
+    return context.record(client.callSlowly(request, unread));
+  }
+
   /** Returns the ID of a new lease; null if the grant is not known to have succeeded. */
   @Nullable Long grant(long ttlSeconds) {
     Answer.Granted granted = call(new Request.Grant(0, ttlSeconds)).answered(Answer.Granted.class);

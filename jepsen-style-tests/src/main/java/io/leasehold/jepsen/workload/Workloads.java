@@ -7,13 +7,15 @@ import java.util.function.Supplier;
 
 /** Lists the workloads by the names that plans and reports use. */
 public final class Workloads {
+  private static final String FEW_STEADY = "lease-steady-100";
   private static final String LARGE_STORM = "expiry-storm-20000";
   private static final Map<String, Supplier<Workload>> ALL = new LinkedHashMap<>();
 
   static {
     ALL.put("leases-and-locks", LeasesAndLocks::new);
     ALL.put("lease-renew", LeaseRenew::new);
-    ALL.put("lease-steady", LeaseSteady::new);
+    ALL.put("lease-steady", () -> new LeaseSteady(1000));
+    ALL.put(FEW_STEADY, () -> new LeaseSteady(100));
     ALL.put("lease-patient", LeasePatient::new);
     ALL.put("lease-batch", LeaseBatch::new);
     ALL.put("lease-idle-elections", UnrenewedLeases::new);
@@ -39,7 +41,9 @@ public final class Workloads {
 
   /** Returns the names of the workloads that give useful results in half a minute. */
   public static List<String> shortOnes() {
-    return ALL.keySet().stream().filter(name -> !name.equals(LARGE_STORM)).toList();
+    return ALL.keySet().stream()
+        .filter(name -> !name.equals(LARGE_STORM) && !name.equals(FEW_STEADY))
+        .toList();
   }
 
   /**

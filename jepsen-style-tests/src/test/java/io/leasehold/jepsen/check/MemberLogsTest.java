@@ -26,6 +26,7 @@ class MemberLogsTest {
   @ValueSource(
       strings = {
         "java.lang.OutOfMemoryError: Java heap space",
+        "io.netty.util.internal.OutOfDirectMemoryError: failed to allocate",
         "Terminating due to java.lang.OutOfMemoryError: Java heap space",
         "# A fatal error has been detected by the Java Runtime Environment:",
         "Exception in thread \"apply\" java.lang.IllegalStateException: no",

@@ -15,6 +15,8 @@ import io.leasehold.jepsen.trace.Event;
 import io.leasehold.jepsen.trace.RecordedKeyRange;
 import io.leasehold.jepsen.trace.RecordedKeyValue;
 import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.Scale;
+import io.leasehold.jepsen.trace.Sizes;
 import io.leasehold.jepsen.trace.Trace;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -269,5 +271,17 @@ class WatchesTest {
         .watched(1, 52, A3)
         .watched(1, 53, A4)
         .on("n2");
+  }
+
+  @Test
+  void membersWithLargeValuesCompactByThemselvesButCancelNoWatchWithoutNeed() {
+    Sizes sizes = Scale.LARGE.sizes(1);
+    WatchClosed closed = new WatchClosed(5, 4, "compacted", nanos(70));
+    log().with(sizes).with(watch(2)).with(closed).isFine(checker);
+    log()
+        .with(sizes)
+        .with(watch(4))
+        .with(closed)
+        .isRefused(checker, "though it needed nothing before 4");
   }
 }

@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -75,6 +76,20 @@ class RelayNetworkTest {
     HostPort port = RelayNetwork.recordedClient(called);
     assertThatThrownBy(() -> new Socket(port.host(), port.port()).close())
         .isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void narrowLinkCarriesEveryByteButNoFasterThanItsRate() throws IOException {
+    network.degrade(Set.of("m1"), LinkQuality.slow(800));
+    Socket accepted = call(machines.get(1));
+    long fromNanos = System.nanoTime();
+    accepted.getOutputStream().write(new byte[20_000]);
+    assertThat(sockets.get(0).getInputStream().readNBytes(20_000)).hasSize(20_000);
+    assertThat(Duration.ofNanos(System.nanoTime() - fromNanos))
+        .isGreaterThan(Duration.ofMillis(190));
+    assertThat(network.isHealed()).isFalse();
+    network.heal();
+    assertThat(network.isHealed()).isTrue();
   }
 
   /** Calls as a member does, and returns the called member's end of the connection. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.Distribution;
 import io.leasehold.jepsen.series.Series;
+import io.leasehold.jepsen.trace.Scale;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +44,10 @@ final class LifeCycleIT {
   @Tag("long")
   void runsWithProcessesPassAllCheckers() {
     boolean hasFormerRelease = Files.isDirectory(Distribution.FORMER);
-    assertAllOk(new LifeCyclePlan(8, BOUND, true, hasFormerRelease, Set.of(), List.of()), 1, 2);
+    assertAllOk(
+        new LifeCyclePlan(8, BOUND, true, hasFormerRelease, Set.of(), List.of(), Scale.SMALL),
+        1,
+        2);
   }
 
   private void assertAllOk(LifeCyclePlan plan, long firstSeed, int runs) {

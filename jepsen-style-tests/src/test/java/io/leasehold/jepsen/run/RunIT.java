@@ -68,6 +68,16 @@ final class RunIT {
     assertThat(result.verdicts().of(Property.MUTUAL_EXCLUSION).violations()).isNotEmpty();
   }
 
+  @Test
+  @Tag("long")
+  void aLaggingMajorityRecoversWithinTheBoundsOnDiskAndMemory() throws IOException {
+    RunResult result = execute("lease-steady-100", "lagging-majority", FaultBackend.RELAY);
+
+    assertNothingUnsafe(result);
+    assertThat(result.verdicts().of(Property.BOUNDED_RESOURCES).ruling()).isEqualTo(Ruling.OK);
+    assertThat(result.verdicts().of(Property.AVAILABILITY).ruling()).isEqualTo(Ruling.OK);
+  }
+
   /** Cut off, clients reach it no more than the other members do, and it comes back elsewhere. */
   @Test
   @Tag("containers")

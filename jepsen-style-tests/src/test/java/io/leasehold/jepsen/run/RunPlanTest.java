@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.leasehold.jepsen.check.Belief;
+import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.FaultHooks;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.trace.Json;
 import io.leasehold.jepsen.trace.Reach;
+import io.leasehold.jepsen.trace.Scale;
+import io.leasehold.jepsen.trace.Sizes;
 import io.leasehold.jepsen.workload.Workloads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +47,28 @@ class RunPlanTest {
   void theSameSeedMeansTheSameFaults() {
     assertThat(RunPlan.of(SPEC)).isEqualTo(RunPlan.of(SPEC));
     assertThat(RunPlan.of(SPEC.withSeed(8)).schedule()).isNotEqualTo(RunPlan.of(SPEC).schedule());
+  }
+
+  @Test
+  void largeRunsDrawTheirSizesFromTheSeed() {
+    RunSpec large = SPEC.withScale(Scale.LARGE);
+    List<Sizes> drawn =
+        IntStream.range(0, 50).mapToObj(seed -> large.withSeed(seed).sizes()).toList();
+    assertThat(drawn).extracting(Sizes::valueBytes).contains(100_000, Sizes.VALUE_BYTES_MAX);
+    assertThat(drawn).extracting(Sizes::heapMebibytes).contains(96, 256);
+    assertThat(drawn).allMatch(sizes -> sizes.diskMebibytes() == sizes.dataMebibytesMax());
+    assertThat(SPEC.sizes()).isNull();
+    assertThat(SPEC.withFaults("megabytes").sizes()).isEqualTo(large.sizes());
+    assertThat(large.command()).endsWith(" --sizes large");
+    assertThat(RunPlan.of(large).flags()).contains(large.sizes().quotaFlag());
+    assertThat(RunPlan.of(large).parameters().minimums()).containsKey("MiB written");
+  }
+
+  @Test
+  void anOverloadedLinkExcusesLatenessButNoLostLease() {
+    RunParameters parameters = RunPlan.of(SPEC.withFaults("narrow-link-all")).parameters();
+    assertThat(parameters.quorumLossFaults()).containsExactly("NARROW_LINK_ALL");
+    assertThat(parameters.reachByFault().get("NARROW_LINK_ALL").keepsLeases()).isTrue();
   }
 
   @Test

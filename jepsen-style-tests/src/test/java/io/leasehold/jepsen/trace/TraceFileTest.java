@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.jepsen.trace.Entry.Counter;
+import io.leasehold.jepsen.trace.Entry.Demand;
 import io.leasehold.jepsen.trace.Entry.FaultWindow;
 import io.leasehold.jepsen.trace.Entry.FencedWrite;
 import io.leasehold.jepsen.trace.Entry.MemberState;
 import io.leasehold.jepsen.trace.Entry.Phase;
+import io.leasehold.jepsen.trace.Entry.ResourceUse;
 import io.leasehold.jepsen.trace.Entry.Stall;
 import io.leasehold.jepsen.trace.Entry.WatchAnswer;
 import io.leasehold.jepsen.trace.Entry.WatchClosed;
@@ -212,6 +214,9 @@ class TraceFileTest {
     entries.add(new MemberState("n1", 1, 2, true, 3, 4, 5, "abc"));
     entries.add(new Counter("renewals", "n1", 5));
     entries.add(new FencedWrite("r", 1, 2, true, 3));
+    entries.add(Sizes.CHART);
+    entries.add(new ResourceUse("n1", 1, 2, 3, 4, 5, 6));
+    entries.add(new Demand("a write", true, 1));
     entries.add(new Entry.Held("l", "c", 1, 2, 3));
     entries.add(
         new WatchOpened(1, "n1", RecordedKeyRange.one("k"), 0, 2, true, false, true, false, 3));

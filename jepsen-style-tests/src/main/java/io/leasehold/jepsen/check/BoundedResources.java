@@ -1,0 +1,80 @@
+package io.leasehold.jepsen.check;
+
+import io.leasehold.jepsen.trace.Entry.ResourceUse;
+import io.leasehold.jepsen.trace.Sizes;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/**
+ * Checks that each member's disk and memory stay within the bounds of the run's sizes, and level
+ * off in a long run.
+ */
+final class BoundedResources {
+  /** A shorter run, or one that wrote less, may rightly still grow at its end. */
+  private static final long LONG_RUN_NANOS = TimeUnit.MINUTES.toNanos(20);
+
+  private static final int LONG_RUN_QUOTAS = 3;
+
+  /**
+   * By how much the last third may exceed the peak before it. Steady growth from zero gives 1.5.
+   */
+  private static final double GROWTH_MAX = 1.2;
+
+  private final List<ResourceUse> uses;
+  private final Findings findings = new Findings(Property.BOUNDED_RESOURCES);
+
+  private BoundedResources(List<ResourceUse> uses) {
+    this.uses = uses;
+  }
+
+  /** Judges measurements that are in the order of their times. */
+  static Verdict judge(Sizes sizes, List<ResourceUse> uses) {
+    return uses.stream().anyMatch(use -> use.log() > 0)
+        ? new BoundedResources(uses).judge(sizes)
+        : Verdict.unknown(Property.BOUNDED_RESOURCES, "no member's log was measured");
+  }
+
+  private Verdict judge(Sizes sizes) {
+    requireWithin("log", ResourceUse::log, sizes.logMebibytesMax());
+    requireWithin("data directory", ResourceUse::data, sizes.dataMebibytesMax());
+    requireWithin("memory", ResourceUse::peakMemory, sizes.memoryMebibytesMax());
+    ResourceUse last = uses.get(uses.size() - 1);
+    findings.figure("written, MiB", last.written());
+    if (last.atNanos() >= LONG_RUN_NANOS
+        && last.written() >= (long) LONG_RUN_QUOTAS * sizes.quotaMebibytes()) {
+      requireLevel("data directory", ResourceUse::data);
+      requireLevel("memory", ResourceUse::memory);
+    }
+    return findings.verdict();
+  }
+
+  private void requireWithin(String what, ToLongFunction<ResourceUse> size, long max) {
+    ResourceUse peak = Collections.max(uses, Comparator.comparingLong(size));
+    findings.figure(what + ", MiB", size.applyAsLong(peak));
+    if (size.applyAsLong(peak) > max) {
+      findings.violated(
+          "the %s of %s took %d MiB; %d MiB are allowed"
+              .formatted(what, peak.node(), size.applyAsLong(peak), max),
+          peak);
+    }
+  }
+
+  private void requireLevel(String what, ToLongFunction<ResourceUse> size) {
+    int split = uses.size() * 2 / 3;
+    Comparator<ResourceUse> bySize = Comparator.comparingLong(size);
+    ResourceUse early = Collections.max(uses.subList(0, split + 1), bySize);
+    ResourceUse late = Collections.max(uses.subList(split, uses.size()), bySize);
+    findings.figure(what + " before the last third, MiB", size.applyAsLong(early));
+    findings.figure(what + " in the last third, MiB", size.applyAsLong(late));
+    if (size.applyAsLong(late) > GROWTH_MAX * size.applyAsLong(early)) {
+      findings.violated(
+          "the %s does not level off: its peak grew from %d to %d MiB in the last third"
+              .formatted(what, size.applyAsLong(early), size.applyAsLong(late)),
+          early,
+          late);
+    }
+  }
+}

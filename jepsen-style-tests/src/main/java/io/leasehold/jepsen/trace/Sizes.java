@@ -1,0 +1,70 @@
+package io.leasehold.jepsen.trace;
+
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Holds the sizes of a run with large values, and the bounds that docs/run/sizing.md derives from
+ * them.
+ *
+ * @param bytesPerSecond how much the writers of large values try to write
+ */
+public record Sizes(
+    int valueBytes, int bytesPerSecond, int heapMebibytes, int quotaMebibytes, int diskMebibytes)
+    implements Entry {
+  /** The Helm chart's defaults, with a load that writes four times the quota in an hour. */
+  static final Sizes CHART = new Sizes(500_000, 2_500_000, 410, 2048, 8192);
+
+  /** The default of max-request-bytes, less room for the key. */
+  public static final int VALUE_BYTES_MAX = (1536 << 10) - 64;
+
+  private static final List<Integer> VALUES = List.of(100_000, 500_000, 1 << 20, VALUE_BYTES_MAX);
+  private static final List<Integer> HEAPS = List.of(96, 96, 128, 256);
+  private static final List<Integer> QUOTAS = List.of(32, 64, 256, 512);
+  private static final int BYTES_PER_SECOND = 5_000_000;
+
+  /** Draws sizes. The disk is the smallest that the quota allows. */
+  static Sizes draw(long seed) {
+    SplittableRandom random = new SplittableRandom(seed).split();
+    int quota = any(QUOTAS, random);
+    return new Sizes(
+        any(VALUES, random), BYTES_PER_SECOND, any(HEAPS, random), quota, dataMebibytesMax(quota));
+  }
+
+  private static int any(List<Integer> choices, SplittableRandom random) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  /** Returns the bound on the Raft log's folder. */
+  public int logMebibytesMax() {
+    return quotaMebibytes / 2 + 64;
+  }
+
+  /** Returns the bound on the whole data directory. */
+  public int dataMebibytesMax() {
+    return dataMebibytesMax(quotaMebibytes);
+  }
+
+  private static int dataMebibytesMax(int quotaMebibytes) {
+    return quotaMebibytes * 7 / 2 + 128;
+  }
+
+  /** Returns the bound on resident memory. */
+  public int memoryMebibytesMax() {
+    return 2 * heapMebibytes + 200;
+  }
+
+  public long heapBytes() {
+    return (long) heapMebibytes << 20;
+  }
+
+  public String quotaFlag() {
+    return "--quota-backend-bytes=" + ((long) quotaMebibytes << 20);
+  }
+
+  @Override
+  public String toString() {
+    return "values of %d bytes, heap %d MiB, quota %d MiB"
+        .formatted(valueBytes, heapMebibytes, quotaMebibytes);
+  }
+}
