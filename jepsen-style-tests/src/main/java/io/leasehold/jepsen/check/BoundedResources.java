@@ -1,10 +1,16 @@
 package io.leasehold.jepsen.check;
 
+import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.MemberState;
 import io.leasehold.jepsen.trace.Entry.ResourceUse;
 import io.leasehold.jepsen.trace.Sizes;
+import io.leasehold.jepsen.trace.Trace;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
@@ -30,17 +36,42 @@ final class BoundedResources {
     this.uses = uses;
   }
 
-  /** Judges measurements that are in the order of their times. */
-  static Verdict judge(Sizes sizes, List<ResourceUse> uses) {
+  static Verdict judge(Sizes sizes, Trace trace) {
+    List<ResourceUse> uses = trace.all(ResourceUse.class);
     return uses.stream().anyMatch(use -> use.log() > 0)
-        ? new BoundedResources(uses).judge(sizes)
+        ? new BoundedResources(uses).check(sizes, ofFollowers(sizes, trace))
         : Verdict.unknown(Property.BOUNDED_RESOURCES, "no member's log was measured");
   }
 
-  private Verdict judge(Sizes sizes) {
-    requireWithin("log", ResourceUse::log, sizes.logMebibytesMax());
-    requireWithin("data directory", ResourceUse::data, sizes.dataMebibytesMax());
-    requireWithin("memory", ResourceUse::peakMemory, sizes.memoryMebibytesMax());
+  /**
+   * Returns the measurements of members that have not led recently. A member may have led before
+   * its first one.
+   */
+  private static List<ResourceUse> ofFollowers(Sizes sizes, Trace trace) {
+    List<ResourceUse> found = new ArrayList<>();
+    Map<String, Long> writtenWhenLeading = new HashMap<>();
+    for (Entry entry : trace.entries()) {
+      if (entry instanceof MemberState state && state.leader()) {
+        writtenWhenLeading.remove(state.node());
+      } else if (entry instanceof ResourceUse use) {
+        long then = writtenWhenLeading.computeIfAbsent(use.node(), node -> use.written());
+        if (use.written() - then >= sizes.shrinkMebibytes()) {
+          found.add(use);
+        }
+      }
+    }
+    return found;
+  }
+
+  private Verdict check(Sizes sizes, List<ResourceUse> followers) {
+    requireWithin(uses, "log", ResourceUse::log, sizes.logMebibytesMax(true));
+    requireWithin(uses, "data directory", ResourceUse::data, sizes.dataMebibytesMax(true));
+    requireWithin(uses, "memory", ResourceUse::peakMemory, sizes.memoryMebibytesMax());
+    if (!followers.isEmpty()) {
+      requireWithin(followers, "follower log", ResourceUse::log, sizes.logMebibytesMax(false));
+      requireWithin(
+          followers, "follower directory", ResourceUse::data, sizes.dataMebibytesMax(false));
+    }
     ResourceUse last = uses.get(uses.size() - 1);
     findings.figure("written, MiB", last.written());
     if (last.atNanos() >= LONG_RUN_NANOS
@@ -51,8 +82,9 @@ final class BoundedResources {
     return findings.verdict();
   }
 
-  private void requireWithin(String what, ToLongFunction<ResourceUse> size, long max) {
-    ResourceUse peak = Collections.max(uses, Comparator.comparingLong(size));
+  private void requireWithin(
+      List<ResourceUse> among, String what, ToLongFunction<ResourceUse> size, long max) {
+    ResourceUse peak = Collections.max(among, Comparator.comparingLong(size));
     findings.figure(what + ", MiB", size.applyAsLong(peak));
     if (size.applyAsLong(peak) > max) {
       findings.violated(

@@ -2,7 +2,6 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.trace.Entry.Demand;
 import io.leasehold.jepsen.trace.Entry.Held;
-import io.leasehold.jepsen.trace.Entry.ResourceUse;
 import io.leasehold.jepsen.trace.Sizes;
 import io.leasehold.jepsen.trace.Trace;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ public final class Judge {
       verdicts.addAll(Holds.judge(holds, List.of()));
     }
     for (Sizes sizes : trace.all(Sizes.class)) {
-      verdicts.add(BoundedResources.judge(sizes, trace.all(ResourceUse.class)));
+      verdicts.add(BoundedResources.judge(sizes, trace));
     }
     List<Demand> demands = trace.all(Demand.class);
     if (!demands.isEmpty()) {

@@ -22,6 +22,11 @@ public abstract class Testbed<M extends MemberProcess> extends Cluster<M> {
   /** Returns null in a run without large values. */
   public abstract @Nullable Sizes sizes();
 
+  /** Returns a member's name in the trace. */
+  public String label(MemberProcess member) {
+    return member.name();
+  }
+
   /** Measures a member. Any thread. */
   public Footprint footprint(MemberProcess member) {
     return Footprint.of(member.dataDirectory(), member.pid());

@@ -195,6 +195,12 @@ final class Fleet extends Testbed<Member> {
     return sizes;
   }
 
+  /** A name outlives its member, so the data directory stands for it. */
+  @Override
+  public String label(MemberProcess member) {
+    return member.dataDirectory().getFileName().toString();
+  }
+
   @Override
   public Network network() {
     return network;

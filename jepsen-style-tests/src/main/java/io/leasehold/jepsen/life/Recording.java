@@ -53,8 +53,7 @@ final class Recording implements AutoCloseable {
   private final Expectations expect;
   private final Path file;
   private final RunClock clock = new RunClock();
-  private final MemberReading reading =
-      new MemberReading(clock, true, member -> member.dataDirectory().getFileName().toString());
+  private final MemberReading reading;
   private final Observation seen;
   private final WorkloadContext context;
 
@@ -64,6 +63,7 @@ final class Recording implements AutoCloseable {
     this.fleet = fleet;
     this.expect = expect;
     this.file = file;
+    reading = new MemberReading(clock, true, fleet::label);
     Connections connections =
         new Connections(
             fleet.machines.stream()

@@ -187,7 +187,7 @@ final class Run {
           code -> ends.add(new UnexpectedExit(member.name(), code, clock.nowNanos())));
     }
     boolean isOurs = plan.spec().target() == ServerProgram.LEASEHOLD;
-    MemberReading reading = new MemberReading(clock, isOurs, MemberProcess::name);
+    MemberReading reading = new MemberReading(clock, isOurs, cluster::label);
     MemberPoll.Source states =
         (name, round) -> reading.of(cluster.member(name), round % POLLS_PER_LEASE_COUNT == 0);
     try (Observation seen =

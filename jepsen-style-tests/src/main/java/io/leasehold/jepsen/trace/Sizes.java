@@ -28,25 +28,34 @@ public record Sizes(
     SplittableRandom random = new SplittableRandom(seed).split();
     int quota = any(QUOTAS, random);
     return new Sizes(
-        any(VALUES, random), BYTES_PER_SECOND, any(HEAPS, random), quota, dataMebibytesMax(quota));
+        any(VALUES, random), BYTES_PER_SECOND, any(HEAPS, random), quota, diskMebibytesMin(quota));
   }
 
   private static int any(List<Integer> choices, SplittableRandom random) {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /** Returns the bound on the Raft log's folder. */
-  public int logMebibytesMax() {
-    return quotaMebibytes / 2 + 64;
+  /** Returns the size of a disk that must suffice for a quota. */
+  public static int diskMebibytesMin(int quotaMebibytes) {
+    return quotaMebibytes * 7 / 2 + 128;
+  }
+
+  /** Returns the bound on the Raft log's folder. A leader keeps more for a follower that lags. */
+  public int logMebibytesMax(boolean isLeader) {
+    return quotaMebibytes / 4 + 96 + (isLeader ? quotaMebibytes : 0);
   }
 
   /** Returns the bound on the whole data directory. */
-  public int dataMebibytesMax() {
-    return dataMebibytesMax(quotaMebibytes);
+  public int dataMebibytesMax(boolean isLeader) {
+    return quotaMebibytes * 5 / 2 + 128 + (isLeader ? 2 * quotaMebibytes : 0);
   }
 
-  private static int dataMebibytesMax(int quotaMebibytes) {
-    return quotaMebibytes * 7 / 2 + 128;
+  /**
+   * Returns after how many writes a former leader has taken enough snapshots to be as small as a
+   * follower.
+   */
+  public int shrinkMebibytes() {
+    return quotaMebibytes / 4 + 16;
   }
 
   /** Returns the bound on resident memory. */

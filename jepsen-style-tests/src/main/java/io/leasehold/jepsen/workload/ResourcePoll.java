@@ -38,7 +38,7 @@ final class ResourcePoll implements WorkloadContext.Turn {
       Footprint now = cluster.footprint(member);
       ResourceUse use =
           new ResourceUse(
-              member.name(),
+              cluster.label(member),
               nowNanos,
               now.log(),
               now.data(),

@@ -3,6 +3,7 @@ package io.leasehold.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.trace.Entry;
+import io.leasehold.jepsen.trace.Entry.MemberState;
 import io.leasehold.jepsen.trace.Entry.ResourceUse;
 import io.leasehold.jepsen.trace.Scale;
 import io.leasehold.jepsen.trace.Sizes;
@@ -15,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class BoundedResourcesTest {
   private static final Sizes SIZES = Scale.CHART.sizes(0);
-  private static final int LOG = SIZES.logMebibytesMax();
-  private static final int DATA = SIZES.dataMebibytesMax();
+  private static final int LOG = SIZES.logMebibytesMax(true);
+  private static final int DATA = SIZES.dataMebibytesMax(true);
   private static final int MEMORY = SIZES.memoryMebibytesMax();
 
   @Test
@@ -29,8 +30,18 @@ class BoundedResourcesTest {
   }
 
   @Test
+  void onlyARecentLeaderMayKeepMoreForALaggingFollower() {
+    ResourceUse first = new ResourceUse("n1", 1, 1, 1, 1, 1, 0);
+    MemberState leads = new MemberState("n1", 2, 1, true, 1, 1, -1, "");
+    ResourceUse large = new ResourceUse("n1", 3, LOG, DATA, 1, 1, SIZES.shrinkMebibytes());
+    assertThat(judge(List.of(first, leads, large)).ruling()).isEqualTo(Ruling.OK);
+    assertThat(judge(List.of(leads, first, large)).violations()).hasSize(2);
+  }
+
+  @Test
   void theBoundsFitTheChartsDiskAndMemory() {
-    assertThat(DATA).isLessThanOrEqualTo(SIZES.diskMebibytes());
+    assertThat(Sizes.diskMebibytesMin(SIZES.quotaMebibytes()))
+        .isLessThanOrEqualTo(SIZES.diskMebibytes());
     assertThat(MEMORY).isLessThanOrEqualTo(1024);
   }
 
@@ -44,7 +55,7 @@ class BoundedResourcesTest {
   @Test
   void aLongRunMustLevelOff() {
     assertThat(over(60, minute -> 100 * (minute % 7), minute -> 500).ruling()).isEqualTo(Ruling.OK);
-    assertThat(over(60, minute -> 100 * minute, minute -> 500).reason())
+    assertThat(over(60, minute -> 50 * minute, minute -> 500).reason())
         .startsWith("the data directory does not level off");
     assertThat(over(60, minute -> 100, minute -> 300 + 10 * minute).reason())
         .startsWith("the memory does not level off");
@@ -78,7 +89,7 @@ class BoundedResourcesTest {
     return judge(uses);
   }
 
-  private static Verdict judge(List<ResourceUse> uses) {
+  private static Verdict judge(List<? extends Entry> uses) {
     List<Entry> entries = new ArrayList<>(uses);
     entries.add(SIZES);
     return Judge.judge(new Trace(entries), RunParameters.defaults()).of(Property.BOUNDED_RESOURCES);

@@ -56,7 +56,8 @@ class RunPlanTest {
         IntStream.range(0, 50).mapToObj(seed -> large.withSeed(seed).sizes()).toList();
     assertThat(drawn).extracting(Sizes::valueBytes).contains(100_000, Sizes.VALUE_BYTES_MAX);
     assertThat(drawn).extracting(Sizes::heapMebibytes).contains(96, 256);
-    assertThat(drawn).allMatch(sizes -> sizes.diskMebibytes() == sizes.dataMebibytesMax());
+    assertThat(drawn)
+        .allMatch(sizes -> sizes.diskMebibytes() == Sizes.diskMebibytesMin(sizes.quotaMebibytes()));
     assertThat(SPEC.sizes()).isNull();
     assertThat(SPEC.withFaults("megabytes").sizes()).isEqualTo(large.sizes());
     assertThat(large.command()).endsWith(" --sizes large");
