@@ -50,20 +50,21 @@ final class BatchedRequests {
    *
    * @param answered takes the first answer
    * @param later takes what follows it, for an acquire
+   * @param created takes an acquisition before it is proposed
    */
   void serve(
       LockRequest request,
       Consumer<LockResponse.Builder> answered,
-      LockStream.@Nullable Request later) {
+      LockStream.@Nullable Request later,
+      Consumer<Acquisition> created) {
     LockAnswer first = new FirstAnswer(request, answered);
     if (request.hasAcquire()) {
       Command.Acquire command = context.proposer().check(request.getAcquire(), holder, true, first);
       if (command != null) {
-        guard.authorize(
-            first,
-            "Acquire",
-            () -> CommandPermissions.of(command),
-            new Acquisition(context, caller, command, request.getAcquire(), first, later)::begin);
+        Acquisition acquisition =
+            new Acquisition(context, caller, command, request.getAcquire(), first, later);
+        created.accept(acquisition);
+        guard.authorize(first, "Acquire", () -> CommandPermissions.of(command), acquisition::begin);
       }
     } else if (request.hasRelease()) {
       ReleaseRequest release = request.getRelease();

@@ -116,7 +116,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       held.isReleasing = true;
     }
     unanswered.incrementAndGet();
-    requests.serve(request, this::sendFirst, answer);
+    requests.serve(request, this::sendFirst, answer, acquisition -> {});
   }
 
   private void sendFirst(LockResponse.Builder response) {

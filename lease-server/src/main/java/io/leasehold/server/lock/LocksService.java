@@ -117,17 +117,24 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
       }
     }
     List<CompletableFuture<LockResponse.Builder>> answers = new ArrayList<>();
+    List<Acquisition> unnumbered = new ArrayList<>();
     for (LockRequest request : batch.getRequestsList()) {
       CompletableFuture<LockResponse.Builder> answer = new CompletableFuture<>();
       answers.add(answer);
-      requests.serve(request, answer::complete, streams.get(request.getAcquire().getStream()));
+      requests.serve(
+          request,
+          answer::complete,
+          streams.get(request.getAcquire().getStream()),
+          request.getAcquire().getAttempt() == 0 ? unnumbered::add : numbered -> {});
     }
+    Runnable missed = () -> unnumbered.forEach(Acquisition::abandon);
+    call.onGivenUp(missed);
     Runnable respond =
         () -> {
           LockResponses.Builder all =
               LockResponses.newBuilder().setHeader(context.headers().current());
           answers.forEach(answer -> all.addResponses(answer.join()));
-          call.send(all.build());
+          call.send(all.build(), missed);
         };
     // The last answer comes on the apply thread, which must not encode them all.
     var unused =

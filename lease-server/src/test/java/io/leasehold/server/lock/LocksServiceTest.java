@@ -30,6 +30,7 @@ import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.core.key.KeySpace;
 import io.leasehold.server.fake.ClientStream;
+import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.RenewBatchClient;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.WatchClient;
@@ -162,6 +163,25 @@ class LocksServiceTest {
     waiting.forEach(call -> call.cancel(true));
     await().until(() -> cluster.replica("n1").leases().get(3) == null);
     assertThat(cluster.replica("n1").leases().get(2)).isNotNull();
+  }
+
+  @Test
+  void cancelledBatchGivesUpOnlyThePlacesThatCannotBeRepeated() {
+    assertThat(locks("n1").follow(FollowRequest.newBuilder().setStream(7).build()).hasNext())
+        .isTrue();
+    LockRequests.Builder batch = LockRequests.newBuilder();
+    for (int lease = 1; lease <= 3; lease++) {
+      batch.addRequestsBuilder().setAcquire(own(lease).setStream(7).setAttempt(lease == 3 ? 1 : 0));
+    }
+    cluster.replicas().commits(FakeCluster.Commits.HELD);
+    Future<LockResponses> call =
+        LocksGrpc.newFutureStub(cluster.channel("n1")).batch(batch.build());
+    await().until(() -> cluster.metric("n1", "etcd_server_proposals_pending") == 3);
+    call.cancel(true);
+    await().until(() -> cluster.metrics("n1").contains("grpc_code=\"Canceled\""));
+    cluster.replicas().commits(FakeCluster.Commits.AT_ONCE);
+
+    await().until(() -> cluster.replica("n1").leases().get(3) != null && leases() == 1);
   }
 
   @Test
