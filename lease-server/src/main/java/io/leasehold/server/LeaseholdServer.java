@@ -28,6 +28,7 @@ import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.port.ClientPort;
 import io.leasehold.server.port.ServerTransportLogs;
 import io.leasehold.server.process.IdleCollector;
+import io.leasehold.server.process.StandardStreams;
 import io.leasehold.server.wiring.ClientServices;
 import io.leasehold.server.wiring.LeadershipNotifier;
 import io.leasehold.server.wiring.MemberEngine;
@@ -169,6 +170,7 @@ public final class LeaseholdServer implements AutoCloseable {
     ServerEventLoops loops = new ServerEventLoops();
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     ServerMetrics metrics = new ServerMetrics(registry);
+    StandardStreams.register(registry);
     metrics.onStartWait(startup::waits);
     MemberInsightService peerInsight = new MemberInsightService(threads.leaseLists);
     MemberEngine started = null;

@@ -8,6 +8,7 @@ import io.leasehold.server.config.Usage;
 import io.leasehold.server.config.Version;
 import io.leasehold.server.process.Logging;
 import io.leasehold.server.process.PinnedJars;
+import io.leasehold.server.process.StandardStreams;
 import io.leasehold.server.process.StartCheck;
 import io.leasehold.server.process.SystemdNotifier;
 import io.leasehold.server.wiring.StartException;
@@ -61,6 +62,9 @@ public final class Main {
     }
     List<String> settings = all.stream().filter(word -> !word.equals(CHECK)).toList();
     boolean isCheck = settings.size() < all.size();
+    if (!isCheck) {
+      StandardStreams.install();
+    }
     SettingsReport report = new SettingsReport();
     ServerConfig config = ServerConfig.read(settings, System.getenv(), report);
     // The checks load libraries, whose debug output would bury the findings.
@@ -192,7 +196,7 @@ public final class Main {
     stopping.start();
     try {
       if (isStopped.await(STOP_SECONDS, TimeUnit.SECONDS)) {
-        Runtime.getRuntime().halt(EXIT_OK);
+        flushAndHalt(EXIT_OK);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -208,11 +212,18 @@ public final class Main {
     if (isFailing.compareAndSet(false, true)) {
       try {
         report.run();
-        System.err.flush();
       } finally {
         // The report itself may run out of memory.
-        Runtime.getRuntime().halt(code);
+        flushAndHalt(code);
       }
+    }
+  }
+
+  private static void flushAndHalt(int code) {
+    try {
+      StandardStreams.flush();
+    } finally {
+      Runtime.getRuntime().halt(code);
     }
   }
 
