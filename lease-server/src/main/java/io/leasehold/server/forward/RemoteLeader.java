@@ -17,6 +17,7 @@ import io.leasehold.server.route.LeaderOperations;
 import io.leasehold.server.route.PendingCommands;
 import io.leasehold.server.route.RenewalReply;
 import io.leasehold.server.route.Reply;
+import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.route.TimeLeft;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -50,7 +51,14 @@ final class RemoteLeader implements LeaderOperations {
 
   /** Commands that wait for the network. {@link PendingCommands} has a limit on them. */
   @GuardedBy("this")
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Waiting> small = new ArrayDeque<>();
+
+  /** The same for large commands. A lock waits behind at most one batch of them. */
+  @GuardedBy("this")
+  private final ArrayDeque<Waiting> large = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private boolean wasLastLarge;
 
   @GuardedBy("this")
   private long lastTerm;
@@ -116,7 +124,7 @@ final class RemoteLeader implements LeaderOperations {
     synchronized (this) {
       isTaken = !isClosed;
       if (isTaken) {
-        waiting.add(added);
+        (added.bytes() < RequestRouter.LARGE_COMMAND_BYTES ? small : large).add(added);
         lastTerm = Math.max(lastTerm, term);
       }
       isFlushDue = isTaken && !isFlushPlanned;
@@ -132,13 +140,23 @@ final class RemoteLeader implements LeaderOperations {
   private synchronized void flush() {
     isFlushPlanned = false;
     ClientCallStreamObserver<CommandBatch> to = requests;
-    while (to != null && !waiting.isEmpty() && to.isReady()) {
-      to.onNext(nextBatch());
+    dropAbandoned(small);
+    dropAbandoned(large);
+    while (to != null && !(small.isEmpty() && large.isEmpty()) && to.isReady()) {
+      wasLastLarge = small.isEmpty() || (!wasLastLarge && !large.isEmpty());
+      to.onNext(nextBatch(wasLastLarge ? large : small));
+    }
+  }
+
+  /** Drops commands that have timed out, which no limit counts any more. */
+  private void dropAbandoned(ArrayDeque<Waiting> waiting) {
+    while (!waiting.isEmpty() && !pending.isOpen(waiting.element().command().request().number())) {
+      waiting.remove();
     }
   }
 
   @GuardedBy("this")
-  private CommandBatch nextBatch() {
+  private CommandBatch nextBatch(ArrayDeque<Waiting> waiting) {
     List<LoggedCommand> commands = new ArrayList<>();
     long term = waiting.element().term();
     long bytes = 0;
@@ -167,7 +185,8 @@ final class RemoteLeader implements LeaderOperations {
       }
       isClosed = true;
       requests = null;
-      waiting.clear();
+      small.clear();
+      large.clear();
       term = lastTerm;
     }
     pending.streamEnded(term);

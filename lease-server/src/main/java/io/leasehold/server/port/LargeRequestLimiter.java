@@ -10,6 +10,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.leasehold.server.call.AnswerHeaders;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.FrameFilter;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects a large request by its declared length when other requests leave no memory for it.
@@ -23,6 +26,12 @@ final class LargeRequestLimiter extends FrameFilter {
 
   /** Assumed expansion of a compressed message, whose real size is unknown until it is read. */
   private static final int COMPRESSION = 32;
+
+  /** Batches of renewals and of locks span frames, and must pass while large values arrive. */
+  private static final int SMALL_BYTES = 256 << 10;
+
+  /** An unfinished message loses its reservation after one or two such periods without data. */
+  private static final long IDLE_SECONDS = 30;
 
   private final RequestMemory memory;
   private final int messageBytesMax;
@@ -43,6 +52,9 @@ final class LargeRequestLimiter extends FrameFilter {
     if (messages != null) {
       memory.release(messages.takenBytes);
       messages.takenBytes = 0;
+      if (messages.idleCheck != null) {
+        messages.idleCheck.cancel(false);
+      }
     }
   }
 
@@ -60,9 +72,10 @@ final class LargeRequestLimiter extends FrameFilter {
       stream.setProperty(key, messages);
     }
     if (!messages.isRefused && !hasRoom(messages, data)) {
-      messages.isRefused = true;
-      refuse(ctx, stream);
+      refuse(ctx, stream, messages);
     }
+    messages.hasNewData = true;
+    planIdleCheck(ctx, stream, messages);
     // A rejected call gets no more flow-control window, and its received data is dropped.
     return messages.isRefused
         ? padding
@@ -84,14 +97,41 @@ final class LargeRequestLimiter extends FrameFilter {
     if (more <= 0) {
       return true;
     }
-    if (!memory.take(more)) {
+    if (!(longest <= SMALL_BYTES ? memory.takeSmall(more) : memory.take(more))) {
       return false;
     }
     messages.takenBytes = longest;
     return true;
   }
 
-  private void refuse(ChannelHandlerContext ctx, Http2Stream stream) throws Http2Exception {
+  private void planIdleCheck(ChannelHandlerContext ctx, Http2Stream stream, Messages messages) {
+    if (messages.idleCheck == null && messages.leftBytes > 0 && !messages.isRefused) {
+      messages.hasNewData = false;
+      messages.idleCheck =
+          ctx.executor()
+              .schedule(() -> checkIdle(ctx, stream, messages), IDLE_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  private void checkIdle(ChannelHandlerContext ctx, Http2Stream stream, Messages messages) {
+    messages.idleCheck = null;
+    // A stream that has had answers may be paused by this member's own backpressure.
+    if (messages.hasNewData || stream.isHeadersSent()) {
+      planIdleCheck(ctx, stream, messages);
+      return;
+    }
+    try {
+      refuse(ctx, stream, messages);
+      streamClosed(stream);
+      ctx.channel().flush();
+    } catch (Http2Exception e) {
+      handler.onError(ctx, false, e);
+    }
+  }
+
+  private void refuse(ChannelHandlerContext ctx, Http2Stream stream, Messages messages)
+      throws Http2Exception {
+    messages.isRefused = true;
     var unused =
         handler
             .encoder()
@@ -110,6 +150,8 @@ final class LargeRequestLimiter extends FrameFilter {
   private static final class Messages {
     private long takenBytes;
     private boolean isRefused;
+    private boolean hasNewData;
+    private @Nullable Future<?> idleCheck;
 
     /** Remaining bytes of the current message. */
     private long leftBytes;

@@ -39,8 +39,12 @@ final class RequestMemory implements BodyMemory {
    */
   @Override
   public boolean take(long bytes) {
+    return take(bytes, bytesMax);
+  }
+
+  private boolean take(long bytes, long limit) {
     long before = taken.getAndAdd(bytes);
-    if (before == 0 || before + bytes <= bytesMax) {
+    if (before == 0 || before + bytes <= limit) {
       return true;
     }
     taken.addAndGet(-bytes);
@@ -54,6 +58,11 @@ final class RequestMemory implements BodyMemory {
           LogThrottle.suppressed(others));
     }
     return false;
+  }
+
+  /** As {@link #take(long)}, with a reserve that large requests cannot use. */
+  boolean takeSmall(long bytes) {
+    return take(bytes, bytesMax + bytesMax / 4);
   }
 
   @Override

@@ -9,12 +9,19 @@ import io.leasehold.raft.propose.CommandSize;
 
 /** Sends one command to the leader when {@link PendingCommands} allows it. Any thread. */
 final class CommandRequest extends RoutedRequest {
+  /** The time for a byte to reach the leader and to return in the log, at 0.5 Mbit/s. */
+  private static final long TRANSIT_NANOS_PER_BYTE = 32_000;
+
   final ClientIdentity client;
   final Command command;
   private final PendingCommands pending;
   private final Reply<Outcome> reply;
   private final int weight;
   private final long beganNanos;
+
+  /* The last progress of large commands. Only the router's scheduler changes them. */
+  private long largeApplied;
+  private long progressNanos;
 
   /* The state, and the number and term of the last attempt. Only PendingCommands uses them. */
   CommandState state = CommandState.READY;
@@ -35,11 +42,36 @@ final class CommandRequest extends RoutedRequest {
     this.reply = reply;
     this.weight = 1 + CommandSize.of(command).bytes() / RequestRouter.REQUEST_BYTES;
     this.beganNanos = router.nanoTime();
+    this.progressNanos = beganNanos;
+    this.largeApplied = pending.largeApplied();
   }
 
   @Override
   int weight() {
     return weight;
+  }
+
+  @Override
+  boolean isLarge() {
+    return weight > RequestRouter.LARGE_COMMAND_BYTES / RequestRouter.REQUEST_BYTES;
+  }
+
+  /**
+   * A large command gets time for its size, and gets it anew whenever an earlier one is applied.
+   */
+  @Override
+  boolean mayBeInTransit(long nowNanos) {
+    if (!isLarge() || isGivenUp() || !pending.isOnItsWay(this)) {
+      return false;
+    }
+    long applied = pending.largeApplied();
+    if (applied != largeApplied) {
+      largeApplied = applied;
+      progressNanos = nowNanos;
+    }
+    return nowNanos - progressNanos
+        < RequestRouter.DEADLINE_NANOS
+            + TRANSIT_NANOS_PER_BYTE * RequestRouter.REQUEST_BYTES * weight;
   }
 
   @Override

@@ -29,9 +29,26 @@ final class DeadlineList {
 
   /** Adds a request, or returns false when there is no room for it. */
   synchronized boolean add(RoutedRequest request) {
-    if (weight + request.weight() > weightMax) {
+    int limit = request.isLarge() ? weightMax / 4 * 3 : weightMax;
+    if (weight > 0 && weight + request.weight() > limit) {
       return false;
     }
+    insert(request);
+    return true;
+  }
+
+  /** Adds a request that was due with a later deadline, or returns false if it has completed. */
+  synchronized boolean addAgain(RoutedRequest request, long deadlineNanos) {
+    if (request.isCompleted()) {
+      return false;
+    }
+    request.deadlineNanos = deadlineNanos;
+    insert(request);
+    return true;
+  }
+
+  @GuardedBy("this")
+  private void insert(RoutedRequest request) {
     RoutedRequest before = last;
     while (before != null && before.deadlineNanos - request.deadlineNanos > 0) {
       before = before.earlier;
@@ -52,7 +69,6 @@ final class DeadlineList {
     }
     size += request.size();
     weight += request.weight();
-    return true;
   }
 
   /** Removes a request, if it is listed. */

@@ -55,8 +55,12 @@ public final class PendingCommands implements EntryListener {
    */
   static final int ATTEMPTS_MAX = 1 << 14;
 
-  /** The same in units of {@link RoutedRequest#weight}: 32 MiB. */
-  private static final int WEIGHT_MAX = (32 << 20) / RequestRouter.REQUEST_BYTES;
+  /**
+   * The same in units of {@link RoutedRequest#weight}: a 16th of the heap, at most 32 MiB. Small
+   * commands may use twice as much.
+   */
+  private static final int WEIGHT_MAX =
+      (int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16) / RequestRouter.REQUEST_BYTES;
 
   private final long member;
   private final long start;
@@ -84,6 +88,9 @@ public final class PendingCommands implements EntryListener {
 
   private volatile long appliedTerm;
 
+  /** The number of the large command that was applied last. */
+  private volatile long largeApplied;
+
   /**
    * @param member ID of this member
    * @param start random number that names this process
@@ -97,8 +104,9 @@ public final class PendingCommands implements EntryListener {
   synchronized boolean enqueue(CommandRequest request) {
     boolean mustWait =
         switch (request.state) {
-          case READY, QUEUED -> isFull(attempts.size(), attemptsWeight) || !queue.isEmpty();
-          case ADMITTED -> isFull(attempts.size(), attemptsWeight);
+          case READY, QUEUED ->
+              isFull(request, attempts.size(), attemptsWeight) || !mayPassQueue(request);
+          case ADMITTED -> isFull(request, attempts.size(), attemptsWeight);
           case SENT, IN_DOUBT, RESENT, DECIDED -> false;
         };
     if (mustWait) {
@@ -106,6 +114,15 @@ public final class PendingCommands implements EntryListener {
       request.state = CommandState.QUEUED;
     }
     return mustWait;
+  }
+
+  /** A small command does not wait behind a large one. */
+  @GuardedBy("this")
+  private boolean mayPassQueue(CommandRequest request) {
+    return queue.isEmpty()
+        || (request.state == CommandState.READY
+            && !request.isLarge()
+            && queue.iterator().next().isLarge());
   }
 
   /** Retries queued requests as capacity allows, and returns whether any request is queued. */
@@ -116,7 +133,7 @@ public final class PendingCommands implements EntryListener {
       int count = attempts.size();
       int weight = attemptsWeight;
       for (CommandRequest request : queue) {
-        if (isFull(count, weight)) {
+        if (isFull(request, count, weight)) {
           break;
         }
         count++;
@@ -132,8 +149,8 @@ public final class PendingCommands implements EntryListener {
     return isAnyQueued;
   }
 
-  private static boolean isFull(int count, int weight) {
-    return count >= ATTEMPTS_MAX || weight >= WEIGHT_MAX;
+  private static boolean isFull(CommandRequest request, int count, int weight) {
+    return count >= ATTEMPTS_MAX || weight >= (request.isLarge() ? WEIGHT_MAX : 2 * WEIGHT_MAX);
   }
 
   /**
@@ -144,7 +161,7 @@ public final class PendingCommands implements EntryListener {
   synchronized @Nullable LoggedCommand send(CommandRequest request, long term) {
     boolean isAllowed =
         switch (request.state) {
-          case READY, ADMITTED -> !isFull(attempts.size(), attemptsWeight);
+          case READY, ADMITTED -> !isFull(request, attempts.size(), attemptsWeight);
           case IN_DOUBT -> request.term == term && request.number > lastSkippedNumber;
           case QUEUED, SENT, RESENT, DECIDED -> false;
         };
@@ -213,6 +230,9 @@ public final class PendingCommands implements EntryListener {
       if (id.start() == start && id.member() == member) {
         CommandRequest request = closeAttempt(id.number(), CommandState.DECIDED);
         if (request != null) {
+          if (request.isLarge()) {
+            largeApplied = id.number();
+          }
           Outcome outcome = outcomes.get(i);
           request.isolated(() -> request.answer(outcome));
         }
@@ -280,6 +300,24 @@ public final class PendingCommands implements EntryListener {
       attemptsWeight -= request.weight();
     }
     return request;
+  }
+
+  long largeApplied() {
+    return largeApplied;
+  }
+
+  /** Returns whether a large command waits for its turn, or is sent and has not been overtaken. */
+  synchronized boolean isOnItsWay(CommandRequest request) {
+    return switch (request.state) {
+      case QUEUED, ADMITTED -> true;
+      case SENT, RESENT -> request.number > Math.max(lastSkippedNumber, largeApplied);
+      case READY, IN_DOUBT, DECIDED -> false;
+    };
+  }
+
+  /** Returns whether a request still waits for the outcome of this attempt. */
+  public synchronized boolean isOpen(long number) {
+    return attempts.containsKey(number);
   }
 
   /** Returns the lowest number that may be sent again. */

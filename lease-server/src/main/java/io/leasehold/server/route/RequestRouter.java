@@ -41,7 +41,14 @@ public final class RequestRouter implements AutoCloseable {
   static final int REQUEST_BYTES = 200;
 
   /** Maximum waiting requests, excluding those served from memory; more are rejected. */
-  static final int REQUESTS_MAX = 500_000;
+  static final int REQUESTS_MAX =
+      (int) Math.min(500_000, Runtime.getRuntime().maxMemory() / 5 / REQUEST_BYTES);
+
+  /** From this size, a command yields to smaller ones, such as those of locks and leases. */
+  public static final int LARGE_COMMAND_BYTES = 4096;
+
+  /** How often an overdue request is checked again while it may still be in transit. */
+  private static final long EXTENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /**
    * Retry delay when no leadership change was observed: the other member may have been promoted, or
@@ -435,7 +442,11 @@ public final class RequestRouter implements AutoCloseable {
         request != null;
         request = waiting.pollDue(nowNanos)) {
       RoutedRequest overdue = request;
-      overdue.isolated(() -> fail(overdue));
+      if (!knowsLeader()
+          || !overdue.mayBeInTransit(nowNanos)
+          || !waiting.addAgain(overdue, nowNanos + EXTENSION_NANOS)) {
+        overdue.isolated(() -> fail(overdue));
+      }
     }
   }
 

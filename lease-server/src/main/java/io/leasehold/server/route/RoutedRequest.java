@@ -15,7 +15,7 @@ abstract class RoutedRequest {
   private static final Logger LOG = LoggerFactory.getLogger(RequestRouter.class);
 
   final RequestRouter router;
-  final long deadlineNanos;
+  volatile long deadlineNanos;
 
   /* Links of the list in DeadlineList, which guards them. */
   @Nullable RoutedRequest earlier;
@@ -47,6 +47,16 @@ abstract class RoutedRequest {
   /** Returns how much of the capacity for waiting requests this one takes; most take one unit. */
   int weight() {
     return 1;
+  }
+
+  /** Returns whether the request must leave room for renewals, locks and other small requests. */
+  boolean isLarge() {
+    return false;
+  }
+
+  /** Returns whether a narrow link explains that the request is overdue. */
+  boolean mayBeInTransit(long nowNanos) {
+    return false;
   }
 
   /** Returns whether the client has given up, so that the request must not be tried any more. */

@@ -217,6 +217,21 @@ final class ForwardingTest {
   }
 
   @Test
+  void largePutHasMoreTimeWhileALeaderIsKnown() throws Exception {
+    KVGrpc.KVFutureStub keys = KVGrpc.newFutureStub(cluster.channel("n3"));
+    cluster.replica("n3").holdApply(true);
+    Future<PutResponse> large = keys.put(putRequest("a", "x".repeat(1_500_000)).build());
+    await().until(() -> cluster.replica("n1").revision() == 2);
+    Future<PutResponse> small = keys.put(putRequest("b", "x").build());
+    await().until(() -> cluster.replica("n1").revision() == 3);
+    cluster.fastForwardDeadline();
+    await().until(small::isDone);
+
+    cluster.replica("n3").holdApply(false);
+    assertThat(large.get().getHeader().getRevision()).isEqualTo(2);
+  }
+
+  @Test
   void putsAreMadeOnceWhenTheConnectionBreaks() {
     for (int i = 0; i < 20; i++) {
       int round = i;
