@@ -9,19 +9,17 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Connection;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
-import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.server.memory.AnswerShare;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -33,26 +31,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FramedAnswer {
   private static final Context.Key<FramedAnswer> OF_CALL = Context.key("leasehold-framed-answer");
-  private static final AsciiString PATH =
-      AsciiString.of("/" + KVGrpc.getRangeMethod().getFullMethodName());
+  private static final Set<String> METHODS =
+      Set.of(
+          KVGrpc.getRangeMethod().getFullMethodName(),
+          KVGrpc.getRangeStreamMethod().getFullMethodName());
 
-  private static final AsciiString STREAM_PATH =
-      AsciiString.of("/" + KVGrpc.getRangeStreamMethod().getFullMethodName());
-
-  /** grpc-java starts a call while it reads its headers. */
-  private static final ThreadLocal<@Nullable FramedAnswer> STARTING = new ThreadLocal<>();
-
-  private final Filter filter;
+  private final AnswerShare share = AnswerShare.current();
+  private final Http2Call transport;
   private final ChannelHandlerContext context;
   private final Http2Stream stream;
   private volatile boolean isTakenOver;
   private boolean isAdmitted;
   private Http2Headers response = AnswerHeaders.RESPONSE;
 
-  private FramedAnswer(Filter filter, ChannelHandlerContext context, Http2Stream stream) {
-    this.filter = filter;
-    this.context = context;
-    this.stream = stream;
+  private FramedAnswer(Http2Call transport) {
+    this.transport = transport;
+    this.context = transport.context;
+    this.stream = transport.stream;
   }
 
   /** Returns that of the current call; null if it came as JSON. */
@@ -73,7 +68,7 @@ public final class FramedAnswer {
       var unused =
           onLoop(
               written -> {
-                stream.setProperty(filter.key, this);
+                transport.takeOver();
                 var unusedHeaders =
                     encoder()
                         .writeHeaders(
@@ -102,6 +97,9 @@ public final class FramedAnswer {
                   .writeData(
                       context, stream.id(), Unpooled.wrappedBuffer(bytes), 0, false, written);
           if (isLast) {
+            var unusedResult =
+                written.addListener(
+                    done -> share.end(done.isSuccess() ? Status.Code.OK : Status.Code.CANCELLED));
             var unusedEnd =
                 encoder()
                     .writeHeaders(
@@ -116,23 +114,16 @@ public final class FramedAnswer {
   }
 
   public Object connection() {
-    return filter;
+    return transport.filter;
   }
 
   /** Aborts the call. Clients take this code for Unavailable, and may repeat their read. */
   public void reset() {
-    var unused =
-        onLoop(
-            written -> {
-              stream.setProperty(filter.key, this);
-              var unusedReset =
-                  filter.handler.resetStream(
-                      context, stream.id(), Http2Error.REFUSED_STREAM.code(), written);
-            });
+    var unused = onLoop(written -> transport.reset(Http2Error.REFUSED_STREAM));
   }
 
   private Http2ConnectionEncoder encoder() {
-    return filter.handler.encoder();
+    return transport.filter.handler.encoder();
   }
 
   private CompletableFuture<Void> onLoop(Consumer<ChannelPromise> write) {
@@ -162,64 +153,18 @@ public final class FramedAnswer {
   }
 
   /**
-   * Finds the HTTP/2 stream of each Range and RangeStream call. It must be the first filter that is
-   * installed.
-   */
-  public static final class Filter extends FrameFilter {
-    private final Http2Connection.PropertyKey key = connection.newKey();
-
-    public Filter(GrpcHttp2ConnectionHandler handler) {
-      super(handler);
-    }
-
-    @Override
-    public void onHeadersRead(
-        ChannelHandlerContext ctx,
-        int streamId,
-        Http2Headers headers,
-        int dependency,
-        short weight,
-        boolean exclusive,
-        int padding,
-        boolean isLast)
-        throws Http2Exception {
-      STARTING.set(
-          PATH.contentEquals(headers.path()) || STREAM_PATH.contentEquals(headers.path())
-              ? new FramedAnswer(this, ctx, connection.stream(streamId))
-              : null);
-      try {
-        super.onHeadersRead(ctx, streamId, headers, dependency, weight, exclusive, padding, isLast);
-      } finally {
-        STARTING.set(null);
-      }
-    }
-
-    /** Ends the call for grpc-java, which has not seen its answer. */
-    @Override
-    protected void streamClosed(Http2Stream stream) {
-      FramedAnswer answer = stream.getProperty(key);
-      if (answer != null) {
-        try {
-          onRstStreamRead(answer.context, stream.id(), Http2Error.CANCEL.code());
-        } catch (Http2Exception e) {
-          handler.onError(answer.context, false, e);
-        }
-      }
-    }
-  }
-
-  /**
-   * Keeps an answer that is taken over from grpc-java. It must be the interceptor that runs first.
+   * Keeps an answer that is taken over from grpc-java. Only {@link AnswerLimiter} runs before it.
    */
   public static final class Interceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-      FramedAnswer answer = STARTING.get();
-      return answer == null
-          ? next.startCall(call, headers)
-          : Contexts.interceptCall(
-              Context.current().withValue(OF_CALL, answer), answer.new Call<>(call), headers, next);
+      if (!METHODS.contains(call.getMethodDescriptor().getFullMethodName())) {
+        return next.startCall(call, headers);
+      }
+      FramedAnswer answer = new FramedAnswer(Http2Call.starting());
+      return Contexts.interceptCall(
+          Context.current().withValue(OF_CALL, answer), answer.new Call<>(call), headers, next);
     }
   }
 

@@ -1,6 +1,9 @@
 package io.leasehold.server.call;
 
+import com.google.protobuf.MessageLite;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.leasehold.server.memory.AnswerShare;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.KeyMetrics.Call;
 import io.leasehold.server.metrics.KeyMetrics.Result;
@@ -14,6 +17,7 @@ public final class KeyAnswer<T> extends UnaryAnswer<T> {
   private final KeyMetrics metrics;
 
   private final long startNanos;
+  private final AnswerShare share = AnswerShare.current();
 
   public KeyAnswer(StreamObserver<T> observer, Call call, KeyMetrics metrics) {
     super(observer);
@@ -25,8 +29,16 @@ public final class KeyAnswer<T> extends UnaryAnswer<T> {
 
   @Override
   public void send(T message) {
-    count(Result.ANSWERED);
-    super.send(message);
+    if (share.admit(((MessageLite) message).getSerializedSize())) {
+      share.whenDelivered(code -> count(code == Status.Code.OK ? Result.ANSWERED : Result.FAILED));
+      super.send(message);
+    } else {
+      fail(AnswerLimiter.refusal(share));
+    }
+  }
+
+  public AnswerShare share() {
+    return share;
   }
 
   @Override

@@ -49,6 +49,10 @@ public final class LeaseLister {
     this.channels = channels;
   }
 
+  public long count() {
+    return state.leases().size();
+  }
+
   /** Returns the IDs of all leases. */
   public long[] byTimeLeft() {
     if (log.lessor() != null) {

@@ -87,8 +87,12 @@ final class JsonAnswers {
 
   /* Any thread. */
 
-  void send(Message message) {
-    plan(message.getSerializedSize() < LARGE_BYTES ? message : json(message));
+  /** Queues a message, and returns the size of its buffer; 0 if it is small and not encoded yet. */
+  int send(Message message) {
+    ByteBuf json = message.getSerializedSize() < LARGE_BYTES ? null : json(message);
+    int bytes = json == null ? 0 : json.capacity();
+    plan(json == null ? message : json);
+    return bytes;
   }
 
   /** Adds metadata to the HTTP response head, unless that has left with the first message. */
@@ -145,8 +149,9 @@ final class JsonAnswers {
   private void writeWaiting() {
     isPlanned.set(false);
     for (Object item = waiting.poll(); item != null; item = waiting.poll()) {
-      waitingBytes.addAndGet(-bytesOf(item));
+      int bytes = bytesOf(item);
       write(item);
+      waitingBytes.addAndGet(-bytes);
     }
     exchange.flush();
     notifyWritable();

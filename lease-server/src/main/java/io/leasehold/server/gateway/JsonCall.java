@@ -13,7 +13,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.http.BrowserGuard;
+import io.leasehold.server.http.HttpConnection;
 import io.leasehold.server.http.HttpExchange;
+import io.leasehold.server.memory.CallTransport;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * do not run. The service responds on any thread, one message at a time.
  */
 final class JsonCall<Q, A> extends ServerCall<Q, A>
-    implements HttpExchange.Listener, JsonAnswers.Listener {
+    implements HttpExchange.Listener, JsonAnswers.Listener, CallTransport {
   private static final Logger LOG = LoggerFactory.getLogger(JsonCall.class);
 
   private final JsonMethod<Q, A> method;
@@ -42,6 +44,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
   private final AtomicLong requested = new AtomicLong();
 
   private volatile boolean isCancelled;
+  private volatile int lastEncodedBytes;
 
   private ServerCall.@Nullable Listener<Q> service;
 
@@ -116,6 +119,17 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
   @Override
   public void writable() {
     answers.notifyWritable();
+  }
+
+  @Override
+  public long progress() {
+    return HttpConnection.unsentBytes(exchange.channel());
+  }
+
+  @Override
+  public void abort(boolean isRepeatable) {
+    // TLS would wait to send its last message.
+    var unused = exchange.channel().pipeline().firstContext().close();
   }
 
   @Override
@@ -259,7 +273,23 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
 
   @Override
   public void sendMessage(A message) {
-    answers.send((Message) message);
+    lastEncodedBytes = answers.send((Message) message);
+  }
+
+  /** Base64 makes four bytes of three, and each field has a name. */
+  @Override
+  public long expectedBytes(long messageBytes) {
+    return messageBytes + messageBytes / 2;
+  }
+
+  @Override
+  public long encodedBytes(long messageBytes) {
+    return Math.max(lastEncodedBytes, expectedBytes(messageBytes));
+  }
+
+  @Override
+  public Executor loop() {
+    return exchange.channel().eventLoop();
   }
 
   @Override

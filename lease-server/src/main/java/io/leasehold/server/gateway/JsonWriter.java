@@ -161,7 +161,7 @@ final class JsonWriter {
       case UINT32, FIXED32 -> json.writeNumber(Integer.toUnsignedLong((Integer) value));
       case BOOL -> json.writeBoolean((Boolean) value);
       case STRING -> json.writeString((String) value);
-      case BYTES -> json.writeBinary(((ByteString) value).toByteArray());
+      case BYTES -> json.writeBinary(((ByteString) value).newInput(), ((ByteString) value).size());
       case ENUM -> writeEnum((EnumValueDescriptor) value, json);
       case MESSAGE -> write((Message) value, json);
       default -> throw new IllegalStateException("etcd's API has no field like " + field);

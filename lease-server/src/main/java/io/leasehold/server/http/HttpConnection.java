@@ -1,11 +1,13 @@
 package io.leasehold.server.http;
 
 import io.grpc.Attributes;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelConfig;
 import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundBuffer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 import io.grpc.netty.shaded.io.netty.handler.codec.CodecException;
@@ -74,6 +76,9 @@ public final class HttpConnection extends ChannelDuplexHandler {
   /** The last response was sent; further input is dropped. */
   private boolean isEnding;
 
+  /** The unsent bytes when the connection last seemed idle. */
+  private long lastUnsentBytes;
+
   private HttpConnection(HttpService service, Attributes client) {
     this.service = service;
     this.client = client;
@@ -98,6 +103,12 @@ public final class HttpConnection extends ChannelDuplexHandler {
                 .setMaxHeaderSize(HEADER_BYTES_MAX)),
         new HttpResponseEncoder(),
         new HttpConnection(service, client));
+  }
+
+  /** Returns the bytes that wait for a connection's socket. On its event loop. */
+  public static long unsentBytes(Channel channel) {
+    ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+    return buffer == null ? 0 : buffer.totalPendingWriteBytes() - buffer.currentProgress();
   }
 
   @Override
@@ -226,6 +237,11 @@ public final class HttpConnection extends ChannelDuplexHandler {
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
     if (!(event instanceof IdleStateEvent)) {
       super.userEventTriggered(ctx, event);
+      return;
+    }
+    long unsent = unsentBytes(ctx.channel());
+    if (unsent > 0 && unsent != lastUnsentBytes) {
+      lastUnsentBytes = unsent; // a slow client is still reading one long answer
       return;
     }
     HttpExchange exchange = current;

@@ -18,8 +18,10 @@ import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.TxnPermissions;
 import io.leasehold.core.auth.Verb;
+import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.key.AnswerEstimate;
 import io.leasehold.core.key.BranchResult;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.KeyView;
@@ -35,6 +37,7 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.KeyAnswer;
 import io.leasehold.server.call.ResponseHeaders;
+import io.leasehold.server.memory.AnswerShare;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.KeyMetrics.Call;
 import io.leasehold.server.quota.SpaceQuota;
@@ -104,7 +107,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     RangeSink sink =
         new RangeSink.Messages((ServerCallStreamObserver<RangeStreamResponse>) observer, answer);
     if (KeyMessages.query(request).isInOrderOfKeys()) {
-      read(request, answer, (view, query) -> ranges.stream(view, query, sink));
+      read(request, answer, (view, query) -> ranges.stream(view, query, sink, answer.share()));
     } else {
       answer.sendError(
           Status.UNIMPLEMENTED.withDescription("leasehold: RangeStream cannot sort; use Range"));
@@ -230,9 +233,41 @@ public final class KvService extends KVGrpc.KVImplBase {
     return new KeyAnswer<>(observer, call, metrics);
   }
 
-  /** Proposes a transaction. A small response is sent from the thread that has the result. */
+  /** Reserves memory for the response first, since an applied write cannot be refused. */
   private <T> void transact(
       Transaction txn, KeyAnswer<T> answer, Function<Outcome.Transacted, T> response) {
+    ClientIdentity client = Caller.current().identity();
+    AnswerShare share = answer.share();
+    share.markWrite();
+    if (!AnswerEstimate.isNeeded(txn)) {
+      propose(client, txn, answer, response);
+      return;
+    }
+    reader
+        .reads()
+        .read(
+            readsSingleKeys(txn),
+            view -> {
+              long bytes = AnswerEstimate.of(view, txn, share.answerBytesMax());
+              if (bytes > share.answerBytesMax()) {
+                ranges.warn(
+                    "a transaction", "its answer needs more than a quarter of the heap; split it");
+                answer.refuse(EtcdError.REQUEST_TOO_LARGE);
+              } else if (share.reserve(bytes)) {
+                propose(client, txn, answer, response);
+              } else {
+                answer.fail(EtcdError.TOO_MANY_REQUESTS);
+              }
+            },
+            answer::fail);
+  }
+
+  /** Proposes a transaction. A small response is sent from the thread that has the result. */
+  private <T> void propose(
+      ClientIdentity client,
+      Transaction txn,
+      KeyAnswer<T> answer,
+      Function<Outcome.Transacted, T> response) {
     Consumer<Outcome> applied =
         outcome -> {
           Outcome.Transacted transacted = (Outcome.Transacted) outcome;
@@ -243,7 +278,7 @@ public final class KvService extends KVGrpc.KVImplBase {
           }
         };
     transactions.propose(
-        Caller.current().identity(),
+        client,
         txn,
         answer.then(
             outcome -> {
@@ -259,7 +294,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             }));
   }
 
-  /** Returns whether a read-only transaction reads only single keys. */
+  /** Returns whether a transaction reads only single keys. */
   private static boolean readsSingleKeys(Transaction txn) {
     return txn.comparisons().stream().allMatch(comparison -> comparison.range().isSingle())
         && readSingleKeys(txn.success())
@@ -272,7 +307,8 @@ public final class KvService extends KVGrpc.KVImplBase {
           switch (operation.type()) {
             case RANGE -> ((TxnOp.Range) operation).query().range().isSingle();
             case NESTED -> readsSingleKeys(((TxnOp.Nested) operation).txn());
-            case PUT, DELETE_RANGE -> false;
+            case DELETE_RANGE -> ((TxnOp.DeleteRange) operation).range().isSingle();
+            case PUT -> true;
           };
       if (!isSingle) {
         return false;

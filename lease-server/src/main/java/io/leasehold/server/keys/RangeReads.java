@@ -20,6 +20,7 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.KeyAnswer;
 import io.leasehold.server.call.ResponseHeaders;
+import io.leasehold.server.memory.AnswerShare;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ final class RangeReads {
 
   /** A part is in memory up to three times, and may have a large value beyond its size. */
   private static final long HEAP_BYTES_PER_TRANSFER = 32 << 20;
+
+  /** What a message of RangeStream adds to its part. */
+  private static final long ENVELOPE_BYTES = 8;
 
   private static final int TRANSFERS_MAX = 64;
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
@@ -68,8 +72,12 @@ final class RangeReads {
         frames != null && query.isInOrderOfKeys() && transfers.hasRoom(frames.connection());
     try (ReadMemory.Share share = prefersParts ? memory.smallShare() : memory.share()) {
       TxnOpResult.Range found = RangeQueries.answer(queues.viewFor(view, query), query, share);
-      if (found != null) {
-        answer.send(KeyMessages.rangeResponse(found, headers.at(view.revision())));
+      RangeResponse whole =
+          found == null ? null : KeyMessages.rangeResponse(found, headers.at(view.revision()));
+      if (whole != null && answer.share().reserve(whole.getSerializedSize())) {
+        answer.send(whole);
+      } else if (whole != null && (frames == null || !query.isInOrderOfKeys())) {
+        answer.fail(EtcdError.TOO_MANY_REQUESTS);
       } else if (frames == null || !query.isInOrderOfKeys()) {
         refuse(
             answer,
@@ -84,19 +92,23 @@ final class RangeReads {
                   "one message has at most 2 GiB; use a limit, or RangeStream");
               answer.refuse(EtcdError.REQUEST_TOO_LARGE);
             };
+        answer.share().markInParts();
         transfers.start(query, new RangeSink.Frames(frames, answer, tooLarge));
       }
     }
   }
 
   /** A range of one part does not wait behind large ones. */
-  void stream(KeyView view, RangeQuery query, RangeSink sink) {
+  void stream(KeyView view, RangeQuery query, RangeSink sink, AnswerShare share) {
     RangeCursor cursor = new RangeCursor(view, query);
-    TxnOpResult.Range first = cursor.next(RangeTransfers.PART_BYTES);
-    if (cursor.hasNext()) {
+    RangeResponse first =
+        KeyMessages.rangeResponse(
+            cursor.next(RangeTransfers.PART_BYTES), headers.at(view.revision()));
+    if (cursor.hasNext() || !share.reserve(first.getSerializedSize() + ENVELOPE_BYTES)) {
+      share.markInParts();
       transfers.start(query, sink);
     } else {
-      var unused = sink.send(KeyMessages.rangeResponse(first, headers.at(view.revision())), true);
+      var unused = sink.send(first, true);
     }
   }
 

@@ -6,6 +6,7 @@ import io.leasehold.api.etcdserverpb.RangeStreamResponse;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.KeyAnswer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,9 @@ interface RangeSink {
   void fail(EtcdError why);
 
   boolean isGivenUp();
+
+  /** Returns whether the client has received any bytes within this time. */
+  boolean hasReadWithin(Duration time);
 
   /** Returns a value that is equal for the calls of one connection. */
   Object connection();
@@ -73,9 +77,9 @@ interface RangeSink {
 
     @Override
     public void fail(EtcdError why) {
-      if (frames != null && why == EtcdError.TIMED_OUT) {
+      if (why == EtcdError.TIMED_OUT) {
         // A status would wait behind the unread part, which would stay in memory.
-        frames.reset();
+        answer.share().abort();
       } else {
         answer.fail(why);
       }
@@ -84,6 +88,11 @@ interface RangeSink {
     @Override
     public Object connection() {
       return frames == null ? call : frames.connection();
+    }
+
+    @Override
+    public boolean hasReadWithin(Duration time) {
+      return answer.share().idleSeconds() < time.toSeconds();
     }
 
     @Override
@@ -135,11 +144,18 @@ interface RangeSink {
 
     @Override
     public void fail(EtcdError why) {
-      if (hasBegun) {
+      if (why == EtcdError.TIMED_OUT) {
+        answer.share().abort();
+      } else if (hasBegun) {
         frames.reset();
       } else {
         answer.fail(why);
       }
+    }
+
+    @Override
+    public boolean hasReadWithin(Duration time) {
+      return answer.share().idleSeconds() < time.toSeconds();
     }
 
     @Override

@@ -17,10 +17,11 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +38,14 @@ final class RangeTransfers {
 
   static final long PART_BYTES = 512 << 10;
   private static final int WAITING_MAX = 1024;
+  private static final int CHECKS_PER_IDLE_MAX = 10;
 
   private final Supplier<KeyReadTransaction> views;
   private final Executor readers;
   private final LongFunction<ResponseHeader> headers;
   private final Duration idleMax;
   private final int runningMax;
+  private final AtomicLong arrivals = new AtomicLong();
 
   @GuardedBy("this")
   private final Queue<Transfer> waiting = new ArrayDeque<>();
@@ -51,7 +54,7 @@ final class RangeTransfers {
   private final List<Transfer> running = new ArrayList<>();
 
   /**
-   * @param idleMax how long a client may take for one part
+   * @param idleMax how long a client may receive nothing
    */
   RangeTransfers(
       Supplier<KeyReadTransaction> views,
@@ -84,6 +87,14 @@ final class RangeTransfers {
     return running.remove(transfer);
   }
 
+  private synchronized List<Transfer> removeWaiting(long lastArrival) {
+    List<Transfer> removed = new ArrayList<>();
+    while (!waiting.isEmpty() && waiting.element().arrival <= lastArrival) {
+      removed.add(waiting.remove());
+    }
+    return removed;
+  }
+
   private synchronized @Nullable Transfer admit() {
     for (Iterator<Transfer> all = waiting.iterator(); all.hasNext(); ) {
       Transfer next = all.next();
@@ -113,6 +124,8 @@ final class RangeTransfers {
   private final class Transfer {
     private final RangeQuery query;
     private final RangeSink sink;
+    private final long arrival = arrivals.incrementAndGet();
+    private long lastArrivalAtPart;
     private Runnable closeView = () -> {};
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
@@ -174,24 +187,31 @@ final class RangeTransfers {
 
     private void send(RangeCursor cursor) {
       RangeResponse part = next(cursor);
+      lastArrivalAtPart = arrivals.get();
+      await(sink.send(part, !cursor.hasNext()), cursor, idleMax);
+    }
+
+    private void await(CompletableFuture<Void> sent, RangeCursor cursor, Duration time) {
       var unused =
-          sink.send(part, !cursor.hasNext())
-              .orTimeout(idleMax.toMillis(), TimeUnit.MILLISECONDS)
-              .whenComplete(
-                  (sent, failure) ->
-                      plan(
-                          () -> {
-                            if (failure instanceof TimeoutException) {
-                              LOG.warn(
-                                  "a large range is aborted: its client has not read for {} s",
-                                  idleMax.toSeconds());
-                              end(EtcdError.TIMED_OUT);
-                            } else if (failure == null && cursor.hasNext()) {
-                              send(cursor);
-                            } else {
-                              end(null);
-                            }
-                          }));
+          sent.copy()
+              .orTimeout(time.toNanos(), TimeUnit.NANOSECONDS)
+              .whenComplete((nothing, failure) -> plan(() -> proceed(sent, cursor)));
+    }
+
+    private void proceed(CompletableFuture<Void> sent, RangeCursor cursor) {
+      if (sent.isDone()) {
+        if (!sent.isCompletedExceptionally() && cursor.hasNext()) {
+          send(cursor);
+        } else {
+          end(null);
+        }
+      } else if (sink.hasReadWithin(idleMax)) {
+        await(sent, cursor, idleMax.dividedBy(CHECKS_PER_IDLE_MAX));
+      } else {
+        end(EtcdError.TIMED_OUT);
+        // Behind many clients that do not read, a range would wait for the idle limit of each.
+        removeWaiting(lastArrivalAtPart).forEach(one -> one.sink.fail(EtcdError.TOO_MANY_REQUESTS));
+      }
     }
 
     private RangeResponse next(RangeCursor cursor) {

@@ -2,11 +2,12 @@ package io.leasehold.server.keys;
 
 import io.leasehold.core.key.AnswerBudget;
 import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.memory.AnswerMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the total memory of read responses until they are sent. Otherwise one oversized read would
- * crash the member, and its retry the next member.
+ * Limits the total memory of read responses while they are built. Otherwise one oversized read
+ * would crash the member, and its retry the next member.
  *
  * <p>Reads never wait: one that does not fit, alone or because of other reads, is rejected. Any
  * thread.
@@ -16,15 +17,25 @@ public final class ReadMemory {
   private static final int HEAP_SHARE = 8;
 
   private final long bytesMax;
+  private final long smallBytes;
   private final AtomicLong taken = new AtomicLong();
 
   public ReadMemory(long bytesMax) {
+    this(bytesMax, 0);
+  }
+
+  /**
+   * @param smallBytes what each read may take even if the budget is used up; the number of threads
+   *     bounds the excess
+   */
+  private ReadMemory(long bytesMax, long smallBytes) {
+    this.smallBytes = smallBytes;
     this.bytesMax = bytesMax;
   }
 
   /** Returns the read budget for a heap of this size. */
   public static ReadMemory ofHeap(long heapBytes) {
-    return new ReadMemory(heapBytes / HEAP_SHARE);
+    return new ReadMemory(heapBytes / HEAP_SHARE, AnswerMemory.SMALL_BYTES);
   }
 
   /** Returns one read's reservation. Close it after sending the response. */
@@ -62,7 +73,7 @@ public final class ReadMemory {
         return false;
       }
       long all = taken.addAndGet(bytes);
-      if (all > bytesMax) {
+      if (all > bytesMax && own + bytes > smallBytes) {
         isCrowded = all > own + bytes;
         taken.addAndGet(-bytes);
         return false;

@@ -23,6 +23,7 @@ import io.leasehold.core.command.Description;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
+import io.leasehold.core.key.KeyView;
 import io.leasehold.core.lease.TtlBounds;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
@@ -34,12 +35,14 @@ import io.leasehold.server.config.ServiceSettings;
 import io.leasehold.server.forward.LeaseLister;
 import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.keys.KeyReads;
+import io.leasehold.server.memory.AnswerShare;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 
 /**
@@ -52,6 +55,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   /** The approximate size of a lease on disk. */
   private static final int GRANT_BYTES = 64;
+
+  /** The heap that each lease or key takes in a list, besides the name of a key. */
+  private static final long LISTED_BYTES = 48;
 
   /** The remaining TTL that etcd reports for a lease that does not exist. */
   private static final long NO_LEASE = -1;
@@ -206,6 +212,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
     UnaryAnswer<LeaseTimeToLiveResponse> answer = new UnaryAnswer<>(observer);
     Caller caller = Caller.current();
+    AnswerShare share = AnswerShare.current();
     router.remaining(
         request.getID(),
         answer.then(
@@ -218,7 +225,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                       .setTTL(exists ? left.remainingMillis() / MILLIS_PER_SECOND : NO_LEASE)
                       .setGrantedTTL(left.ttlMillis() / MILLIS_PER_SECOND);
               if (exists && request.getKeys()) {
-                addKeys(caller, response, answer);
+                addKeys(caller, share, response, answer);
               } else {
                 answer.send(response.build());
               }
@@ -228,6 +235,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   /** Adds the attached keys, in order, as of everything that was committed by now. */
   private void addKeys(
       Caller caller,
+      AnswerShare share,
       LeaseTimeToLiveResponse.Builder response,
       UnaryAnswer<LeaseTimeToLiveResponse> answer) {
     router.readBarrier(
@@ -243,16 +251,34 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                     return;
                   }
                   response.clearKeys().setHeader(headers.at(view.revision()));
-                  view.forEachAttached(
-                      response.getID(),
-                      key -> {
-                        response.addKeys(KeyMessages.field(key));
-                        return true;
-                      });
-                  answer.send(response.build());
+                  sendKeys(view, share, response, answer);
                 },
                 answer::fail),
         answer::failRouting);
+  }
+
+  private static void sendKeys(
+      KeyView view,
+      AnswerShare share,
+      LeaseTimeToLiveResponse.Builder response,
+      UnaryAnswer<LeaseTimeToLiveResponse> answer) {
+    AtomicLong bytes = new AtomicLong();
+    view.forEachAttached(
+        response.getID(),
+        key -> bytes.addAndGet(LISTED_BYTES + key.length()) <= share.answerBytesMax());
+    if (bytes.get() > share.answerBytesMax()) {
+      answer.refuse(EtcdError.REQUEST_TOO_LARGE);
+    } else if (share.reserve(bytes.get())) {
+      view.forEachAttached(
+          response.getID(),
+          key -> {
+            response.addKeys(KeyMessages.field(key));
+            return true;
+          });
+      answer.send(response.build());
+    } else {
+      answer.fail(EtcdError.TOO_MANY_REQUESTS);
+    }
   }
 
   @Override
@@ -260,30 +286,37 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
     UnaryAnswer<LeaseLeasesResponse> answer = new UnaryAnswer<>(observer);
     Caller caller = Caller.current();
+    AnswerShare share = AnswerShare.current();
     router.readBarrier(
         () -> {
           if (access.isAdmin(caller)) {
-            bulkReads.execute(() -> answer.send(leases(leaseId -> true)));
+            bulkReads.execute(() -> sendLeases(share, answer, leaseId -> true));
           } else {
             keyReads.read(
                 false,
                 view ->
-                    answer.send(
-                        leases(
-                            leaseId ->
-                                access.refusal(
-                                        caller,
-                                        List.of(new RequiredPermission.ViewLease(leaseId)),
-                                        view)
-                                    == null)),
+                    sendLeases(
+                        share,
+                        answer,
+                        leaseId ->
+                            access.refusal(
+                                    caller,
+                                    List.of(new RequiredPermission.ViewLease(leaseId)),
+                                    view)
+                                == null),
                 answer::fail);
           }
         },
         answer::failRouting);
   }
 
-  /** Returns the leases that a client may see. */
-  private LeaseLeasesResponse leases(LongPredicate isKnown) {
+  /** Sends the leases that a client may see. */
+  private void sendLeases(
+      AnswerShare share, UnaryAnswer<LeaseLeasesResponse> answer, LongPredicate isKnown) {
+    if (!share.reserve(LISTED_BYTES * leases.count())) {
+      answer.fail(EtcdError.TOO_MANY_REQUESTS);
+      return;
+    }
     LeaseLeasesResponse.Builder response =
         LeaseLeasesResponse.newBuilder().setHeader(headers.current());
     for (long id : leases.byTimeLeft()) {
@@ -291,6 +324,6 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         response.addLeases(LeaseStatus.newBuilder().setID(id));
       }
     }
-    return response.build();
+    answer.send(response.build());
   }
 }

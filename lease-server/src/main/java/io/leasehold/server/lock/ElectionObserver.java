@@ -6,10 +6,13 @@ import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.server.call.PendingCall;
+import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,12 @@ public final class ElectionObserver implements AutoCloseable {
 
     void failed(Throwable cause);
   }
+
+  private static final int SHARED_BYTES_MIN = 1024;
+
+  /** Large keys that any observer holds, so that all observers share one copy. */
+  private static final Map<VersionedKeyValue, WeakReference<VersionedKeyValue>> SHARED =
+      new WeakHashMap<>();
 
   private final KeyAccess keys;
   private final LockQueue queue;
@@ -155,7 +164,14 @@ public final class ElectionObserver implements AutoCloseable {
     remove(keyValue.key());
     Turn turn = new Turn(keyValue.createRevision(), keyValue.key());
     turnOf.put(keyValue.key(), turn);
-    turns.put(turn, keyValue);
+    turns.put(turn, keyValue.value().length() < SHARED_BYTES_MIN ? keyValue : shared(keyValue));
+  }
+
+  private static VersionedKeyValue shared(VersionedKeyValue keyValue) {
+    synchronized (SHARED) {
+      return Objects.requireNonNullElse(
+          SHARED.computeIfAbsent(keyValue, WeakReference::new).get(), keyValue);
+    }
   }
 
   private void remove(ByteArray key) {

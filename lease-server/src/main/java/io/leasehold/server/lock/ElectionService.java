@@ -24,6 +24,7 @@ import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.SerializedWriter;
 import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.keys.KeyValueMessage;
+import io.leasehold.server.memory.AnswerShare;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -169,6 +170,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private final class ObserveStream implements OpenStreams.OpenStream, ElectionObserver.Listener {
     private final ServerCallStreamObserver<LeaderResponse> stream;
     private final SerializedWriter<LeaderResponse> sender;
+    private final AnswerShare share = AnswerShare.current();
     private final AtomicReference<@Nullable LeaderResponse> unsent = new AtomicReference<>();
     private volatile @Nullable ElectionObserver observation;
 
@@ -189,14 +191,15 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void leads(VersionedKeyValue first, long revision) {
       unsent.set(answer(first, revision));
-      if (stream.isReady()) {
-        sendUnsent();
-      }
+      sendUnsent();
     }
 
-    private void sendUnsent() {
-      LeaderResponse newest = unsent.getAndSet(null);
-      if (newest != null) {
+    private synchronized void sendUnsent() {
+      LeaderResponse newest = unsent.get();
+      if (newest != null
+          && stream.isReady()
+          && share.reserveNext(newest.getSerializedSize(), this::sendUnsent)) {
+        unsent.compareAndSet(newest, null);
         sender.send(newest);
       }
     }

@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.server.memory.AnswerShare;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -64,11 +65,16 @@ public final class CallMetrics implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     Call counted = started(call.getMethodDescriptor());
+    AnswerShare share = AnswerShare.OF_CALL.get();
     ServerCall<Q, A> observed =
         new SimpleForwardingServerCall<>(call) {
           @Override
           public void close(Status status, Metadata trailers) {
-            counted.ended(status.getCode());
+            if (share != null && status.isOk()) {
+              share.whenDelivered(counted::ended);
+            } else {
+              counted.ended(status.getCode());
+            }
             super.close(status, trailers);
           }
         };

@@ -15,8 +15,10 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.LogThrottle;
 import io.leasehold.net.NettyEventLoops;
+import io.leasehold.server.call.AnswerLimiter;
 import io.leasehold.server.call.ExceptionInterceptor;
 import io.leasehold.server.call.FramedAnswer;
+import io.leasehold.server.call.Http2Call;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.config.ClientPortSettings;
 import io.leasehold.server.config.ServerConfig;
@@ -94,14 +96,17 @@ public final class ClientPort implements AutoCloseable {
     FrameInterceptingNegotiator negotiator =
         new FrameInterceptingNegotiator(
             connection -> {
-              new FramedAnswer.Filter(connection).install();
+              new Http2Call.Filter(connection).install();
               new StaleCallFilter(Objects.requireNonNull(stalls.get(loops.current())), connection)
                   .install();
               new LargeRequestLimiter(memory, messageBytesMax, connection).install();
               served.connected(connection, messageBytesMax);
               new AbandonedCallLimit(clock, connection).install();
             },
-            http1.over(intercepted(services, interceptors), messageBytesMax, memory),
+            http1.over(
+                intercepted(services, interceptors, served.answerLimiter()),
+                messageBytesMax,
+                memory),
             served.traffic(),
             new LogThrottle(clock::nanoTime),
             tls);
@@ -135,15 +140,17 @@ public final class ClientPort implements AutoCloseable {
     // The last one added is asked first.
     builder.intercept(new ExceptionInterceptor());
     builder.intercept(new FramedAnswer.Interceptor());
+    builder.intercept(served.answerLimiter());
     this.server = builder.build();
     health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
   }
 
   /** Returns the services as gRPC calls them: the last interceptor runs first. */
   private static List<ServerServiceDefinition> intercepted(
-      List<BindableService> services, List<ServerInterceptor> interceptors) {
+      List<BindableService> services, List<ServerInterceptor> interceptors, AnswerLimiter limiter) {
     List<ServerInterceptor> all = new ArrayList<>(interceptors);
     all.add(new ExceptionInterceptor());
+    all.add(limiter);
     return services.stream().map(service -> ServerInterceptors.intercept(service, all)).toList();
   }
 
@@ -221,6 +228,8 @@ public final class ClientPort implements AutoCloseable {
     void connected(GrpcHttp2ConnectionHandler connection, int messageBytesMax);
 
     TrafficCounter traffic();
+
+    AnswerLimiter answerLimiter();
   }
 
   /** Creates the service for HTTP/1.1 on the port. */

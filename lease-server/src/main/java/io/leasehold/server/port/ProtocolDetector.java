@@ -4,8 +4,10 @@ import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelException;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.leasehold.net.LogThrottle;
 import io.leasehold.server.http.HttpConnection;
@@ -14,6 +16,8 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects the protocol of a new connection from its first bytes: gRPC, HTTP/1.1, or TLS, which is
@@ -26,11 +30,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the connection's event loop.
  */
 final class ProtocolDetector extends ByteToMessageDecoder {
+  private static final Logger LOG = LoggerFactory.getLogger(ProtocolDetector.class);
+
   /** Timeout for a new connection that sends nothing. */
   private static final long SILENCE_SECONDS = 10;
 
   /** The first three letters distinguish HTTP/2 ("PRI") from each method of HTTP/1.1. */
   private static final int BYTES_NEEDED = 3;
+
+  /**
+   * Unsent bytes in the kernel's socket buffer. Megabytes there would count against the container's
+   * memory, delay renewals and pings, and hide a slow client's progress.
+   */
+  private static final long UNSENT_BYTES_MAX = 64 << 10;
 
   private static final int TLS_HANDSHAKE = 0x16;
   private static final int TLS_MAJOR_VERSION = 3;
@@ -59,6 +71,11 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     silence = ctx.executor().schedule(() -> end(ctx), SILENCE_SECONDS, TimeUnit.SECONDS);
+    try {
+      ctx.channel().config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES_MAX);
+    } catch (ChannelException e) {
+      LOG.debug("this system cannot limit a socket's unsent bytes", e);
+    }
   }
 
   private static void end(ChannelHandlerContext ctx) {

@@ -252,6 +252,12 @@ final class UnsyncedWatchers {
           outcome.failed(watcher);
         } else if (watcher.nextRevision < compactedRevision) {
           outcome.compacted(watcher, compactedRevision);
+        } else if (collector.missedRevision() > 0) {
+          log.warn(
+              "cancelled a watcher: the previous values of revision {} need more than a quarter of the heap",
+              collector.missedRevision());
+          // Clients recover from a compaction by reading the keys again.
+          outcome.compacted(watcher, collector.missedRevision() + 1);
         } else {
           outcome.served(collector, throughRevision);
         }

@@ -24,7 +24,10 @@ final class WatchEventMatcher {
   private static final int MATCHES_MAX = 20_000;
 
   /** Maximum bytes of the messages built. */
-  private static final long BYTES_MAX = 4 << 20;
+  private static final long BYTES_MAX = Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 64);
+
+  /** Beyond this, no previous values are read: one deletion can have more than the heap holds. */
+  private static final long PREVIOUS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
 
   private final RangeIndex<WatcherEvents> index;
   private final @Nullable KeyView view;
@@ -112,7 +115,7 @@ final class WatchEventMatcher {
         message = made;
       }
       collector.add(event.revision(), made);
-    } else if (view == null) {
+    } else if (view == null || bytes > PREVIOUS_BYTES_MAX) {
       collector.miss(event.revision());
     } else {
       Event made = messageWithPrevious;

@@ -164,6 +164,11 @@ final class WatchGuard implements WatchSink {
   }
 
   @Override
+  public boolean reserve(long bytes) {
+    return stream.reserve(bytes);
+  }
+
+  @Override
   public void handled() {
     if (isOwnRequest) {
       isOwnRequest = false;
@@ -204,6 +209,7 @@ final class WatchGuard implements WatchSink {
     }
     Watched watcher = watched.get(watchId);
     if (watcher == null || watcher.isForbidden) {
+      stream.dropped(events);
       return;
     }
     EtcdError refusal = refusal(watcher);
@@ -211,6 +217,7 @@ final class WatchGuard implements WatchSink {
       stream.events(watchId, revision, events, mayFragment);
     } else {
       watcher.isForbidden = true;
+      stream.dropped(events);
       writeDown(watcher.range, refusal);
       stream.forbidden(watchId, revision, refusal);
       subscriber.cancel(watchId);

@@ -255,7 +255,7 @@ public final class WatchHub implements KeyListener {
     StreamWatcher watcher = collector.watcher;
     WatchSink sink = watcher.subscriber.sink;
     for (WatcherEvents.Batch batch : collector.batches()) {
-      if (!sink.isReady()) {
+      if (!sink.isReady() || !sink.reserve(batch.bytes)) {
         watcher.nextRevision = batch.firstRevision;
         return false;
       }

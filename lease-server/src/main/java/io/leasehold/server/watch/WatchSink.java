@@ -20,6 +20,14 @@ public interface WatchSink {
    */
   boolean isReady();
 
+  /**
+   * Reserves memory for the next call of {@link #events}. After false, the sink is not ready until
+   * there is memory.
+   */
+  default boolean reserve(long bytes) {
+    return true;
+  }
+
   /** A request that was handed to the {@link WatchSubscriber} has been dealt with. */
   void handled();
 

@@ -15,6 +15,7 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.EventLoopWriter;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.keys.KeyMessages;
+import io.leasehold.server.memory.AnswerShare;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>At most {@link #WINDOW} requests are without an answer, or answered but unread: this applies
  * backpressure to a client that does not read. Events are taken while the {@link EventLoopWriter}
- * has room, so that what a stream holds is bounded, however slow its client is.
+ * has room, so that what a stream holds is bounded, however slow its client is. The {@link
+ * AnswerShare} bounds all streams together.
  *
  * <p>A client that half-closes the stream keeps its watchers, as in etcd.
  */
@@ -50,6 +52,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
   private final ServerCallStreamObserver<WatchResponse> call;
   private final EventLoopWriter<WatchResponse> sender;
   private final WatchContext shared;
+  private final AnswerShare share = AnswerShare.current();
   private final long progressIntervalMillis;
   private final WatchGuard guard;
   private final WatchSubscriber subscriber;
@@ -199,7 +202,15 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
   /* Callbacks from the hub, filtered by the guard. Called on the dispatcher thread. */
 
   boolean isReady() {
-    return sender.hasRoom();
+    return !share.isWaiting() && sender.hasRoom();
+  }
+
+  boolean reserve(long bytes) {
+    return share.reserveNext(bytes, this::writableAgain);
+  }
+
+  void dropped(List<Event> events) {
+    share.cancelNext(events.stream().mapToLong(Event::getSerializedSize).sum());
   }
 
   void handled() {

@@ -18,7 +18,7 @@ final class WatcherEvents {
     final long firstRevision;
     final List<Event> events = new ArrayList<>(1);
     long lastRevision;
-    private long bytes;
+    long bytes;
 
     Batch(long revision) {
       this.firstRevision = revision;

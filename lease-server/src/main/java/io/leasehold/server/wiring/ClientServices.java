@@ -9,6 +9,7 @@ import io.leasehold.raft.Replica;
 import io.leasehold.server.admin.EtcdGauges;
 import io.leasehold.server.admin.MemberGauges;
 import io.leasehold.server.backup.BackupSender;
+import io.leasehold.server.call.AnswerLimiter;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.IncarnationInterceptor;
 import io.leasehold.server.call.RequireLeader;
@@ -32,6 +33,7 @@ import io.leasehold.server.lease.LeaseService;
 import io.leasehold.server.lease.RenewalContext;
 import io.leasehold.server.lease.RenewalsService;
 import io.leasehold.server.lock.HandOverNotifier;
+import io.leasehold.server.memory.AnswerMemory;
 import io.leasehold.server.metrics.CallMetrics;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.port.ClientPort;
@@ -40,6 +42,7 @@ import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.route.StartupCatchUp;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -68,6 +71,7 @@ public final class ClientServices implements ClientPort.Services {
   private final BypassedInterceptors bypassed;
   private final InsightParts insight;
   private final MemberGauges gauges;
+  private final AnswerMemory answers;
 
   /**
    * @param peerInsight answers the diagnostic queries of other members, once it is started here
@@ -92,6 +96,9 @@ public final class ClientServices implements ClientPort.Services {
     this.metrics = metrics;
     ServiceContext member =
         new ServiceContext(config, environment, engine, threads, loops, registry);
+    this.answers =
+        new AnswerMemory(
+            Runtime.getRuntime().maxMemory(), environment.clock(), threads.router, registry);
     this.routing = new RoutingParts(member, metrics);
     this.keyReads =
         new KeyReads(
@@ -218,6 +225,11 @@ public final class ClientServices implements ClientPort.Services {
   }
 
   @Override
+  public AnswerLimiter answerLimiter() {
+    return new AnswerLimiter(answers);
+  }
+
+  @Override
   public TrafficCounter traffic() {
     return new TrafficCounter(metrics.etcd()::receivedFromClient, metrics.etcd()::sentToClient);
   }
@@ -271,6 +283,7 @@ public final class ClientServices implements ClientPort.Services {
     routing.catchUp.start();
     routing.progress.start(threads.router, config.engine().electionTimeoutMillis(), servingChanged);
     keys.start();
+    var unused = threads.router.scheduleWithFixedDelay(answers::check, 1, 1, TimeUnit.SECONDS);
     auth.start(threads.spaceQuota);
   }
 

@@ -51,6 +51,11 @@ final class RangeTransfersTest {
     }
 
     @Override
+    public boolean hasReadWithin(Duration time) {
+      return false;
+    }
+
+    @Override
     public boolean isGivenUp() {
       return false;
     }
