@@ -4,7 +4,8 @@ package io.leasehold.raft;
  * Holds the settings of Raft and of the lessor.
  *
  * @param electionTimeoutMillis how long a follower waits for the leader; at least five heartbeats
- * @param snapshotEntries entries between two snapshots
+ * @param snapshotEntries the most entries between two snapshots
+ * @param quotaBytes the limit of the state, which the limits of the log follow
  * @param checkpointIntervalMillis the most that a leader change may extend a lease, excluding the
  *     election
  * @param revokeRatePerSecond 0 means no limit
@@ -16,6 +17,7 @@ public record EngineSettings(
     int heartbeatMillis,
     int electionTimeoutMillis,
     int snapshotEntries,
+    long quotaBytes,
     long checkpointIntervalMillis,
     long revokeRatePerSecond,
     long expiryMarginMillis,

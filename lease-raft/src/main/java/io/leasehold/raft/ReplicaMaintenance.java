@@ -68,6 +68,24 @@ public interface ReplicaMaintenance {
    */
   void defragment();
 
+  /**
+   * Returns whether a new snapshot would free disk space, but cannot be taken before another entry
+   * is applied: Raft has at most one snapshot for each index.
+   */
+  default boolean snapshotAwaitsEntry() {
+    return false;
+  }
+
+  /** Returns the size of this member's disk. */
+  default long diskBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  /** Returns whether this member lacks disk space for commands that grow the state. */
+  default boolean lacksDiskSpace() {
+    return false;
+  }
+
   /** Starts to write the memtables that hold much memory to disk, without waiting for it. */
   default void flushLargeMemtables() {}
 

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.client.RunClock;
 import java.nio.file.Path;
@@ -122,6 +123,30 @@ final class SlowDisksIT {
         clock.nowNanos() / 1_000_000,
         followers.get(0).status().getRaftTerm() - term);
     assertThat(client(followers.get(0)).keys().put(Bytes.of("key"), Bytes.empty())).isPositive();
+  }
+
+  /** Both followers campaign as soon as their disks work, so the vote is likely to split. */
+  @Test
+  void leaderIsElectedSoonAfterAPauseOfTheDisks() {
+    for (int trial = 0; trial < 3; trial++) {
+      MemberProcess dying = cluster.leader();
+      List<MemberProcess> others = cluster.othersThan(dying);
+      LeaseClient writer = client(dying);
+      writer.keys().put(Bytes.of("before"), Bytes.empty());
+      others.forEach(member -> Syncs.of(member).hang());
+      var unused = writer.tryHoldAsync("pending" + trial, SOON, SOON);
+      Conditions.letPass(Duration.ofMillis(300));
+      dying.kill();
+      Conditions.letPass(Duration.ofMillis(2700));
+
+      others.forEach(member -> Syncs.of(member).heal());
+
+      RunClock clock = new RunClock();
+      cluster.awaitReady(TTL.dividedBy(2));
+      System.out.printf("A leader %d ms after the pause%n", clock.nowNanos() / 1_000_000);
+      dying.start();
+      cluster.awaitReady(SOON);
+    }
   }
 
   @Test

@@ -61,6 +61,7 @@ public final class DiskSpace {
   private final Path reserve;
   private final AtomicBoolean isLow = new AtomicBoolean();
   private volatile long freeBytes = Long.MAX_VALUE;
+  private volatile long totalBytes = Long.MAX_VALUE;
   private volatile boolean isShort;
 
   DiskSpace(Path root, List<Disk> disks) {
@@ -109,6 +110,16 @@ public final class DiskSpace {
   /** Returns the free space on the fullest disk, as of the last check. */
   public long freeBytes() {
     return freeBytes;
+  }
+
+  /** Returns the size of the smallest disk, as of the last check. */
+  public long totalBytes() {
+    return totalBytes;
+  }
+
+  /** Returns whether the free space is below the threshold for a warning. */
+  public boolean isLow() {
+    return isLow.get();
   }
 
   /** Returns whether this member lacks space for commands that grow the state. */
@@ -160,6 +171,7 @@ public final class DiskSpace {
   /** Checks the free space, and keeps or releases the reserve. May block on the disk. */
   public void check() {
     try {
+      totalBytes = smallest();
       long shortBytes = limit(SHORT_BYTES_MAX, SHORT_PART);
       long free = fullest();
       if (free < neededBytes() && Files.deleteIfExists(reserve)) {
@@ -202,10 +214,14 @@ public final class DiskSpace {
   }
 
   private long limit(long bytesMax, int part) {
-    long least = bytesMax;
+    return Math.min(bytesMax, totalBytes / part);
+  }
+
+  private long smallest() {
+    long least = Long.MAX_VALUE;
     for (Disk disk : disks) {
       try {
-        least = Math.min(least, disk.totalBytes() / part);
+        least = Math.min(least, disk.totalBytes());
       } catch (IOException e) {
         LOG.debug("{}: the size of a disk is not known", root, e);
       }

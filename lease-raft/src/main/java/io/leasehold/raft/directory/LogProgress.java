@@ -21,7 +21,7 @@ public interface LogProgress {
   /** Returns whether a write of the log or the vote waits for the disk. */
   boolean isWriting();
 
-  /** Returns how long the latest sync took; 0 before the first. */
+  /** Returns how long a sync takes; 0 before the first. */
   long syncMicros();
 
   /** Returns whether everything is applied that the log held when it was opened. */

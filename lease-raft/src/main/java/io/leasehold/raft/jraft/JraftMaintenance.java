@@ -9,7 +9,6 @@ import io.leasehold.raft.jraft.apply.LocalState;
 import io.leasehold.raft.jraft.health.EngineHealth;
 import io.leasehold.raft.jraft.health.NodeProgress;
 import io.leasehold.raft.jraft.node.NodeInternals;
-import io.leasehold.raft.jraft.snapshot.SnapshotTrigger;
 import io.leasehold.raft.propose.ProposalBatcher;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.storage.db.RocksSettings;
@@ -23,13 +22,28 @@ record JraftMaintenance(
     JraftState state,
     NodeProgress progress,
     EngineHealth health,
-    SnapshotTrigger snapshotTrigger,
+    LogCompactor logCompactor,
     ProposalBatcher proposals,
     ClusterIdentity cluster)
     implements ReplicaMaintenance {
   @Override
   public void defragment() {
     state.local().store().defragment(state.directory().space().freeBytes());
+  }
+
+  @Override
+  public boolean snapshotAwaitsEntry() {
+    return logCompactor.snapshotAwaitsEntry();
+  }
+
+  @Override
+  public long diskBytes() {
+    return state.directory().space().totalBytes();
+  }
+
+  @Override
+  public boolean lacksDiskSpace() {
+    return state.directory().space().isShort();
   }
 
   @Override
@@ -92,7 +106,7 @@ record JraftMaintenance(
         Math.max(raft.node.index(NodeInternals::lastIndex), applied.index()),
         Math.max(raft.node.index(NodeInternals::committedIndex), applied.index()),
         applied.index(),
-        snapshotTrigger.index(),
+        logCompactor.snapshotIndex(),
         applied.stateHash(),
         applied.revision(),
         state.local().store().sizeBytes());

@@ -25,7 +25,6 @@ import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
 import io.leasehold.raft.jraft.rpc.ReadIndexProcessor;
 import io.leasehold.raft.jraft.rpc.Replicators;
-import io.leasehold.raft.jraft.snapshot.SnapshotTrigger;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
 import io.leasehold.raft.leaderlease.VoteWindow;
@@ -58,6 +57,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   private final LeaderParts leader;
   private final NodeProgress progress;
   private final EngineHealth health;
+  private final LogCompactor logCompactor;
   private final LeaseStateMachineAdapter stateMachine;
   private final JraftState state;
   private final JraftMaintenance maintenance;
@@ -76,7 +76,9 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     raft = new NodeParts(context, applied.roster, stickiness);
     writes = new WritePath(context, applied, raft);
     leader = new LeaderParts(context, applied, raft, writes);
-    progress = new NodeProgress(raft.node, applied::appliedIndex, writes.commitNotices);
+    progress =
+        new NodeProgress(
+            raft.node, applied::appliedIndex, applied.local::steps, writes.commitNotices);
     health =
         new EngineHealth(
             progress,
@@ -88,13 +90,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
             context.clock(),
             context.electionMillis(),
             context.workers());
-    SnapshotTrigger snapshotTrigger =
-        new SnapshotTrigger(
-            raft.node::get,
-            raft.replicators::isSendingSnapshot,
-            context.timer(),
-            context.config().engine().snapshotEntries(),
-            applied.appliedIndex());
+    logCompactor = new LogCompactor(context, applied, raft, writes);
     stateMachine =
         new LeaseStateMachineAdapter(
             context.clock(),
@@ -102,7 +98,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
             applied.observableIndex,
             applied.waiters,
             new RoleChangeDispatcher(
-                context.directory(), applied, raft, writes, leader, snapshotTrigger),
+                context.directory(), applied, raft, writes, leader, logCompactor),
             context.observer(),
             context.fatal(),
             raft.fault);
@@ -111,7 +107,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
         new JraftState(applied.local, stateMachine, context.directory(), cluster.formerClusterId());
     maintenance =
         new JraftMaintenance(
-            context, raft, state, progress, health, snapshotTrigger, writes.proposals, cluster);
+            context, raft, state, progress, health, logCompactor, writes.proposals, cluster);
   }
 
   @Override
@@ -171,6 +167,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     writes.appender.start(started);
     leader.membership.start(pulse);
     leader.versionRaiser.start(pulse);
+    logCompactor.start(pulse);
     health.start(pulse, links);
   }
 
@@ -312,6 +309,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     writes.spaceGuard.stop();
     leader.membership.stop();
     leader.versionRaiser.stop();
+    logCompactor.stop();
     health.stop();
     raft.node.stop();
     leader.lessors.end("this member is stopping");

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the log and the last snapshot of a stopped member. Used by one thread. */
 public final class OfflineLogReplay implements AutoCloseable {
   private static final int ENTRIES_PER_COMMIT = 256;
+  private static final long BYTES_PER_COMMIT = 8 << 20;
 
   private static final LeaseChangeListener NO_RESPONSE =
       new LeaseChangeListener() {
@@ -61,11 +62,7 @@ public final class OfflineLogReplay implements AutoCloseable {
   /** Opens the log of a directory, which this process has locked. */
   public static OfflineLogReplay open(DataDirectory directory) throws IOException {
     RaftLogStorageOptions.ensureSet();
-    LocalSnapshotStorage snapshots =
-        new LocalSnapshotStorage(directory.raftSnapshot().toString(), "", new RaftOptions());
-    if (!snapshots.init(null)) {
-      throw new IOException(directory.raftSnapshot() + ": cannot be read");
-    }
+    LocalSnapshotStorage snapshots = OfflineSnapshots.open(directory);
     long index = 0;
     long term = 0;
     Path state = null;
@@ -123,6 +120,7 @@ public final class OfflineLogReplay implements AutoCloseable {
         new LeaseStateMachine(store.records(), store.keys(), NO_RESPONSE, KeyListener.NONE);
     machine.reload();
     long last = lastIndex();
+    long bytes = 0;
     for (long index = store.appliedIndex() + 1; index <= last; index++) {
       LogEntry entry = log.getEntry(index);
       if (entry == null || entry.isCorrupted()) {
@@ -132,8 +130,10 @@ public final class OfflineLogReplay implements AutoCloseable {
       long term = entry.getId().getTerm();
       if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
         apply(machine, entry, index);
+        bytes += entry.getData().remaining();
       }
-      if (index == last || index % ENTRIES_PER_COMMIT == 0) {
+      if (index == last || index % ENTRIES_PER_COMMIT == 0 || bytes >= BYTES_PER_COMMIT) {
+        bytes = 0;
         store.commit(index, term);
       }
     }

@@ -1,25 +1,16 @@
 package io.leasehold.raft.jraft;
 
-import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.FileSource;
-import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.entity.LocalStorageOutter.StablePBMeta;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.io.ProtoBufFile;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.jraft.node.RaftSettings;
-import io.leasehold.raft.jraft.snapshot.FileChecksum;
-import io.leasehold.raft.jraft.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Writes the Raft files of a member whose log begins with a snapshot. They are the snapshot, a
@@ -49,7 +40,10 @@ public final class RestoredRaftFiles {
   public static void write(
       DataDirectory directory, Collection<PeerAddress> voters, StateFiles stateFiles)
       throws IOException {
-    writeSnapshot(directory, voters, stateFiles);
+    SnapshotMeta.Builder snapshot =
+        SnapshotMeta.newBuilder().setLastIncludedIndex(INDEX).setLastIncludedTerm(TERM);
+    voters.forEach(address -> snapshot.addPeers(RaftSettings.peer(address).toString()));
+    OfflineSnapshots.write(OfflineSnapshots.open(directory), snapshot.build(), stateFiles);
     Files.createDirectories(directory.raftMeta());
     StablePBMeta meta =
         StablePBMeta.newBuilder().setTerm(TERM).setVotedfor(new PeerId().toString()).build();
@@ -57,45 +51,5 @@ public final class RestoredRaftFiles {
       throw new IOException(directory.raftMeta() + ": cannot be written");
     }
     directory.logReset().begin(INDEX + 1);
-  }
-
-  private static void writeSnapshot(
-      DataDirectory directory, Collection<PeerAddress> voters, StateFiles stateFiles)
-      throws IOException {
-    RaftOptions options = new RaftOptions();
-    options.setSyncMeta(true);
-    LocalSnapshotStorage storage =
-        new LocalSnapshotStorage(directory.raftSnapshot().toString(), "", options);
-    SnapshotWriter writer = storage.init(null) ? storage.create() : null;
-    if (writer == null) {
-      throw new IOException(directory.raftSnapshot() + ": cannot be written");
-    }
-    try (writer) {
-      Path folder = Path.of(writer.getPath(), Snapshots.FOLDER);
-      stateFiles.write(folder);
-      for (Path file : list(folder)) {
-        LocalFileMeta meta =
-            LocalFileMeta.newBuilder()
-                .setSource(FileSource.FILE_SOURCE_LOCAL)
-                .setChecksum(FileChecksum.of(file))
-                .build();
-        if (!writer.addFile(Snapshots.FOLDER + "/" + file.getFileName(), meta)) {
-          throw new IOException(file + ": cannot be added to the snapshot's file list");
-        }
-      }
-      SnapshotMeta.Builder meta =
-          SnapshotMeta.newBuilder().setLastIncludedIndex(INDEX).setLastIncludedTerm(TERM);
-      voters.forEach(address -> meta.addPeers(RaftSettings.peer(address).toString()));
-      boolean unused = writer.saveMeta(meta.build());
-    }
-    if (storage.getLastSnapshotIndex() != INDEX) {
-      throw new IOException(directory.raftSnapshot() + ": the snapshot cannot be written");
-    }
-  }
-
-  private static List<Path> list(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.sorted().toList();
-    }
   }
 }

@@ -11,7 +11,6 @@ import io.leasehold.raft.jraft.apply.LocalState;
 import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
 import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.lead.LessorLifecycle;
-import io.leasehold.raft.jraft.snapshot.SnapshotTrigger;
 import io.leasehold.raft.jraft.voters.RaftMembership;
 import io.leasehold.raft.member.Roster;
 import java.util.List;
@@ -32,7 +31,7 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
   private final LessorLifecycle lessors;
   private final RaftMembership membership;
   private final CommitIndexNotifier commitNotices;
-  private final SnapshotTrigger snapshotTrigger;
+  private final LogCompactor logCompactor;
   private final LocalState local;
 
   /** The last leader that this member followed. */
@@ -44,14 +43,14 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
       NodeParts raft,
       WritePath writes,
       LeaderParts leader,
-      SnapshotTrigger snapshotTrigger) {
+      LogCompactor logCompactor) {
     this.roster = applied.roster;
     this.directory = directory;
     this.leadership = raft.leadership;
     this.lessors = leader.lessors;
     this.membership = leader.membership;
     this.commitNotices = writes.commitNotices;
-    this.snapshotTrigger = snapshotTrigger;
+    this.logCompactor = logCompactor;
     this.local = applied.local;
   }
 
@@ -104,7 +103,7 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
     if (lessors.isPromoted()) {
       commitNotices.applied(index, term);
     }
-    snapshotTrigger.applied(index);
+    logCompactor.applied(index);
     stateChanged();
   }
 

@@ -63,7 +63,13 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
    * The limit on estimated queued bytes, which bounds memory: one second of writes on a slow disk,
    * or a few dozen maximum-size requests.
    */
-  static final long QUEUE_BYTES_MAX = 64 << 20;
+  static final long QUEUE_BYTES_MAX = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8);
+
+  /** Large transactions leave a quarter of the queue to grants, revokes and locks. */
+  private static final long QUEUE_TRANSACTION_BYTES_MAX = QUEUE_BYTES_MAX / 4 * 3;
+
+  /** A smaller transaction may be a lock of an etcd client. */
+  private static final int LARGE_TRANSACTION_BYTES = 4096;
 
   /**
    * Entries that one call appends before it leaves the rest to the next completion, so that no
@@ -113,7 +119,11 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     }
     CommandSize size = CommandSize.of(command);
     int length = queued.incrementAndGet();
-    if (queuedBytes.addAndGet(size.bytes()) > QUEUE_BYTES_MAX || length > QUEUE_MAX) {
+    boolean isLarge =
+        command.command() instanceof Command.Transact && size.bytes() >= LARGE_TRANSACTION_BYTES;
+    long bytesMax = isLarge ? QUEUE_TRANSACTION_BYTES_MAX : QUEUE_BYTES_MAX;
+    // The last command may exceed the limit, so that a request of any allowed size gets through.
+    if (queuedBytes.getAndAdd(size.bytes()) >= bytesMax || length > QUEUE_MAX) {
       leftQueue(size);
       answer(callback, new ProposalResult.Rejected(Rejection.OVERLOADED));
       return;

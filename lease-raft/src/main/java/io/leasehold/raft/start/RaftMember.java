@@ -33,10 +33,12 @@ import io.leasehold.raft.join.ClusterJoin;
 import io.leasehold.raft.join.MembershipClient;
 import io.leasehold.raft.join.OtherClusterException;
 import io.leasehold.raft.jraft.JraftReplica;
+import io.leasehold.raft.jraft.OfflineLogTrim;
 import io.leasehold.raft.jraft.ReplicaContext;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.PeerLinkContext;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
+import io.leasehold.raft.jraft.rpc.SlowArrivals;
 import io.leasehold.raft.member.InboundLinks;
 import io.leasehold.raft.member.LeaderMemberChanges;
 import io.leasehold.raft.member.MemberChangeService;
@@ -139,6 +141,7 @@ public final class RaftMember implements AutoCloseable {
 
     this.refusals = new Refusals(clock);
     try {
+      OfflineLogTrim.runIfNeeded(directory);
       directory.space().awaitSpace(timer);
       // Written before the directory's identity: without this file only the initial addresses are
       // valid.
@@ -454,6 +457,7 @@ public final class RaftMember implements AutoCloseable {
             .permitKeepAliveWithoutCalls(true)
             .permitKeepAliveTime(PERMIT_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+            .addStreamTracerFactory(SlowArrivals.forServer(environment.clock()))
             .addService(ServerInterceptors.intercept(membership, identity.noOtherIncarnation()));
     ServerInterceptor membersOnly = identity.membersOnly(this::learnAddress);
     for (BindableService service : forMembers) {

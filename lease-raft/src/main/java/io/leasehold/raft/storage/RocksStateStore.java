@@ -12,6 +12,8 @@ import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.storage.backup.BackupStateCopy;
 import io.leasehold.raft.storage.db.DamagedValueException;
 import io.leasehold.raft.storage.db.Database;
+import io.leasehold.raft.storage.db.RocksSettings;
+import io.leasehold.raft.storage.db.RowIterator;
 import io.leasehold.raft.storage.db.StateFiles;
 import io.leasehold.raft.storage.keys.ApplyCache;
 import io.leasehold.raft.storage.keys.CurrentRows;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -304,16 +307,36 @@ public final class RocksStateStore implements AutoCloseable {
    * @param usableBytes how many bytes may still be written to the disk
    */
   public void defragment(long usableBytes) {
-    long stateBytes = sizeBytes();
-    if (usableBytes <= stateBytes) {
+    long neededBytes = sizeBytes();
+    if (usableBytes <= neededBytes) {
+      // Deleted data may be what fills the disk. The rest is written at most twice at a time.
+      neededBytes = Math.min(neededBytes, 2 * liveBytes() + RocksSettings.MEMTABLE_BYTES);
+    }
+    if (usableBytes <= neededBytes) {
       throw new StateStoreException(
           database
               + ": rewriting the state may temporarily need "
-              + stateBytes
+              + neededBytes
               + " more bytes, but the disk has only "
               + usableBytes);
     }
     database.defragment();
+  }
+
+  /** Reads all rows, and returns their size. RocksDB's own estimate includes deleted rows. */
+  private long liveBytes() {
+    AtomicLong bytes = new AtomicLong();
+    database.use(
+        "cannot measure the state",
+        db -> {
+          try (ReadOptions scan = RocksSettings.scan();
+              RowIterator rows = new RowIterator(db, scan, new byte[0], new byte[] {-1})) {
+            for (; rows.isAtRow(); rows.next()) {
+              bytes.addAndGet((long) rows.key().length + rows.valueBytes());
+            }
+          }
+        });
+    return bytes.get();
   }
 
   /**

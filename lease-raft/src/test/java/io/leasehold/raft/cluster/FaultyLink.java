@@ -3,11 +3,13 @@ package io.leasehold.raft.cluster;
 import io.leasehold.sockets.HostPort;
 import io.leasehold.sockets.TcpRelay;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 
 /** Stands between one member's peer port and the other members, and injects faults. Any thread. */
 public final class FaultyLink implements AutoCloseable {
   private final TcpRelay relay = new TcpRelay(new HostPort("127.0.0.1", 0), Filter::new);
   private volatile int targetPort;
+  private volatile long bytesPerSecond;
   private boolean stalled;
   private long bytesLeft = Long.MAX_VALUE;
 
@@ -49,6 +51,11 @@ public final class FaultyLink implements AutoCloseable {
     stalled = true;
   }
 
+  /** Limits each connection to so many bytes a second in each direction; 0 for no limit. */
+  public void narrow(long rate) {
+    bytesPerSecond = rate;
+  }
+
   /** Ends refusing and stalling. */
   public synchronized void heal() {
     bytesLeft = Long.MAX_VALUE;
@@ -86,6 +93,8 @@ public final class FaultyLink implements AutoCloseable {
         throws InterruptedException {
       if (length > 0) {
         carry(length);
+        long rate = bytesPerSecond;
+        TimeUnit.MICROSECONDS.sleep(rate == 0 ? 0 : length * 1_000_000L / rate);
       }
       return true;
     }

@@ -65,6 +65,9 @@ public final class LocalCluster implements AutoCloseable {
   public static final int ELECTION_TIMEOUT_MILLIS = 500;
   private static final long CHECKPOINT_INTERVAL_MILLIS = 60_000;
 
+  /** Gives a snapshot for every 4 MiB of entries. */
+  private static final long QUOTA_BYTES = 64 << 20;
+
   /** How long a member is without a leader before it asks whether it was removed. */
   private static final Duration REMOVAL_CHECK_DELAY = Duration.ofSeconds(3);
 
@@ -278,6 +281,7 @@ public final class LocalCluster implements AutoCloseable {
             HEARTBEAT_MILLIS,
             ELECTION_TIMEOUT_MILLIS,
             snapshotEntries,
+            QUOTA_BYTES,
             CHECKPOINT_INTERVAL_MILLIS,
             0,
             0,
@@ -535,7 +539,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private Outcome apply(Command command, Runnable onUnknown) {
-    return await("applied: " + command)
+    return await("applied: " + command.type())
         .until(
             () -> {
               String leader = agreedLeader();

@@ -62,14 +62,15 @@ final class ConfigurationReader {
             new DataLocation(Path.of(name + ".leasehold"), null));
     reportEtcdFlags(data);
     Addresses urls = new AddressReader(settings, report, name).read(data.hasRun());
-    EngineSettings engine = engine();
+    SpaceSettings space = space();
+    EngineSettings engine = engine(space);
     return new ServerConfig(
         name,
         data,
         migration(),
         cluster(urls),
         engine,
-        space(),
+        space,
         services(engine),
         clientPort(urls),
         metricsPort(urls),
@@ -98,12 +99,13 @@ final class ConfigurationReader {
         values.isSet(Option.AUTO_REPLACE_MEMBER));
   }
 
-  private EngineSettings engine() {
+  private EngineSettings engine(SpaceSettings space) {
     int heartbeatMillis = millis(Option.HEARTBEAT_INTERVAL);
     return new EngineSettings(
         heartbeatMillis,
         electionTimeout(heartbeatMillis),
         count(Option.SNAPSHOT_COUNT, SNAPSHOT_ENTRIES_MIN, COUNT_MAX),
+        space.quotaBytes(),
         checkpointInterval(),
         values.number(Option.LEASE_REVOKE_RATE, 0, COUNT_MAX),
         expiryMargin(),

@@ -72,7 +72,8 @@ public enum Option {
       "MS",
       "1000",
       "Milliseconds without a heartbeat after which a member starts an election."),
-  SNAPSHOT_COUNT("snapshot-count", "N", "100000", "Number of log entries between snapshots."),
+  SNAPSHOT_COUNT(
+      "snapshot-count", "N", "100000", "Maximum number of log entries between snapshots."),
   QUOTA_BACKEND_BYTES(
       "quota-backend-bytes",
       "BYTES",

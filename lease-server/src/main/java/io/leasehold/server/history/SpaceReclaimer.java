@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compacts history beyond the configured retention and defragments this member's database when it
- * approaches its storage quota.
+ * approaches its storage quota. If half of the disk is less, that takes the place of the quota.
  *
  * <p>Each member does so for itself, since each has a quota and a disk of its own. The first run
  * begins when half of the quota is used, the next when half of what the last one left free is used.
@@ -77,7 +77,7 @@ final class SpaceReclaimer {
    * The parameters of a run.
    *
    * @param newest the newest revision when it begins
-   * @param isUnderAlarm whether it begins under the alarm NOSPACE
+   * @param isUnderAlarm whether it begins under the alarm NOSPACE, or with a full disk
    * @param isLastResort whether it leaves no history
    */
   private record Run(long newest, boolean isUnderAlarm, boolean isLastResort) {}
@@ -133,9 +133,9 @@ final class SpaceReclaimer {
     this.growth = growth;
     this.clock = clock;
     this.maintenance = maintenance;
-    this.kept = new RevisionWindow(quota.quotaBytes() / KEPT_PART);
-    this.keptWhenTight = new RevisionWindow(quota.quotaBytes() / KEPT_PART_WHEN_TIGHT);
-    this.dueBytes = quota.quotaBytes() / 2;
+    this.kept = new RevisionWindow(quota.capacityBytes() / KEPT_PART);
+    this.keptWhenTight = new RevisionWindow(quota.capacityBytes() / KEPT_PART_WHEN_TIGHT);
+    this.dueBytes = quota.capacityBytes() / 2;
     this.rest = new Rest(clock.nanoTime(), 0, 0, 0);
   }
 
@@ -147,7 +147,7 @@ final class SpaceReclaimer {
   void check(long newest) {
     if (firstRevision == 0) {
       firstRevision = newest;
-      dueBytes = Math.max(quota.quotaBytes() / 2, nextDueBytes());
+      dueBytes = Math.max(quota.capacityBytes() / 2, nextDueBytes());
     }
     long writtenBytes = growth.bytes();
     long passed = kept.moveTo(writtenBytes, newest);
@@ -166,9 +166,13 @@ final class SpaceReclaimer {
 
   private boolean isDue(long newest) {
     boolean isDue =
-        quota.isExceeded() ? rest.isOver(clock.nanoTime(), newest) : quota.usedBytes() >= dueBytes;
+        isFull() ? rest.isOver(clock.nanoTime(), newest) : quota.usedBytes() >= dueBytes;
     isWaiting &= isDue;
     return isDue;
+  }
+
+  private boolean isFull() {
+    return quota.isExceeded() || quota.fillsDisk();
   }
 
   /** Returns whether a run that is due may begin. */
@@ -184,7 +188,7 @@ final class SpaceReclaimer {
     }
     return quota.isExceeded()
         ? quota.hasOwnAlarm()
-        : quota.usedBytes() - dueBytes >= quota.quotaBytes() / GROWTH_PART_PER_TURN * turn;
+        : quota.usedBytes() - dueBytes >= quota.capacityBytes() / GROWTH_PART_PER_TURN * turn;
   }
 
   /** Returns how many members come before this one: in order of names, but the leader last. */
@@ -201,7 +205,7 @@ final class SpaceReclaimer {
   }
 
   private boolean isTight() {
-    return quota.usedBytes() > quota.quotaBytes() / 4 * 3;
+    return quota.usedBytes() > quota.capacityBytes() / 4 * 3;
   }
 
   /**
@@ -214,7 +218,7 @@ final class SpaceReclaimer {
     try (KeyReadTransaction keys = replica.state().openKeys()) {
       compacted = keys.compactedRevision();
     }
-    boolean isUnderAlarm = quota.isExceeded();
+    boolean isUnderAlarm = isFull();
     Run run = new Run(newest, isUnderAlarm, isUnderAlarm && !wasEnough);
     long revision;
     if (run.isLastResort()) {
@@ -280,8 +284,8 @@ final class SpaceReclaimer {
 
   private long nextDueBytes() {
     long used = quota.usedBytes();
-    long growthMin = quota.quotaBytes() / GROWTH_PART_MIN;
-    return used + Math.max(growthMin, (quota.quotaBytes() - used) / 2);
+    long growthMin = quota.capacityBytes() / GROWTH_PART_MIN;
+    return used + Math.max(growthMin, (quota.capacityBytes() - used) / 2);
   }
 
   /**
@@ -290,7 +294,7 @@ final class SpaceReclaimer {
    */
   private void planNext(long beginNanos, Run run, boolean isRewritten) {
     dueBytes = nextDueBytes();
-    wasEnough = quota.hasRoom() || !run.isUnderAlarm() || !isRewritten;
+    wasEnough = (quota.hasRoom() && !quota.fillsDisk()) || !run.isUnderAlarm() || !isRewritten;
     long nowNanos = clock.nanoTime();
     long restNanos =
         run.isLastResort() || !isRewritten

@@ -29,6 +29,7 @@ public final class SpaceQuota {
   private final boolean endsAlarm;
   private final ReplicaMaintenance maintenance;
   private final NoSpaceAlarm alarm;
+  private final IdleSnapshots idleSnapshots;
   private final ScheduledExecutorService executor;
   private final LongAdder letThroughBytes = new LongAdder();
   private volatile long stateBytes;
@@ -52,6 +53,7 @@ public final class SpaceQuota {
                 : "compact, defragment, then run \"leasectl alarm disarm\"",
             state,
             router);
+    this.idleSnapshots = new IdleSnapshots(maintenance, router);
     this.executor = executor;
   }
 
@@ -71,6 +73,16 @@ public final class SpaceQuota {
 
   public long quotaBytes() {
     return quotaBytes;
+  }
+
+  /** Returns the size for which history is freed: the quota, or half of a smaller disk. */
+  public long capacityBytes() {
+    return Math.min(quotaBytes, maintenance.diskBytes() / 2);
+  }
+
+  /** Returns whether the disk lacks space, and the state takes over a quarter of it. */
+  public boolean fillsDisk() {
+    return maintenance.lacksDiskSpace() && stateBytes > maintenance.diskBytes() / 4;
   }
 
   /** Returns the last measured size of the state, plus writes admitted since. */
@@ -123,7 +135,9 @@ public final class SpaceQuota {
    */
   public synchronized void check() {
     try {
-      stateBytes = maintenance.status().stateBytes();
+      ReplicaMaintenance.Status status = maintenance.status();
+      idleSnapshots.check(status);
+      stateBytes = status.stateBytes();
       letThroughBytes.reset();
       alarm.observe();
       if (stateBytes > quotaBytes) {

@@ -54,7 +54,8 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
    * The byte limit for one write's entries and their results, unless a single entry exceeds it.
    * Both the batch and the responses are held in memory.
    */
-  private static final long BYTES_PER_COMMIT_MAX = 8 << 20;
+  private static final long BYTES_PER_COMMIT_MAX =
+      Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32);
 
   /** Observes changes to this member's role and log. Apply thread. */
   public interface Roles {
@@ -159,6 +160,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
         for (int i = 0;
             i < ENTRIES_PER_COMMIT_MAX && bytes < BYTES_PER_COMMIT_MAX && iterator.hasNext();
             i++, iterator.next()) {
+          local.step();
           if (iterator.getIndex() <= store.appliedIndex()) {
             continue; // in the state already
           }
@@ -204,6 +206,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
 
   /** Responds to local callers waiting for the commands of an entry. */
   private void answer(Entry entry) {
+    local.step();
     EntryAppender.Appended proposer = entry.proposer();
     if (proposer != null) {
       proposer.applied(entry.index(), entry.outcomes());
@@ -215,6 +218,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
 
   /** Runs before the keys are committed: a reader who sees them finds all their events. */
   private void publishEvents(Entry entry) {
+    local.step();
     EntryEvents events = entry.events();
     if (events != null) {
       observableIndex.reaches(entry.index());

@@ -9,6 +9,7 @@ import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.jraft.snapshot.Snapshots;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Holds the state machine with its store and snapshots, and publishes the applied state to other
@@ -31,6 +32,7 @@ public final class LocalState {
   private final RocksStateStore store;
   private final CommittedKeyChanges keyChanges;
   private final Snapshots snapshots;
+  private final AtomicLong steps = new AtomicLong();
   private volatile Applied applied;
 
   /**
@@ -83,6 +85,16 @@ public final class LocalState {
   /** Returns the current and former members; the same list until they change. */
   public List<Membership> memberships() {
     return applied.memberships();
+  }
+
+  /** Returns a number that grows while the apply thread works, also within one commit. */
+  public long steps() {
+    return steps.get();
+  }
+
+  /** Records that an entry was read, applied or answered. */
+  void step() {
+    steps.lazySet(steps.get() + 1);
   }
 
   void publishAuth(AuthState current) {

@@ -58,6 +58,11 @@ public final class DiskSpaceGuard {
     check.stop();
   }
 
+  /** Checks the disks ahead of the schedule. Does not block. */
+  public void checkSoon() {
+    check.runSoon();
+  }
+
   /** Returns whether the leader refuses a command for lack of disk space. */
   public boolean refuses(Command command) {
     return refuses && needsSpace(command);

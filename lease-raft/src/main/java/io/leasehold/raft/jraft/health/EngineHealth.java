@@ -72,6 +72,7 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
             electionTimeoutMillis,
             node::pendingWrite,
             this::appliedIndex,
+            progress.applySteps(),
             this::committedIndex);
     this.watchdog = new PeriodicCheck(workers, () -> true, new LeaderWatchdog(this)::check);
   }
@@ -192,7 +193,8 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
   @Override
   public long progress() {
     return node.index(NodeInternals::committedIndex)
-        + voters.others().stream().mapToLong(commitNotices::acknowledgedBy).sum();
+        + voters.others().stream().mapToLong(commitNotices::acknowledgedBy).sum()
+        + voters.others().stream().mapToLong(replicators::arrivalReports).sum();
   }
 
   @Override

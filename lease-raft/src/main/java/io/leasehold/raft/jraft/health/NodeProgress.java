@@ -9,7 +9,8 @@ import io.leasehold.raft.jraft.node.RaftSettings;
 import java.util.function.LongSupplier;
 
 /** Implements {@link LogProgress} from the node's log and the applied state. */
-public record NodeProgress(RaftNode node, LongSupplier applied, CommitIndexNotifier commitNotices)
+public record NodeProgress(
+    RaftNode node, LongSupplier applied, LongSupplier applySteps, CommitIndexNotifier commitNotices)
     implements LogProgress {
   @Override
   public boolean isOpen() {

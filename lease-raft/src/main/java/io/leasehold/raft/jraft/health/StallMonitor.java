@@ -32,6 +32,7 @@ final class StallMonitor {
   private final long electionNanos;
   private final LongSupplier pendingWrite;
   private final LongSupplier appliedIndex;
+  private final LongSupplier applySteps;
   private final LongSupplier committedIndex;
   private final Wait disk = new Wait();
   private final Wait apply = new Wait();
@@ -40,6 +41,7 @@ final class StallMonitor {
 
   /**
    * @param pendingWrite identifies the write in progress; 0 if there is none
+   * @param applySteps grows within a commit, which may take seconds on a starved host
    * @param committedIndex the highest index that this member knows to be committed
    */
   StallMonitor(
@@ -47,11 +49,13 @@ final class StallMonitor {
       int electionTimeoutMillis,
       LongSupplier pendingWrite,
       LongSupplier appliedIndex,
+      LongSupplier applySteps,
       LongSupplier committedIndex) {
     this.clock = clock;
     this.electionNanos = electionTimeoutMillis * 1_000_000L;
     this.pendingWrite = pendingWrite;
     this.appliedIndex = appliedIndex;
+    this.applySteps = applySteps;
     this.committedIndex = committedIndex;
     this.sampledNanos = clock.nanoTime();
   }
@@ -66,7 +70,8 @@ final class StallMonitor {
     long applied = appliedIndex.getAsLong();
     long committed = committedIndex.getAsLong();
     long diskNanos = disk.sample(write, elapsedNanos);
-    long applyNanos = apply.sample(applied < committed ? applied + 1 : 0, elapsedNanos);
+    long position = applied + applySteps.getAsLong() + 1;
+    long applyNanos = apply.sample(applied < committed ? position : 0, elapsedNanos);
     hangingWrite = diskNanos >= ELECTIONS * electionNanos ? write : 0;
     if (hangingWrite != 0) {
       return "the disk is stalled: a write has been pending for " + seconds(diskNanos);

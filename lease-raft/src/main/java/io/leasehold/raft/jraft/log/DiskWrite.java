@@ -13,12 +13,17 @@ public final class DiskWrite {
   private final AtomicLong count = new AtomicLong();
 
   private final NanoClock clock;
-  private volatile long endedNanos;
+  private final SyncTime syncTime;
+  private final int syncs;
   private volatile long lastNanos;
 
-  public DiskWrite(NanoClock clock) {
+  /**
+   * @param syncs how many syncs one write makes
+   */
+  public DiskWrite(NanoClock clock, SyncTime syncTime, int syncs) {
     this.clock = clock;
-    this.endedNanos = clock.nanoTime();
+    this.syncTime = syncTime;
+    this.syncs = syncs;
   }
 
   /** Runs a write, and returns its result. */
@@ -29,7 +34,8 @@ public final class DiskWrite {
       return write.get();
     } finally {
       count.incrementAndGet();
-      endedNanos = clock.nanoTime();
+      long endedNanos = clock.nanoTime();
+      syncTime.written(begunNanos, endedNanos, syncs);
       lastNanos = endedNanos - begunNanos;
     }
   }
@@ -37,10 +43,6 @@ public final class DiskWrite {
   /** Returns how long the last write took; 0 before the first. */
   public long lastNanos() {
     return lastNanos;
-  }
-
-  public boolean endedAfter(DiskWrite other) {
-    return endedNanos - other.endedNanos > 0;
   }
 
   /** Returns the number of the write in progress; 0 if there is none. */

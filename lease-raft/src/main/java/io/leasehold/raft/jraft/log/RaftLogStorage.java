@@ -11,16 +11,18 @@ import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.directory.LogResetMarker;
 import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.apache.commons.lang3.reflect.FieldUtils;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -35,6 +37,10 @@ import org.rocksdb.WriteOptions;
 public class RaftLogStorage extends RocksDBLogStorage {
   private static final String UNKNOWN = ": the log cannot be written; see the errors above";
 
+  /** What an entry takes on disk besides its data. */
+  private static final int ENTRY_OVERHEAD_BYTES = 48;
+
+  private final LogSizes sizes = new LogSizes();
   private final String path;
   private final LogResetMarker reset;
   private final StorageFault fault;
@@ -45,6 +51,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
    */
   private volatile @Nullable LogEntry last;
 
+  private volatile @Nullable LogEntry lastWritten;
   private volatile long syncedIndex;
 
   public RaftLogStorage(
@@ -60,12 +67,22 @@ public class RaftLogStorage extends RocksDBLogStorage {
     return syncedIndex;
   }
 
+  /** Returns the very entry that was appended and synced last, even if it was replaced since. */
+  @Nullable LogEntry lastWritten() {
+    return lastWritten;
+  }
+
+  LogSizes sizes() {
+    return sizes;
+  }
+
   @Override
   public boolean init(LogStorageOptions options) {
     try {
       reset.resume();
       if (super.init(options)) {
         syncedIndex = getLastLogIndex();
+        countTables();
         reset.end();
         return true;
       }
@@ -74,6 +91,16 @@ public class RaftLogStorage extends RocksDBLogStorage {
       fault.note(path + ": cannot finish the reset of the log: " + e);
     }
     return false;
+  }
+
+  /** Counts the entries that the log was opened with. Opening has written them all to tables. */
+  private void countTables() {
+    for (LiveFileMetaData table : Objects.requireNonNull(database()).getLiveFilesMetaData()) {
+      if (Arrays.equals(table.columnFamilyName(), RocksDB.DEFAULT_COLUMN_FAMILY)) {
+        sizes.add(
+            Math.min(syncedIndex, ByteBuffer.wrap(table.largestKey()).getLong()), table.size());
+      }
+    }
   }
 
   /** Closes the log if it is open; JRaft's own method fails otherwise. */
@@ -104,6 +131,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
   public synchronized boolean reset(long nextLogIndex) {
     last = null;
     syncedIndex = 0;
+    sizes.removeBefore(Long.MAX_VALUE);
     try {
       reset.begin(nextLogIndex);
       if (noted(super.reset(nextLogIndex))) {
@@ -136,8 +164,18 @@ public class RaftLogStorage extends RocksDBLogStorage {
             : null;
     if (isWritten) {
       syncedIndex = newest.getId().getIndex();
+      lastWritten = newest;
+      sizes.add(syncedIndex, bytesOf(entries));
     }
     return appended;
+  }
+
+  private static long bytesOf(List<LogEntry> entries) {
+    long bytes = 0;
+    for (LogEntry entry : entries) {
+      bytes += ENTRY_OVERHEAD_BYTES + (entry.getData() == null ? 0 : entry.getData().limit());
+    }
+    return bytes;
   }
 
   @Override
@@ -152,6 +190,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
     if (cached != null && cached.getId().getIndex() < firstIndexKept) {
       last = null;
     }
+    sizes.removeBefore(firstIndexKept);
     return noted(super.truncatePrefix(firstIndexKept));
   }
 
@@ -159,6 +198,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
   public boolean truncateSuffix(long lastIndexKept) {
     last = null;
     syncedIndex = 0;
+    sizes.replacedAfter(lastIndexKept);
     return noted(super.truncateSuffix(lastIndexKept));
   }
 
@@ -189,19 +229,11 @@ public class RaftLogStorage extends RocksDBLogStorage {
       return reasonOfWriting();
     }
     List<ColumnFamilyHandle> handles = new ArrayList<>();
-    try (DBOptions options =
-            StorageOptionsFactory.getRocksDBOptions(null, RocksDBLogStorage.class);
+    try (DBOptions options = RaftLogStorageOptions.database();
         ColumnFamilyOptions family =
             StorageOptionsFactory.getRocksDBColumnFamilyOptions(null, RocksDBLogStorage.class);
         RocksDB opened =
-            RocksDB.open(
-                options,
-                path,
-                List.of(
-                    new ColumnFamilyDescriptor(
-                        "Configuration".getBytes(StandardCharsets.UTF_8), family),
-                    new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, family)),
-                handles)) {
+            RocksDB.open(options, path, RaftLogStorageOptions.families(family), handles)) {
       handles.forEach(ColumnFamilyHandle::close);
       return opened.getName() + ": the log could not be opened; restart the member";
     } catch (RocksDBException e) {

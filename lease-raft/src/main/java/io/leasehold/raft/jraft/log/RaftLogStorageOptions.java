@@ -6,10 +6,14 @@ import io.leasehold.raft.storage.db.RocksDbLoader;
 import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.RocksDB;
 import org.rocksdb.WALRecoveryMode;
 
 /**
@@ -21,7 +25,10 @@ import org.rocksdb.WALRecoveryMode;
  */
 public final class RaftLogStorageOptions {
   private static final int MEMTABLES_MAX = 3;
-  private static final long WAL_BYTES_MAX = 128L << 20;
+
+  /** One unflushed configuration entry keeps all later write-ahead logs, up to this size. */
+  private static final long WAL_BYTES_MAX = 2 * RocksSettings.MEMTABLE_BYTES;
+
   private static final int INFO_LOGS_MAX = 3;
 
   /**
@@ -50,6 +57,9 @@ public final class RaftLogStorageOptions {
         RocksDBLogStorage.class,
         new ColumnFamilyOptions()
             .setWriteBufferSize(RocksSettings.MEMTABLE_BYTES)
+            // Cutting the log deletes whole tables, except those on level 0.
+            .setLevel0FileNumCompactionTrigger(1)
+            .setTargetFileSizeBase(RocksSettings.MEMTABLE_BYTES)
             .setMaxWriteBufferNumber(MEMTABLES_MAX)
             .setForceConsistencyChecks(true));
     if (Runtime.getRuntime().maxMemory() < CACHE_HEAP_BYTES_MIN) {
@@ -72,5 +82,17 @@ public final class RaftLogStorageOptions {
   /** Ensures that the options are set. */
   public static void ensureSet() {
     // The static initialiser has run.
+  }
+
+  /** Returns a copy of the database's options, which the caller closes. */
+  static DBOptions database() {
+    return StorageOptionsFactory.getRocksDBOptions(null, RocksDBLogStorage.class);
+  }
+
+  /** Returns JRaft's column families: that of the configurations, and that of all entries. */
+  static List<ColumnFamilyDescriptor> families(ColumnFamilyOptions options) {
+    return List.of(
+        new ColumnFamilyDescriptor("Configuration".getBytes(StandardCharsets.UTF_8), options),
+        new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options));
   }
 }

@@ -21,12 +21,13 @@ public final class TermTracker extends DefaultJRaftServiceFactory {
   public static final int SYNCS_PER_WRITE = 2;
 
   private volatile long term;
+  private final SyncTime syncTime = new SyncTime();
   private final DiskWrite write;
   private volatile Runnable beforeWrite = () -> {};
   private volatile Runnable afterWrite = () -> {};
 
   public TermTracker(NanoClock clock) {
-    this.write = new DiskWrite(clock);
+    this.write = new DiskWrite(clock, syncTime, SYNCS_PER_WRITE);
   }
 
   /** Sets what runs before and after each write, under the node's lock. */
@@ -43,6 +44,11 @@ public final class TermTracker extends DefaultJRaftServiceFactory {
   /** Returns the writes of the term and the vote. */
   public DiskWrite write() {
     return write;
+  }
+
+  /** Returns the estimate of the disk's speed, to which the log's writes contribute too. */
+  public SyncTime syncTime() {
+    return syncTime;
   }
 
   @Override

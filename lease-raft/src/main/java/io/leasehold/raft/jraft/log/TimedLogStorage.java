@@ -48,6 +48,9 @@ public final class TimedLogStorage extends RaftLogStorage {
 
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
+    if (firstIndexKept == getFirstLogIndex()) {
+      return true; // JRaft repeats the last cut before each new one
+    }
     return write.run(() -> super.truncatePrefix(firstIndexKept));
   }
 

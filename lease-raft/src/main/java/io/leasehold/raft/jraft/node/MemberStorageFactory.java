@@ -1,6 +1,7 @@
 package io.leasehold.raft.jraft.node;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
@@ -17,7 +18,9 @@ import io.leasehold.raft.jraft.log.TimedLogStorage;
 import io.leasehold.raft.jraft.snapshot.MemberSnapshotStorage;
 import io.leasehold.raft.jraft.snapshot.Snapshots;
 import io.leasehold.raft.storage.RocksStateStore;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +34,7 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
   private final LongConsumer logWritten;
   private volatile @Nullable TimedLogStorage log;
   private final DiskWrite logWrite;
-  private Runnable beforeLog = () -> {};
+  private Consumer<RaftLogStorage> beforeLog = storage -> {};
 
   /**
    * @param fault receives the cause of a log write failure
@@ -48,7 +51,7 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
       NanoClock clock,
       LongConsumer logWritten) {
     this.logWritten = logWritten;
-    this.logWrite = new DiskWrite(clock);
+    this.logWrite = new DiskWrite(clock, terms.syncTime(), 1);
     this.fault = fault;
     this.terms = terms;
     this.directory = directory;
@@ -86,8 +89,8 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
     }
   }
 
-  /** Sets what runs on the starting thread just before JRaft gets the log storage. */
-  void beforeLog(Runnable action) {
+  /** Sets what runs on the starting thread just before JRaft opens the log. */
+  void beforeLog(Consumer<RaftLogStorage> action) {
     beforeLog = action;
   }
 
@@ -114,11 +117,17 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
 
   @Override
   public LogStorage createLogStorage(String uri, RaftOptions options) {
-    beforeLog.run();
     TimedLogStorage created =
         new TimedLogStorage(uri, options, directory.logReset(), fault, logWrite, logWritten);
     log = created;
     return created;
+  }
+
+  /** JRaft calls this after it has created its log manager, and before it initialises it. */
+  @Override
+  public LogEntryCodecFactory createLogEntryCodecFactory() {
+    beforeLog.accept(Objects.requireNonNull(log));
+    return super.createLogEntryCodecFactory();
   }
 
   /**

@@ -62,8 +62,7 @@ public final class NodeInternals {
 
   /**
    * Hides the log's last configuration from the node unless its index is accepted. A node without a
-   * configuration follows a leader, but never campaigns. Call while the node creates its log
-   * storage.
+   * configuration follows a leader, but never campaigns. Call just before the node opens its log.
    */
   static void filterConfigurations(NodeImpl node, LongPredicate isAccepted) {
     ConfigurationManager filtered =
@@ -75,6 +74,11 @@ public final class NodeInternals {
           }
         };
     field(NodeImpl.class, "configManager", ConfigurationManager.class).set(node, filtered);
+  }
+
+  /** Gives the node another log manager. Call just before the node opens its log. */
+  static void replaceLogManager(NodeImpl node, LogManager manager) {
+    field(NodeImpl.class, "logManager", LogManager.class).set(node, manager);
   }
 
   /** Returns the last configuration in the log. JRaft replaces it, and never changes it. */

@@ -17,7 +17,7 @@ import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.VotingRight;
-import io.leasehold.raft.jraft.log.DiskWrite;
+import io.leasehold.raft.jraft.log.BoundedLogManager;
 import io.leasehold.raft.jraft.log.RaftLogStorage;
 import io.leasehold.raft.jraft.log.StorageFault;
 import io.leasehold.raft.jraft.log.TermTracker;
@@ -50,6 +50,7 @@ public final class RaftNode {
 
   private volatile @Nullable Node node;
   private volatile @Nullable NodeInternals internals;
+  private volatile @Nullable BoundedLogManager log;
   private volatile @Nullable SnapshotAudit snapshotAudit;
   private volatile long logIndexAtStart;
   private @Nullable RaftLinkService links;
@@ -97,11 +98,7 @@ public final class RaftNode {
     RaftSettings.fill(options, config, directory, initial, stateMachine, storages);
     NodeManager.getInstance().addAddress(self.getEndpoint());
     Node started = RaftServiceFactory.createRaftNode(RaftSettings.GROUP, self);
-    storages.beforeLog(
-        () ->
-            NodeInternals.filterConfigurations(
-                (NodeImpl) started,
-                index -> votingRight.acceptsConfiguration(index, records.get())));
+    storages.beforeLog(storage -> prepareLog((NodeImpl) started, storage, records));
     try {
       if (!started.init(options)) {
         throw new IllegalStateException("JRaft's node was not initialised");
@@ -133,6 +130,21 @@ public final class RaftNode {
     started.addReplicatorStateListener(audit);
     snapshotAudit = audit;
     return started;
+  }
+
+  private void prepareLog(
+      NodeImpl starting, RaftLogStorage storage, Supplier<List<MemberRecord>> records) {
+    NodeInternals.filterConfigurations(
+        starting, index -> votingRight.acceptsConfiguration(index, records.get()));
+    BoundedLogManager manager =
+        new BoundedLogManager(storage, () -> index(NodeInternals::committedIndex));
+    NodeInternals.replaceLogManager(starting, manager);
+    log = manager;
+  }
+
+  /** Returns the log; null before the start. */
+  public @Nullable BoundedLogManager log() {
+    return log;
   }
 
   /** Returns the node; null before the start and after the stop. */
@@ -175,12 +187,9 @@ public final class RaftNode {
     return voteTimeout;
   }
 
-  /** Returns how long this member's latest sync took; 0 before the first. */
+  /** Returns how long this member's syncs take; 0 before the first. */
   public long syncMicros() {
-    DiskWrite vote = terms.write();
-    DiskWrite log = storages.logWrite();
-    return (vote.endedAfter(log) ? vote.lastNanos() / TermTracker.SYNCS_PER_WRITE : log.lastNanos())
-        / 1000;
+    return terms.syncTime().micros();
   }
 
   /** Reads an index without waiting for the node's lock; returns 0 before the start. */

@@ -21,17 +21,12 @@ public final class RaftSettings {
   /** The same limit as a fraction of the heap, which may be small in a container. */
   private static final int LOGS_IN_MEMORY_HEAP_PART = 8;
 
-  /**
-   * The byte limit for entries in one request to a follower, unless a single entry exceeds it.
-   * JRaft retains the buffers of all in-flight requests for reuse; with its default they exceed a
-   * small heap.
-   */
+  /** The byte limit for entries in one request to a follower, unless a single entry exceeds it. */
   private static final int ENTRIES_PER_REQUEST_BYTES_MAX = 128 << 10;
 
   /**
-   * The maximum number of in-flight requests to a follower. Each may hold a maximum-size entry and
-   * is in memory three times. A follower catching up on such entries must not exhaust the leader's
-   * heap.
+   * The maximum number of in-flight requests to a follower. {@code ReplicationWindow} lowers it for
+   * large entries.
    */
   private static final int REQUESTS_IN_FLIGHT_MAX = 16;
 
@@ -40,19 +35,6 @@ public final class RaftSettings {
 
   private static final int CONNECT_TIMEOUT_MILLIS = 200;
   private static final int CALL_TIMEOUT_MILLIS = 2000;
-  private static final int SNAPSHOT_INTERVAL_SECONDS = 600;
-
-  /**
-   * How long a leader keeps a snapshot for a follower that is fetching it. A slower follower
-   * resumes with the next snapshot.
-   */
-  private static final int SNAPSHOT_TIMEOUT_MILLIS = 3_600_000;
-
-  /**
-   * The number of new entries that a timed snapshot requires. It must be below the count that
-   * triggers a snapshot, or JRaft would reject those snapshots.
-   */
-  private static final int SNAPSHOT_MARGIN_ENTRIES_MAX = 10_000;
 
   /**
    * How long a leader waits for a silent majority before stepping down, in election timeouts. JRaft
@@ -98,16 +80,16 @@ public final class RaftSettings {
     options.setSnapshotUri(directory.raftSnapshot().toString());
     options.setElectionTimeoutMs(config.engine().electionTimeoutMillis());
     options.setStepDownMillis((int) (config.engine().electionTimeoutMillis() * STEP_DOWN_SHARE));
-    options.setSnapshotIntervalSecs(SNAPSHOT_INTERVAL_SECONDS);
-    options.setSnapshotLogIndexMargin(
-        Math.min(SNAPSHOT_MARGIN_ENTRIES_MAX, config.engine().snapshotEntries() / 2));
+    // SnapshotTrigger decides when a snapshot is taken.
+    options.setSnapshotIntervalSecs(0);
     // Changes of membership go through our own service.
     options.setDisableCli(true);
     // By default a member may lack 1,000 entries when it gets its vote, which can be the whole log.
     options.setCatchupMargin(REQUESTS_IN_FLIGHT_MAX);
     options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MILLIS);
     options.setRpcDefaultTimeout(CALL_TIMEOUT_MILLIS);
-    options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MILLIS);
+    // A transfer ends when its link breaks, or when the log is cut beyond its snapshot.
+    options.setRpcInstallSnapshotTimeout(Integer.MAX_VALUE);
   }
 
   /** Returns the random delay's upper bound in milliseconds; JRaft requires a positive value. */

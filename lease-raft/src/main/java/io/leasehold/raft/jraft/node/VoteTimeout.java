@@ -12,7 +12,7 @@ public final class VoteTimeout {
   /** The candidate writes its vote; a voter writes the term, and then its vote. */
   private static final int SYNCS_PER_ELECTION = 3 * TermTracker.SYNCS_PER_WRITE;
 
-  /** Bounds the extension, in election timeouts, since the latest sync may have met a pause. */
+  /** Bounds the extension, in election timeouts, since a disk may pause several times. */
   private static final int EXTENSION_ELECTIONS_MAX = 12;
 
   private final int electionMillis;

@@ -7,7 +7,7 @@ import io.leasehold.raft.proto.v1.RaftFrame;
  *
  * @param durableIndex up to which it has both synced and applied the log
  * @param isIdle whether it is known to have had no write in progress
- * @param syncMicros how long its latest sync took
+ * @param syncMicros how long its syncs take
  */
 public record DiskReport(long durableIndex, boolean isIdle, long syncMicros) {
   static DiskReport of(RaftFrame frame) {

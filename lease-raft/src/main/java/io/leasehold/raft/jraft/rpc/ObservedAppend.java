@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps the callback of one AppendEntries request, to report the request and its response to an
- * {@link AppendListener}.
+ * {@link AppendListener} and to the {@link ReplicationWindow}.
  */
 final class ObservedAppend implements InvokeCallback {
   private final Endpoint follower;
@@ -19,6 +19,8 @@ final class ObservedAppend implements InvokeCallback {
   private final long term;
   private final InvokeCallback callback;
   private final AppendListener listener;
+  private final ReplicationWindow window;
+  private final int bytes;
   private final LongConsumer heartbeatAcknowledged;
 
   private ObservedAppend(
@@ -26,12 +28,15 @@ final class ObservedAppend implements InvokeCallback {
       AppendEntriesRequest request,
       InvokeCallback callback,
       AppendListener listener,
+      ReplicationWindow window,
       LongConsumer heartbeatAcknowledged) {
     this.follower = follower;
     this.lastIndex = request.getPrevLogIndex() + request.getEntriesCount();
     this.hasEntries = request.getEntriesCount() > 0;
     this.callback = callback;
     this.listener = listener;
+    this.window = window;
+    this.bytes = request.getData().size();
     this.term = request.getTerm();
     this.heartbeatAcknowledged = heartbeatAcknowledged;
   }
@@ -42,20 +47,29 @@ final class ObservedAppend implements InvokeCallback {
    * @param heartbeatAcknowledged receives the term, if the request has no entries and the follower
    *     accepts it in that term
    */
-  static InvokeCallback sent(
+  static ObservedAppend sent(
       Endpoint follower,
       AppendEntriesRequest request,
       InvokeCallback callback,
       AppendListener listener,
+      ReplicationWindow window,
       LongConsumer heartbeatAcknowledged) {
     ObservedAppend append =
-        new ObservedAppend(follower, request, callback, listener, heartbeatAcknowledged);
+        new ObservedAppend(follower, request, callback, listener, window, heartbeatAcknowledged);
+    window.sent(append.bytes);
     listener.sent(follower, Math.min(request.getCommittedIndex(), append.lastIndex));
     return append;
   }
 
+  /** Reports that sending failed, so that no response will follow. */
+  void notSent() {
+    window.ended(bytes);
+    listener.lost(follower);
+  }
+
   @Override
   public void complete(@Nullable Object result, @Nullable Throwable error) {
+    window.ended(bytes);
     callback.complete(result, error);
     if (error != null) {
       listener.lost(follower);

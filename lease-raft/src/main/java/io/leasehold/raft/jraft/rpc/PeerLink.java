@@ -5,27 +5,30 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.jraft.rpc.PendingCalls.Call;
 import io.leasehold.raft.net.PeerChannel;
 import io.leasehold.raft.net.PeerObserver;
 import io.leasehold.raft.net.Redial;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import io.leasehold.raft.proto.v1.RaftLinkGrpc;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,19 +55,6 @@ final class PeerLink {
    */
   private static final long OUTSTANDING_BYTES_MAX = 64L << 20;
 
-  /** A peer with more outstanding than this, in bytes or in requests, counts as lagging. */
-  private static final long KEEPS_UP_BYTES_MAX = 64 << 10;
-
-  private static final int KEEPS_UP_CALLS_MAX = 16;
-
-  private record Call(
-      InvokeCallback callback,
-      boolean hasEntries,
-      boolean isVote,
-      long sentNanos,
-      long deadlineNanos,
-      long bytes) {}
-
   private final PeerAddress peer;
   private final PeerLinkContext transport;
   private final Function<PeerAddress, ManagedChannel> channels;
@@ -77,6 +67,7 @@ final class PeerLink {
   private @Nullable PeerAddress dialled;
 
   private final Redial redial;
+  private final AtomicLong arrivalReports = new AtomicLong();
 
   private @Nullable Stream stream;
   private boolean closed;
@@ -156,13 +147,12 @@ final class PeerLink {
       throws RemotingException {
     byte[] body = request.toByteArray();
     long now = transport.clock().nanoTime();
-    long deadline = now + timeoutMillis * 1_000_000;
     synchronized (this) {
       Stream current = stream;
       if (current == null || !isConnected()) {
         throw new RemotingException("not connected to " + peer);
       }
-      if (current.outstandingBytes + body.length > OUTSTANDING_BYTES_MAX) {
+      if (current.calls.bytes() + body.length > OUTSTANDING_BYTES_MAX) {
         throw new RemotingException("too many pending messages to " + peer);
       }
       current.send(
@@ -172,7 +162,7 @@ final class PeerLink {
               hasEntries(request),
               request instanceof RequestVoteRequest,
               now,
-              deadline,
+              timeoutMillis * 1_000_000,
               body.length));
     }
   }
@@ -219,7 +209,7 @@ final class PeerLink {
    */
   boolean maintain() {
     boolean isIdle;
-    List<Call> overdue = new ArrayList<>();
+    List<Call> overdue = List.of();
     List<Call> aborted = List.of();
     long now = transport.clock().nanoTime();
     synchronized (this) {
@@ -238,9 +228,9 @@ final class PeerLink {
         PeerChannel.skipBackoff(channel);
       }
       if (stream != null) {
-        stream.takeOverdue(now, overdue);
+        overdue = stream.calls.takeOverdue(now);
         if (stream.isSilent(now)) {
-          aborted = stream.takeAll();
+          aborted = stream.calls.takeAll();
           dropChannel();
         }
       }
@@ -255,11 +245,21 @@ final class PeerLink {
   /** Returns whether calls have waited for {@code nanos} with nothing received on this link. */
   synchronized boolean isQuietFor(long nanos) {
     return stream != null
-        && stream.isWaitingSince(receivedNanos, transport.clock().nanoTime() - nanos);
+        && stream.calls.isWaitingSince(receivedNanos, transport.clock().nanoTime() - nanos);
   }
 
   boolean lacksSpace() {
     return lacksSpace;
+  }
+
+  /** Returns whether the peer has sent anything in the last {@code nanos}. Takes no lock. */
+  boolean hasReceivedWithin(long nanos) {
+    return transport.clock().nanoTime() - receivedNanos < nanos;
+  }
+
+  /** Returns how often the peer has reported that a request is still arriving. */
+  long arrivalReports() {
+    return arrivalReports.get();
   }
 
   /** Returns null while the link is not connected. Takes no lock. */
@@ -275,7 +275,7 @@ final class PeerLink {
     List<Call> aborted;
     synchronized (this) {
       closed = true;
-      aborted = stream == null ? List.of() : stream.takeAll();
+      aborted = stream == null ? List.of() : stream.calls.takeAll();
       dropChannel();
     }
     fail(aborted, () -> new RemotingException("the link to " + peer + " was closed"));
@@ -314,9 +314,15 @@ final class PeerLink {
     startTrying();
     Stream opened = new Stream();
     stream = opened;
-    RaftLinkGrpc.RaftLinkStub stub = RaftLinkGrpc.newStub(channel).withWaitForReady();
+    Channel current = channel;
+    CallOptions options =
+        SlowArrivals.onResponses(transport.clock(), opened::responseIsArriving).withWaitForReady();
     // The opening thread may be serving a client's call; the link must outlive that call.
-    Context.ROOT.run(() -> opened.out = stub.exchange(opened));
+    Context.ROOT.run(
+        () ->
+            opened.out =
+                ClientCalls.asyncBidiStreamingCall(
+                    current.newCall(RaftLinkGrpc.getExchangeMethod(), options), opened));
   }
 
   private void startTrying() {
@@ -338,7 +344,7 @@ final class PeerLink {
   private void broken(Stream brokenStream, Status status) {
     List<Call> aborted;
     synchronized (this) {
-      aborted = brokenStream.takeAll();
+      aborted = brokenStream.calls.takeAll();
       if (stream == brokenStream) {
         stream = null;
         disk = null;
@@ -389,19 +395,13 @@ final class PeerLink {
 
   /** One gRPC stream of the link, with its outstanding calls. State is guarded by the link. */
   private final class Stream implements StreamObserver<RaftFrame> {
-    private final Map<Long, Call> calls = new LinkedHashMap<>();
+    private final PendingCalls calls = new PendingCalls();
     private final CountDownLatch accepted = new CountDownLatch(1);
     private @Nullable StreamObserver<RaftFrame> out;
     private long lastCallId;
-    private long outstandingBytes;
-    private long busySinceNanos;
 
     void send(RaftFrame.Builder frame, Call call) {
-      if (calls.isEmpty()) {
-        busySinceNanos = transport.clock().nanoTime();
-      }
-      calls.put(++lastCallId, call);
-      outstandingBytes += call.bytes();
+      calls.add(++lastCallId, call);
       if (out != null) {
         out.onNext(frame.setCallId(lastCallId).build());
       }
@@ -415,40 +415,29 @@ final class PeerLink {
     }
 
     boolean isSilent(long now) {
-      boolean awaitsVote = calls.values().stream().anyMatch(Call::isVote);
       long moment =
           now
-              - (awaitsVote
+              - (calls.awaitsVote()
                   ? transport.voteMillis().getAsInt() * 1_000_000L
                   : transport.silenceNanos());
-      return isWaitingSince(receivedNanos, moment)
+      return calls.isWaitingSince(receivedNanos, moment)
           && (companion == null || companion.receivedNanos - moment < 0);
     }
 
-    /** Returns whether calls have been waiting since {@code moment} with nothing received. */
-    boolean isWaitingSince(long heard, long moment) {
-      return !calls.isEmpty() && busySinceNanos - moment < 0 && heard - moment < 0;
+    /** Tells the peer too, whose keep-alive ping may be queued behind the response. */
+    void responseIsArriving() {
+      synchronized (PeerLink.this) {
+        receivedNanos = transport.clock().nanoTime();
+        progressed(RaftLinkService.ARRIVING);
+      }
+      PeerLink.this.sendOneWay(PingRequest.newBuilder().setSendTimestamp(0).build());
     }
 
-    void takeOverdue(long now, List<Call> overdue) {
-      calls
-          .values()
-          .removeIf(
-              call -> {
-                if (now - call.deadlineNanos() < 0) {
-                  return false;
-                }
-                outstandingBytes -= call.bytes();
-                overdue.add(call);
-                return true;
-              });
-    }
-
-    List<Call> takeAll() {
-      List<Call> taken = new ArrayList<>(calls.values());
-      calls.clear();
-      outstandingBytes = 0;
-      return taken;
+    /** Heartbeats and votes wait behind no transfer, and keep their timeouts. */
+    private void progressed(long callId) {
+      if (companion != null) {
+        calls.progressed(callId, receivedNanos);
+      }
     }
 
     @Override
@@ -477,13 +466,17 @@ final class PeerLink {
           transport.callbacks().execute(connected);
           return;
         }
+        progressed(frame.getCallId());
+        if (frame.getCallId() == RaftLinkService.ARRIVING) {
+          arrivalReports.incrementAndGet();
+          return;
+        }
         lacksSpace = frame.getLacksSpace();
-        keepsUp = calls.size() <= KEEPS_UP_CALLS_MAX && outstandingBytes <= KEEPS_UP_BYTES_MAX;
-        call = calls.remove(frame.getCallId());
+        keepsUp = calls.keepsUp();
+        call = calls.take(frame.getCallId());
         if (call == null) {
           return; // answered too late
         }
-        outstandingBytes -= call.bytes();
       }
       if (!call.hasEntries() && companion == null) {
         observer().answered(receivedNanos - call.sentNanos());

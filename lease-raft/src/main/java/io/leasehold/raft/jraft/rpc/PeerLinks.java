@@ -97,6 +97,17 @@ final class PeerLinks {
     return urgent.disk();
   }
 
+  /** Returns whether the peer has answered lately. An overloaded link may lose its heartbeats. */
+  boolean isAnswering() {
+    return urgent.disk() != null
+        || (bulk.disk() != null && bulk.hasReceivedWithin(transport.silenceNanos()));
+  }
+
+  /** As {@link PeerLink#arrivalReports}. */
+  long arrivalReports() {
+    return bulk.arrivalReports();
+  }
+
   /** Returns the highest cluster version that the peer understands; 0 while it is not connected. */
   int version() {
     return urgent.isConnected() ? urgent.peerVersion() : ClusterVersion.NONE;

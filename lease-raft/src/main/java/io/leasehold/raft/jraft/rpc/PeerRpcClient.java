@@ -17,6 +17,7 @@ import com.google.protobuf.Message;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.leaderlease.LeaderLease;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -46,13 +47,15 @@ final class PeerRpcClient implements RpcClient {
   private volatile @Nullable ReplicatorGroup group;
 
   private volatile boolean stopped;
-  private final SnapshotTransfers transfers =
-      new SnapshotTransfers(follower -> replicators().restartIfAwaitingSnapshot(follower));
+  private volatile @Nullable ReplicationWindow window;
 
   @Override
   public boolean init(RpcOptions options) {
     PeerLinkContext ours = ((MemberNodeOptions) options).transport();
     transport = ours;
+    window =
+        new ReplicationWindow(
+            ((MemberNodeOptions) options).getRaftOptions(), Runtime.getRuntime().maxMemory());
     ours.replicators().start(Objects.requireNonNull(group), new FollowerLinks());
     for (PeerAddress other : ours.others()) {
       PeerLinks unused = links(new Endpoint(other.host(), other.port()));
@@ -148,8 +151,17 @@ final class PeerRpcClient implements RpcClient {
     }
 
     @Override
-    public boolean isSendingSnapshot() {
-      return transfers.isInProgress(requireTransport().clock());
+    public List<Endpoint> answering() {
+      return links.entrySet().stream()
+          .filter(peer -> peer.getValue().isAnswering())
+          .map(Map.Entry::getKey)
+          .toList();
+    }
+
+    @Override
+    public long arrivalReports(Endpoint follower) {
+      PeerLinks toPeer = links.get(follower);
+      return toPeer == null ? 0 : toPeer.arrivalReports();
     }
 
     @Override
@@ -205,47 +217,53 @@ final class PeerRpcClient implements RpcClient {
       long timeoutMs)
       throws RemotingException {
     PeerLinkContext ours = requireTransport();
-    boolean transfer = false;
-    long waitMillis = timeoutMs;
-    InvokeCallback answered = callback;
     if (request instanceof AppendEntriesRequest append) {
-      if (ours.lease().isPast(append.getTerm())) {
-        // JRaft stops its heartbeats only after it has synced the new term. They would keep
-        // followers from voting.
-        throw new RemotingException("this member no longer leads");
-      }
-      long sentNanos = ours.clock().nanoTime();
-      answered =
-          ObservedAppend.sent(
-              endpoint,
-              append,
-              callback,
-              ours.appends(),
-              term -> ours.heartbeats().acknowledged(endpoint, term, sentNanos));
+      append(endpoint, append, callback, timeoutMs);
     } else if (request instanceof RequestVoteRequest vote) {
       if (!ours.stickiness().mayAskForVotes(vote.getTerm(), vote.getPreVote())) {
         throw new RemotingException("the leader is assumed alive: not requesting votes");
       }
-      transfer = ours.stickiness().isSuccessor(vote.getTerm(), vote.getPreVote());
-      waitMillis = Math.max(timeoutMs, ours.voteMillis().getAsInt());
-    } else if (request instanceof InstallSnapshotRequest) {
-      transfers.send(
-          endpoint,
-          ours,
-          callback,
-          observed -> links(endpoint).call((Message) request, false, observed, timeoutMs));
-      return;
+      boolean transfer = ours.stickiness().isSuccessor(vote.getTerm(), vote.getPreVote());
+      links(endpoint)
+          .call(vote, transfer, callback, Math.max(timeoutMs, ours.voteMillis().getAsInt()));
+    } else if (request instanceof InstallSnapshotRequest install) {
+      replicators()
+          .transfers()
+          .send(
+              endpoint,
+              install.getMeta().getLastIncludedIndex(),
+              ours.callbacks(),
+              callback,
+              observed -> links(endpoint).call(install, false, observed, timeoutMs));
     } else if (request instanceof TimeoutNowRequest) {
       notifySuccessor(endpoint, request, callback, timeoutMs);
-      return;
+    } else {
+      links(endpoint).call((Message) request, false, callback, timeoutMs);
     }
+  }
+
+  private void append(
+      Endpoint follower, AppendEntriesRequest request, InvokeCallback callback, long timeoutMs)
+      throws RemotingException {
+    PeerLinkContext ours = requireTransport();
+    if (ours.lease().isPast(request.getTerm())) {
+      // JRaft stops its heartbeats only after it has synced the new term. They would keep
+      // followers from voting.
+      throw new RemotingException("this member no longer leads");
+    }
+    long sentNanos = ours.clock().nanoTime();
+    ObservedAppend observed =
+        ObservedAppend.sent(
+            follower,
+            request,
+            callback,
+            ours.appends(),
+            Objects.requireNonNull(window),
+            term -> ours.heartbeats().acknowledged(follower, term, sentNanos));
     try {
-      links(endpoint).call((Message) request, transfer, answered, waitMillis);
+      links(follower).call(request, false, observed, timeoutMs);
     } catch (RemotingException | RuntimeException e) {
-      if (request instanceof AppendEntriesRequest) {
-        // No callback will follow, so notify the listener here.
-        ours.appends().lost(endpoint);
-      }
+      observed.notSent();
       throw e;
     }
   }

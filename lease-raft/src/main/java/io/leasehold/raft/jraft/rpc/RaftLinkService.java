@@ -58,6 +58,12 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   /** Call ID of the frame that confirms to the caller that its stream was accepted. */
   static final long ACCEPTED = 0;
 
+  /**
+   * Call ID of the frames which report that a request is still arriving. Earlier releases take them
+   * for late responses, and ignore them.
+   */
+  static final long ARRIVING = -2;
+
   /** The call ID used when no response is wanted. */
   private static final long NO_RESPONSE = -1;
 
@@ -172,6 +178,12 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       return new RejectedStream();
     }
     inbound.send(RaftFrame.newBuilder().setCallId(ACCEPTED).setVersion(ClusterVersion.NEWEST));
+    SlowArrivals.onRequests(
+        () ->
+            inbound.send(
+                RaftFrame.newBuilder()
+                    .setCallId(ARRIVING)
+                    .setLacksSpace(lacksSpace.getAsBoolean())));
     return inbound;
   }
 
@@ -226,7 +238,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
           new Answer(
               this, frame.getOneWay() ? NO_RESPONSE : frame.getCallId(), lacksSpace.getAsBoolean());
       if (isDiskHanging.getAsBoolean() && needsDisk(request)) {
-        // The leader repeats all other requests soon, but would wait an hour for this answer.
+        // The leader repeats all other requests soon, but would wait without end for this answer.
         if (request instanceof InstallSnapshotRequest) {
           answer.sendResponse(
               RaftRpcFactory.DEFAULT.newResponse(

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.ThreadId;
 import io.leasehold.core.command.ClusterVersion;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,9 +41,14 @@ public final class Replicators {
     /** Sends a one-way ping if connected; otherwise starts connecting. Does not block. */
     default void ping(Endpoint peer) {}
 
-    /** As {@link SnapshotTransfers#isInProgress}. */
-    default boolean isSendingSnapshot() {
-      return false;
+    /** Returns the members that answer on either of their links. */
+    default List<Endpoint> answering() {
+      return List.of();
+    }
+
+    /** As {@link PeerLink#arrivalReports}. */
+    default long arrivalReports(Endpoint follower) {
+      return 0;
     }
 
     /** Returns null while the member is not connected. Takes no lock. */
@@ -66,6 +72,8 @@ public final class Replicators {
 
   private volatile ReplicatorGroup group;
   private volatile Links links;
+  private final SnapshotTransfers transfers =
+      new SnapshotTransfers(this::restartIfAwaitingSnapshot);
   private final ThreadLocal<Boolean> restoring = ThreadLocal.withInitial(() -> false);
 
   public Replicators(ReplicatorGroup group, Links links) {
@@ -112,9 +120,38 @@ public final class Replicators {
     links.ping(peer.getEndpoint());
   }
 
-  /** Returns whether a follower copies a snapshot, or has just done so. Takes no lock of JRaft. */
+  SnapshotTransfers transfers() {
+    return transfers;
+  }
+
+  /** Returns whether a follower copies a snapshot. Takes no lock. */
   public boolean isSendingSnapshot() {
-    return links.isSendingSnapshot();
+    return !transfers.indexes().isEmpty();
+  }
+
+  /** As {@link SnapshotTransfers#endBefore}. */
+  public void endTransfersBefore(long index) {
+    transfers.endBefore(index);
+  }
+
+  /**
+   * Returns the indexes after which connected followers and learners need this member's log; none
+   * unless it leads. Takes no lock.
+   */
+  public List<Long> followerIndexes() {
+    List<Long> indexes = new ArrayList<>(transfers.indexes());
+    for (Endpoint peer : links.answering()) {
+      long next = Replicator.getNextIndexUnsafe(group.getReplicator(new PeerId(peer, 0)));
+      if (next > 0) {
+        indexes.add(next - 1);
+      }
+    }
+    return indexes;
+  }
+
+  /** Returns a number that grows while a large entry travels to a follower. Takes no lock. */
+  public long arrivalReports(PeerId follower) {
+    return links.arrivalReports(follower.getEndpoint());
   }
 
   /** Sends a heartbeat out of turn. */

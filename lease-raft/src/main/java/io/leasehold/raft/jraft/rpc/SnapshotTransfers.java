@@ -2,32 +2,27 @@ package io.leasehold.raft.jraft.rpc;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
-import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
-import io.leasehold.core.time.NanoClock;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Tracks the followers that copy this member's snapshot. Afterwards a follower needs the entries
- * that were appended meanwhile, for which it gets as much time again. Any thread.
- */
+/** Tracks the followers that copy a snapshot of this member. Any thread. */
 final class SnapshotTransfers {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotTransfers.class);
+
   /** Sends a request. */
   interface Call {
     void send(InvokeCallback callback) throws RemotingException;
   }
 
   private final Consumer<Endpoint> answered;
-
-  /** The follower of each request that has no answer yet. */
-  private final List<Endpoint> running = new ArrayList<>();
-
-  private boolean hasEnded;
-  private long untilNanos;
+  private final List<Transfer> running = new CopyOnWriteArrayList<>();
 
   /**
    * @param answered receives a follower once JRaft has handled all its answers
@@ -36,57 +31,77 @@ final class SnapshotTransfers {
     this.answered = answered;
   }
 
-  /** Sends the request to install a snapshot, which is answered when it has been installed. */
-  void send(Endpoint follower, PeerLinkContext transport, InvokeCallback callback, Call call) {
-    long begunNanos = transport.clock().nanoTime();
-    synchronized (this) {
-      running.add(follower);
-    }
-    InvokeCallback observed =
-        new InvokeCallback() {
-          @Override
-          public void complete(@Nullable Object result, @Nullable Throwable error) {
-            long now = transport.clock().nanoTime();
-            boolean isInstalled =
-                result instanceof InstallSnapshotResponse response && response.getSuccess();
-            long catchUpNanos = Math.max(now - begunNanos, transport.silenceNanos());
-            ended(follower, isInstalled ? now + catchUpNanos : now);
-            callback.complete(result, error);
-            if (!isRunning(follower)) {
-              answered.accept(follower);
-            }
-          }
-
-          @Override
-          public @Nullable Executor executor() {
-            return callback.executor();
-          }
-        };
+  /**
+   * Sends the request to install a snapshot, which is answered when it has been installed.
+   *
+   * @param index the snapshot's
+   * @param failures reports a request that could not be sent
+   */
+  void send(Endpoint follower, long index, Executor failures, InvokeCallback callback, Call call) {
+    Transfer transfer = new Transfer(follower, index, callback);
+    running.add(transfer);
     try {
-      call.send(observed);
+      call.send(transfer);
     } catch (RemotingException e) {
       // JRaft may discard this failure like any answer. The caller holds the replicator's lock.
-      transport.callbacks().execute(() -> observed.complete(null, e));
+      failures.execute(() -> transfer.complete(null, e));
     } catch (RuntimeException e) {
-      ended(follower, begunNanos);
+      running.remove(transfer);
       throw e;
     }
   }
 
-  private synchronized void ended(Endpoint follower, long catchUpUntilNanos) {
-    running.remove(follower);
-    if (!hasEnded || catchUpUntilNanos - untilNanos > 0) {
-      hasEnded = true;
-      untilNanos = catchUpUntilNanos;
+  /** Returns the indexes of the snapshots that are being copied. */
+  List<Long> indexes() {
+    return running.stream().map(transfer -> transfer.index).toList();
+  }
+
+  /**
+   * Ends the transfers of snapshots that the log no longer continues, which frees their files. The
+   * follower goes on with the newest snapshot, and keeps the files that both have.
+   */
+  void endBefore(long index) {
+    for (Transfer transfer : running) {
+      if (transfer.index < index) {
+        LOG.warn(
+            "the log has reached its limit while {} copies a snapshot; sending a newer snapshot",
+            transfer.follower);
+        transfer.complete(null, new RemotingException("the snapshot is outdated"));
+      }
     }
   }
 
-  private synchronized boolean isRunning(Endpoint follower) {
-    return running.contains(follower);
-  }
+  private final class Transfer implements InvokeCallback {
+    private final Endpoint follower;
+    private final long index;
+    private final InvokeCallback callback;
+    private final AtomicBoolean isEnded = new AtomicBoolean();
 
-  /** Returns whether a follower copies a snapshot, or has just done so. */
-  synchronized boolean isInProgress(NanoClock clock) {
-    return !running.isEmpty() || (hasEnded && clock.nanoTime() - untilNanos < 0);
+    Transfer(Endpoint follower, long index, InvokeCallback callback) {
+      this.follower = follower;
+      this.index = index;
+      this.callback = callback;
+    }
+
+    @Override
+    public void complete(@Nullable Object result, @Nullable Throwable error) {
+      if (!isEnded.compareAndSet(false, true)) {
+        return;
+      }
+      try {
+        callback.complete(result, error);
+      } finally {
+        // Only now does the replicator show which entries the follower needs.
+        running.remove(this);
+      }
+      if (running.stream().noneMatch(other -> other.follower.equals(follower))) {
+        answered.accept(follower);
+      }
+    }
+
+    @Override
+    public @Nullable Executor executor() {
+      return callback.executor();
+    }
   }
 }

@@ -31,7 +31,7 @@ final class SnapshotSource {
 
   private static final long RETRY_MILLIS = 500;
 
-  /** Long enough for all in-flight chunks on a slow network. */
+  /** Counts from the last bytes that arrived, and allows for a slow disk of the leader. */
   private static final int PIECE_TIMEOUT_MILLIS = 60_000;
 
   private static final String SCHEME = "remote://";

@@ -1,82 +1,96 @@
 package io.leasehold.raft.jraft.snapshot;
 
 import com.alipay.sofa.jraft.Node;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import com.alipay.sofa.jraft.error.RaftError;
+import io.leasehold.core.time.NanoClock;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Triggers a snapshot every N applied entries, one at a time. It waits while a follower copies one:
- * the log would lose the entries that this follower needs next, again and again. JRaft's timed
- * snapshots bound the log meanwhile.
+ * Triggers snapshots by entries, bytes and time, one at a time. JRaft takes none by itself. One
+ * thread checks at a time, and may wait for JRaft's locks; any thread queries.
  */
 public final class SnapshotTrigger {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotTrigger.class);
-
-  private final Supplier<@Nullable Node> node;
-  private final Executor executor;
-  private final long entries;
-  private final AtomicBoolean isInProgress = new AtomicBoolean();
-  private final AtomicLong index = new AtomicLong();
-  private final BooleanSupplier isPostponed;
+  private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * @param node supplies no node while this member is not participating in Raft
-   * @param isPostponed no snapshot is taken while it holds
-   * @param executor may wait for JRaft's locks
-   * @param entries the number of entries between snapshots
-   * @param appliedIndex the applied index at startup
+   * Describes what has happened since the last snapshot.
+   *
+   * @param entries how many entries were applied
+   * @param bytes the size of those entries
+   * @param obsoleteBytes the size of the tables that the state no longer has, but the snapshot does
    */
-  public SnapshotTrigger(
-      Supplier<@Nullable Node> node,
-      BooleanSupplier isPostponed,
-      Executor executor,
-      long entries,
-      long appliedIndex) {
-    this.node = node;
-    this.isPostponed = isPostponed;
-    this.executor = executor;
-    this.entries = entries;
-    index.set(appliedIndex);
+  public record Changes(long entries, long bytes, long obsoleteBytes) {}
+
+  private final NanoClock clock;
+  private final Runnable saved;
+  private volatile boolean isInProgress;
+  private volatile boolean hasFailed;
+  private volatile boolean awaitsEntry;
+  private volatile long endedNanos;
+
+  /**
+   * @param saved runs after each snapshot
+   */
+  public SnapshotTrigger(NanoClock clock, Runnable saved) {
+    this.clock = clock;
+    this.saved = saved;
+    this.endedNanos = clock.nanoTime();
   }
 
-  /** Returns the index at which the last snapshot started. Any thread. */
-  public long index() {
-    return index.get();
+  /** Returns whether a snapshot could start now. */
+  public boolean isReady() {
+    return !isInProgress && (!hasFailed || clock.nanoTime() - endedNanos >= RETRY_NANOS);
   }
 
-  /** Entries up to this one are in the state. On the apply thread. */
-  public void applied(long appliedIndex) {
-    if (appliedIndex - index.get() >= entries
-        && !isPostponed.getAsBoolean()
-        && isInProgress.compareAndSet(false, true)) {
-      index.set(appliedIndex);
-      executor.execute(this::take);
-    }
+  /** As {@link io.leasehold.raft.ReplicaMaintenance#snapshotAwaitsEntry}. */
+  public boolean awaitsEntry() {
+    return awaitsEntry;
   }
 
-  private void take() {
-    Node current = node.get();
-    if (current == null) {
-      isInProgress.set(false);
+  /** Starts a snapshot if one is due. */
+  public void check(Node node, LogLimits limits, Supplier<Changes> sinceLast) {
+    if (!isReady()) {
       return;
     }
+    Changes changes = sinceLast.get();
+    boolean freesTables = changes.obsoleteBytes() >= limits.snapshotBytes();
+    awaitsEntry = freesTables && changes.entries() <= 0;
+    boolean isDue =
+        freesTables
+            || changes.entries() >= limits.snapshotEntries()
+            || changes.bytes() >= limits.snapshotBytes()
+            || clock.nanoTime() - endedNanos >= INTERVAL_NANOS;
+    if (isDue && changes.entries() > 0) {
+      take(node);
+    }
+  }
+
+  private void take(Node node) {
+    isInProgress = true;
     try {
-      current.snapshot(
+      node.snapshot(
           status -> {
-            isInProgress.set(false);
-            if (!status.isOk()) {
+            ended(status.isOk());
+            if (status.isOk()) {
+              saved.run();
+            } else if (status.getRaftError() != RaftError.EBUSY) { // busy fetching the leader's
               LOG.info("no snapshot was taken: {}", status.getErrorMsg());
             }
           });
     } catch (RuntimeException e) {
-      isInProgress.set(false);
+      ended(false);
       LOG.warn("cannot start a snapshot", e);
     }
+  }
+
+  private void ended(boolean isSaved) {
+    endedNanos = clock.nanoTime();
+    hasFailed = !isSaved;
+    isInProgress = false;
   }
 }

@@ -43,7 +43,7 @@ public final class Snapshots {
   /** Folder of the state within a snapshot. */
   public static final String FOLDER = "state";
 
-  private static final String TABLE_SUFFIX = ".sst";
+  static final String TABLE_SUFFIX = ".sst";
 
   private final RocksStateStore store;
   private final Executor executor;

@@ -10,9 +10,10 @@ class StallMonitorTest {
   private long nanos;
   private long write;
   private long applied;
+  private long steps;
   private long committed;
   private final StallMonitor monitor =
-      new StallMonitor(() -> nanos, 1000, () -> write, () -> applied, () -> committed);
+      new StallMonitor(() -> nanos, 1000, () -> write, () -> applied, () -> steps, () -> committed);
 
   private String after(int seconds) {
     String stall = monitor.check();
@@ -50,5 +51,14 @@ class StallMonitorTest {
     assertThat(monitor.check()).isNull();
     nanos += 100 * HALF_SECOND;
     assertThat(monitor.check()).isNull();
+  }
+
+  @Test
+  void slowCommitIsNoStallWhileItsEntriesAreBeingApplied() {
+    committed = 64;
+    for (steps = 0; steps < 10; steps++) {
+      assertThat(after(2)).isNull();
+    }
+    assertThat(after(3)).startsWith("nothing was applied for 3 s");
   }
 }

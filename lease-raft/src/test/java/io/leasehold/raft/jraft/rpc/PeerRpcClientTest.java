@@ -80,13 +80,35 @@ class PeerRpcClientTest {
     SnapshotTransfers transfers = new SnapshotTransfers(events::add);
     transfers.send(
         follower,
-        transport(),
+        1,
+        Runnable::run,
         new PeerLinksTest.Callback((result, error) -> events.add(error), Runnable::run),
         callback -> {
           throw failure;
         });
     assertThat(events).containsExactly(failure, follower);
-    assertThat(transfers.isInProgress(() -> 0)).isFalse();
+    assertThat(transfers.indexes()).isEmpty();
+  }
+
+  @Test
+  void transferEndsOnceWhenTheLogIsCutBeyondItsSnapshot() {
+    List<Throwable> errors = new ArrayList<>();
+    List<InvokeCallback> sent = new ArrayList<>();
+    SnapshotTransfers transfers = new SnapshotTransfers(follower -> {});
+    transfers.send(
+        new Endpoint("follower", 1),
+        10,
+        Runnable::run,
+        (result, error) -> errors.add(error),
+        sent::add);
+
+    transfers.endBefore(10);
+    assertThat(transfers.indexes()).containsExactly(10L);
+    transfers.endBefore(11);
+    sent.get(0).complete("a late answer", null);
+
+    assertThat(errors).singleElement().isInstanceOf(RemotingException.class);
+    assertThat(transfers.indexes()).isEmpty();
   }
 
   private PeerLinkContext transport() {
