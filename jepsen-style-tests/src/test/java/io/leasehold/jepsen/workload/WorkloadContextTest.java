@@ -44,7 +44,7 @@ class WorkloadContextTest {
           new WorkloadContext(connections, new RunClock(), 1, true, entries::add);
       try (context) {
         Workloads.of(name).begin(context);
-        LastingLeases.begin(context);
+        LastingLeases.begin(context, 60);
         await("something is tried").atMost(SOON).until(() -> ops().findAny().isPresent());
       }
       long recorded = ops().count();
