@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Holds the sizes of a run with large values, and the bounds that docs/run/sizing.md derives from
+ * Holds the sizes of a run with large values, and the bounds that the manual derives from
  * them.
  *
  * @param bytesPerSecond how much the writers of large values try to write

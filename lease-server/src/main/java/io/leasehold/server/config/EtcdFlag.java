@@ -34,7 +34,7 @@ enum EtcdFlag {
           + " proxy-refresh-interval proxy-dial-timeout proxy-write-timeout proxy-read-timeout"),
   WAL_DIR("the Raft log is kept in the data directory", "wal-dir"),
   LOG_FILES(
-      "a member keeps one snapshot and the log since then",
+      "a member keeps one snapshot, and a log whose size follows the quota",
       "max-snapshots max-wals *snapshot-catchup-entries experimental-snapshot-catch-up-entries"),
   FSYNC("the log is always synced to disk", "unsafe-no-fsync?"),
   BACKEND(
