@@ -31,7 +31,7 @@ class NarrowLinksTest {
 
   @Test
   void entryThatTravelsForLongerThanAnyTimeoutIsCommittedInItsTerm() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+    try (LocalCluster cluster = LocalCluster.startedWithSmallQuota(root, 3)) {
       cluster.assertGrants(1);
       String leader = cluster.awaitLeader();
       cluster.followers().forEach(name -> cluster.link(name).narrow(300_000));
@@ -45,7 +45,7 @@ class NarrowLinksTest {
 
   @Test
   void followerNeedsOneSnapshotAlthoughSeveralAreTakenWhileItCopies() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+    try (LocalCluster cluster = LocalCluster.startedWithSmallQuota(root, 3)) {
       String follower = startSlowCopy(cluster);
 
       write(cluster, 30);
@@ -59,7 +59,7 @@ class NarrowLinksTest {
 
   @Test
   void logIsCutWhenTheWritesOutrunTheCopy() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+    try (LocalCluster cluster = LocalCluster.startedWithSmallQuota(root, 3)) {
       startSlowCopy(cluster);
       JraftReplica leader = (JraftReplica) cluster.replica(cluster.awaitLeader());
       long copied = leader.maintenance().status().snapshotIndex();

@@ -102,6 +102,10 @@ final class LogCompactor {
       trigger.check(node, limits, () -> changes(log));
     }
     cut(log, limits);
+    if (directory.space().isShort()) {
+      // Each follower that copies an older snapshot keeps that snapshot's tables on this disk.
+      raft.replicators.endTransfersBefore(log.snapshotIndex());
+    }
   }
 
   private SnapshotTrigger.Changes changes(BoundedLogManager log) {

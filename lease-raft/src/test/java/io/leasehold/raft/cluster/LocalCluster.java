@@ -65,14 +65,12 @@ public final class LocalCluster implements AutoCloseable {
   public static final int ELECTION_TIMEOUT_MILLIS = 500;
   private static final long CHECKPOINT_INTERVAL_MILLIS = 60_000;
 
-  /** Gives a snapshot for every 4 MiB of entries. */
-  private static final long QUOTA_BYTES = 64 << 20;
-
   /** How long a member is without a leader before it asks whether it was removed. */
   private static final Duration REMOVAL_CHECK_DELAY = Duration.ofSeconds(3);
 
   private final Path root;
   private final int snapshotEntries;
+  private long quotaBytes = 2L << 30;
   private final SortedMap<String, FaultyLink> links = new TreeMap<>();
   private final SortedMap<String, PeerAddress> addresses = new TreeMap<>();
 
@@ -159,7 +157,17 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Starts all members at once and waits for a leader. */
   public static LocalCluster started(Path root, int members, int snapshotEntries) {
-    LocalCluster cluster = new LocalCluster(root, members, snapshotEntries);
+    return started(new LocalCluster(root, members, snapshotEntries));
+  }
+
+  /** Starts members that take a snapshot after every 4 MiB of log. */
+  public static LocalCluster startedWithSmallQuota(Path root, int members) {
+    LocalCluster cluster = new LocalCluster(root, members, Integer.MAX_VALUE);
+    cluster.quotaBytes = 64 << 20;
+    return started(cluster);
+  }
+
+  private static LocalCluster started(LocalCluster cluster) {
     try {
       cluster.startAll();
       cluster.awaitLeader();
@@ -281,7 +289,7 @@ public final class LocalCluster implements AutoCloseable {
             HEARTBEAT_MILLIS,
             ELECTION_TIMEOUT_MILLIS,
             snapshotEntries,
-            QUOTA_BYTES,
+            quotaBytes,
             CHECKPOINT_INTERVAL_MILLIS,
             0,
             0,

@@ -7,10 +7,13 @@ import java.util.PriorityQueue;
 /**
  * Bounds the bytes that are in flight to each follower. JRaft limits only the number of requests,
  * but reads that limit before each one. So the limit is lowered while large requests are in flight.
- * Two requests are always allowed. Any thread.
+ * Three requests are always allowed. Any thread.
  */
 final class ReplicationWindow {
   private static final int HEAP_PART = 64;
+
+  /** With a lower limit, JRaft would send entries again whenever two responses swap places. */
+  private static final int LIMIT_MIN = 2;
 
   private final RaftOptions options;
   private final int requestsMax;
@@ -50,6 +53,6 @@ final class ReplicationWindow {
   private void adjust() {
     Integer largest = large.peek();
     options.setMaxReplicatorInflightMsgs(
-        largest == null ? requestsMax : (int) Math.max(1, bytesMax / largest));
+        largest == null ? requestsMax : (int) Math.max(LIMIT_MIN, bytesMax / largest));
   }
 }

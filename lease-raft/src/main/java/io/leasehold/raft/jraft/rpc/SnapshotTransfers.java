@@ -57,14 +57,14 @@ final class SnapshotTransfers {
   }
 
   /**
-   * Ends the transfers of snapshots that the log no longer continues, which frees their files. The
-   * follower goes on with the newest snapshot, and keeps the files that both have.
+   * Ends the transfers of snapshots before an index, which frees their files. The follower goes on
+   * with the newest snapshot, and keeps the files that both have.
    */
   void endBefore(long index) {
     for (Transfer transfer : running) {
       if (transfer.index < index) {
         LOG.warn(
-            "the log has reached its limit while {} copies a snapshot; sending a newer snapshot",
+            "no room to keep the snapshot that {} copies, and the log after it; sending a newer one",
             transfer.follower);
         transfer.complete(null, new RemotingException("the snapshot is outdated"));
       }

@@ -16,7 +16,7 @@ class ReplicationWindowTest {
     assertThat(options.getMaxReplicatorInflightMsgs()).isEqualTo(16);
     window.sent(16 << 20);
     window.sent(1 << 20);
-    assertThat(options.getMaxReplicatorInflightMsgs()).isEqualTo(1);
+    assertThat(options.getMaxReplicatorInflightMsgs()).isEqualTo(2);
     window.ended(16 << 20);
     assertThat(options.getMaxReplicatorInflightMsgs()).isEqualTo(4);
     window.ended(1 << 20);
