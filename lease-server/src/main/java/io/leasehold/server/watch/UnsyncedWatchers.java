@@ -252,14 +252,16 @@ final class UnsyncedWatchers {
           outcome.failed(watcher);
         } else if (watcher.nextRevision < compactedRevision) {
           outcome.compacted(watcher, compactedRevision);
-        } else if (collector.missedRevision() > 0) {
+        } else if (collector.missedRevision() == 0) {
+          outcome.served(collector, throughRevision);
+        } else if (collector.bytes() <= WatchEventMatcher.PREVIOUS_BYTES_MAX) {
+          add(watcher); // other watchers have used the memory of this scan
+        } else {
           log.warn(
               "cancelled a watcher: the previous values of revision {} need more than a quarter of the heap",
               collector.missedRevision());
           // Clients recover from a compaction by reading the keys again.
           outcome.compacted(watcher, collector.missedRevision() + 1);
-        } else {
-          outcome.served(collector, throughRevision);
         }
       }
     }

@@ -1,6 +1,7 @@
 package io.leasehold.server.watch;
 
 import io.leasehold.api.mvccpb.Event;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -26,8 +27,11 @@ final class WatchEventMatcher {
   /** Maximum bytes of the messages built. */
   private static final long BYTES_MAX = Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 64);
 
-  /** Beyond this, no previous values are read: one deletion can have more than the heap holds. */
-  private static final long PREVIOUS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+  /** The most that one watcher may collect: one deletion can have more than the heap holds. */
+  static final long PREVIOUS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+
+  /** Beyond this, previous values are read for one range only. Other watchers need another pass. */
+  private static final long ALL_RANGES_BYTES_MAX = PREVIOUS_BYTES_MAX / 4;
 
   private final RangeIndex<WatcherEvents> index;
   private final @Nullable KeyView view;
@@ -38,6 +42,7 @@ final class WatchEventMatcher {
   private long bytes;
   private long throughRevision;
   private long currentRevision;
+  private @Nullable KeyBounds onlyRange;
   private @Nullable Event message;
   private @Nullable Event messageWithPrevious;
 
@@ -115,7 +120,7 @@ final class WatchEventMatcher {
         message = made;
       }
       collector.add(event.revision(), made);
-    } else if (view == null || bytes > PREVIOUS_BYTES_MAX) {
+    } else if (view == null || !hasRoomForPrevious(collector)) {
       collector.miss(event.revision());
     } else {
       Event made = messageWithPrevious;
@@ -125,6 +130,17 @@ final class WatchEventMatcher {
       }
       collector.add(event.revision(), made);
     }
+  }
+
+  private boolean hasRoomForPrevious(WatcherEvents collector) {
+    if (bytes <= ALL_RANGES_BYTES_MAX) {
+      return true;
+    }
+    KeyBounds range = collector.watcher.spec.range();
+    if (onlyRange == null) {
+      onlyRange = range;
+    }
+    return range.equals(onlyRange) && collector.bytes() <= PREVIOUS_BYTES_MAX;
   }
 
   private Event count(Event made) {

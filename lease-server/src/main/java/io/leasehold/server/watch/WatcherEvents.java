@@ -30,6 +30,7 @@ final class WatcherEvents {
   private final long fromRevision;
   private final List<Batch> batches = new ArrayList<>(1);
   private long missedRevision;
+  private long bytes;
 
   WatcherEvents(StreamWatcher watcher, long fromRevision) {
     this.watcher = watcher;
@@ -54,6 +55,11 @@ final class WatcherEvents {
     batch.events.add(event);
     batch.lastRevision = revision;
     batch.bytes += event.getSerializedSize();
+    bytes += event.getSerializedSize();
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   /** Records an event that cannot be delivered from memory alone. */
@@ -74,6 +80,7 @@ final class WatcherEvents {
 
   void clear() {
     batches.clear();
+    bytes = 0;
     missedRevision = 0;
   }
 }
