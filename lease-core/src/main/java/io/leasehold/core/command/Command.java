@@ -116,6 +116,10 @@ public sealed interface Command {
       return rule.key(leaseId, number);
     }
 
+    public Acquire withoutValue() {
+      return new Acquire(rule, number, ByteArray.EMPTY, leaseId, grant, attempt, token, options);
+    }
+
     @Override
     public Type type() {
       return Type.ACQUIRE;

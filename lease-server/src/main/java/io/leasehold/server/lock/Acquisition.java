@@ -12,6 +12,7 @@ import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,11 @@ final class Acquisition {
 
   private final LockContext context;
   private final Caller caller;
+
+  /** Has no value, since no limit counts the memory of a waiter. */
   private final Command.Acquire command;
+
+  private volatile Command.@Nullable Acquire unproposed;
   private final ByteArray key;
 
   /** Negative for no limit. */
@@ -57,7 +62,8 @@ final class Acquisition {
       LockStream.@Nullable Request stream) {
     this.context = context;
     this.caller = caller;
-    this.command = command;
+    this.unproposed = command;
+    this.command = command.withoutValue();
     this.key = command.key();
     this.waitMillis = request.getWaitMillis();
     this.priority =
@@ -66,7 +72,7 @@ final class Acquisition {
             : new PriorityClaim(
                 context,
                 caller,
-                command,
+                this.command,
                 request.getPriorityAfterMillis(),
                 this::priorityPostponed);
     this.answer = answer;
@@ -74,9 +80,11 @@ final class Acquisition {
   }
 
   void begin() {
+    Command.Acquire whole = Objects.requireNonNull(unproposed);
+    unproposed = null;
     context
         .proposer()
-        .propose(caller, command, this::decided, why -> fail(command.token(), why.status()));
+        .propose(caller, whole, this::decided, why -> fail(command.token(), why.status()));
   }
 
   /**

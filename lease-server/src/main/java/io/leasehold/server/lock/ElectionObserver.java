@@ -8,12 +8,15 @@ import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.server.call.PendingCall;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,9 @@ public final class ElectionObserver implements AutoCloseable {
 
   private static final int SHARED_BYTES_MIN = 1024;
 
+  /** A larger value is read only when its candidate leads. */
+  private static final int WAITER_BYTES_MAX = 8 << 10;
+
   /** Large keys that any observer holds, so that all observers share one copy. */
   private static final Map<VersionedKeyValue, WeakReference<VersionedKeyValue>> SHARED =
       new WeakHashMap<>();
@@ -50,6 +56,7 @@ public final class ElectionObserver implements AutoCloseable {
   private final TreeMap<Turn, VersionedKeyValue> turns = new TreeMap<>();
 
   private final Map<ByteArray, Turn> turnOf = new HashMap<>();
+  private final Set<Turn> withoutValue = new HashSet<>();
   private @Nullable Following following;
   private @Nullable VersionedKeyValue told;
   private boolean closed;
@@ -70,8 +77,13 @@ public final class ElectionObserver implements AutoCloseable {
 
   /** Begins to observe. Called once from outside. */
   public void begin() {
+    readAndFollow(this::copy);
+  }
+
+  /** Follows the queue from the revision that a read returns. */
+  private void readAndFollow(Function<KeyView, Long> reading) {
     CompletableFuture<Void> unused =
-        keys.read(queue.range(), this::copy)
+        keys.read(queue.range(), reading)
             .thenAccept(this::follow)
             .whenComplete(
                 (nothing, failure) -> {
@@ -84,14 +96,30 @@ public final class ElectionObserver implements AutoCloseable {
   private synchronized long copy(KeyView view) {
     turns.clear();
     turnOf.clear();
+    withoutValue.clear();
     view.forEach(
         queue.range(),
         view.revision(),
         keyValue -> {
-          put(keyValue);
+          put(keyValue, false);
           return true;
         });
-    return view.revision();
+    return readLeader(view, view.revision());
+  }
+
+  /** Completes the copy of a revision; copies the queue anew if that revision is compacted. */
+  private synchronized long readLeader(KeyView view, long revision) {
+    if (revision < view.compactedRevision()) {
+      return copy(view);
+    }
+    if (lacksLeaderValue()) {
+      put(Objects.requireNonNull(view.get(turns.firstKey().key(), revision)), true);
+    }
+    return revision;
+  }
+
+  private boolean lacksLeaderValue() {
+    return !turns.isEmpty() && withoutValue.contains(turns.firstKey());
   }
 
   private void follow(long revision) {
@@ -125,13 +153,23 @@ public final class ElectionObserver implements AutoCloseable {
       synchronized (ElectionObserver.this) {
         if (!over) {
           events.forEach(ElectionObserver.this::apply);
-          publish(revision);
+          if (lacksLeaderValue()) {
+            close();
+            readAndFollow(view -> readLeader(view, revision));
+          } else {
+            publish(revision);
+          }
         }
       }
     }
 
     @Override
     public void ended(Status why) {
+      synchronized (ElectionObserver.this) {
+        if (over) {
+          return;
+        }
+      }
       close();
       if (why.getCode() == Status.Code.OUT_OF_RANGE) {
         begin(); // history was compacted: only the current leader matters
@@ -154,17 +192,23 @@ public final class ElectionObserver implements AutoCloseable {
 
   private void apply(KeyEvent event) {
     if (event instanceof KeyEvent.Put put) {
-      put(put.keyValue());
+      put(put.keyValue(), turns.isEmpty() || turns.firstKey().key().equals(put.key()));
     } else {
       remove(event.key());
     }
   }
 
-  private void put(VersionedKeyValue keyValue) {
+  private void put(VersionedKeyValue keyValue, boolean isLeader) {
     remove(keyValue.key());
     Turn turn = new Turn(keyValue.createRevision(), keyValue.key());
     turnOf.put(keyValue.key(), turn);
-    turns.put(turn, keyValue.value().length() < SHARED_BYTES_MIN ? keyValue : shared(keyValue));
+    int bytes = keyValue.value().length();
+    if (isLeader || bytes <= WAITER_BYTES_MAX) {
+      turns.put(turn, bytes < SHARED_BYTES_MIN ? keyValue : shared(keyValue));
+    } else {
+      turns.put(turn, keyValue.withoutValue());
+      withoutValue.add(turn);
+    }
   }
 
   private static VersionedKeyValue shared(VersionedKeyValue keyValue) {
@@ -178,6 +222,7 @@ public final class ElectionObserver implements AutoCloseable {
     Turn turn = turnOf.remove(key);
     if (turn != null) {
       turns.remove(turn);
+      withoutValue.remove(turn);
     }
   }
 

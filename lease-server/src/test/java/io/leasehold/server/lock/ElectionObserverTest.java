@@ -99,4 +99,18 @@ class ElectionObserverTest {
     assertThat(actOn).isEmpty();
     assertThat(keys.watches()).isZero();
   }
+
+  @Test
+  void largeValueOfAWaiterIsReadAtTheRevisionOfItsTurn() {
+    String large = "b".repeat(10_000);
+    keys.put("post/1", "a", 1);
+    keys.put("post/2", large, 2);
+    observation.begin();
+    keys.run();
+    keys.end(1);
+    keys.put("post/2", "b2", 2);
+    keys.run();
+    assertThat(actOn).containsExactly("post/1=a", "post/2=" + ByteArray.utf8(large), "post/2=b2");
+    assertThat(keys.watches()).isOne();
+  }
 }
