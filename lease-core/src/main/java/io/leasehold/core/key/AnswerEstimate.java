@@ -1,5 +1,6 @@
 package io.leasehold.core.key;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,13 +11,15 @@ import org.jspecify.annotations.Nullable;
 public final class AnswerEstimate {
   private final RangeView view;
   private final long bytesMax;
+  private final boolean compares;
 
   /* Totals of the range that is being read. */
   private long sum;
   private long largest;
   private long count;
 
-  private AnswerEstimate(RangeView view, long bytesMax) {
+  private AnswerEstimate(RangeView view, long bytesMax, boolean compares) {
+    this.compares = compares;
     this.view = view;
     this.bytesMax = bytesMax;
   }
@@ -33,7 +36,14 @@ public final class AnswerEstimate {
         && put.value().length() == 0
         && txn.success().get(1) instanceof TxnOp.Range owner
         && owner.query().limit() == 1
-        && owner.query().sortTarget() == RangeQuery.SortTarget.CREATE;
+        && owner.query().sortTarget() == RangeQuery.SortTarget.CREATE
+        && txn.failure().size() <= 2
+        && txn.failure().stream().allMatch(AnswerEstimate::readsOneKey);
+  }
+
+  private static boolean readsOneKey(TxnOp operation) {
+    return operation instanceof TxnOp.Range range
+        && (range.query().range().isSingle() || range.query().limit() == 1);
   }
 
   private static boolean readsValues(List<TxnOp> operations) {
@@ -59,30 +69,40 @@ public final class AnswerEstimate {
   }
 
   /**
-   * Returns the estimate, at most what one log entry may use. Stops reading beyond {@code
-   * bytesMax}.
+   * Returns the estimate, at most what one log entry may use. It exceeds {@code bytesMax} only if
+   * the branch that would run now does.
    */
   public static long of(RangeView view, Transaction txn, long bytesMax) {
-    long bytes = new AnswerEstimate(view, Math.min(bytesMax, EntryBudget.BYTES)).bytes(txn);
-    return Math.min(bytes, EntryBudget.BYTES);
+    long larger = of(view, txn, bytesMax, false);
+    return larger <= bytesMax ? larger : Math.max(bytesMax, of(view, txn, bytesMax, true));
   }
 
-  private long bytes(Transaction txn) {
-    return Math.max(bytes(txn.success()), bytes(txn.failure()));
+  private static long of(RangeView view, Transaction txn, long bytesMax, boolean compares) {
+    AnswerEstimate estimate =
+        new AnswerEstimate(view, Math.min(bytesMax, EntryBudget.BYTES), compares);
+    return Math.min(estimate.bytes(txn, List.of()), EntryBudget.BYTES);
   }
 
-  private long bytes(List<TxnOp> operations) {
+  private long bytes(Transaction txn, List<TxnOp.Put> earlier) {
+    return compares
+        ? bytes(Comparisons.hold(view, txn.comparisons()) ? txn.success() : txn.failure(), earlier)
+        : Math.max(bytes(txn.success(), earlier), bytes(txn.failure(), earlier));
+  }
+
+  private long bytes(List<TxnOp> operations, List<TxnOp.Put> earlier) {
+    List<TxnOp.Put> puts = new ArrayList<>(earlier);
     long bytes = 0;
     for (int i = 0; i < operations.size() && bytes <= bytesMax; i++) {
       TxnOp operation = operations.get(i);
       RangeQuery query = query(operation);
       if (operation instanceof TxnOp.Nested nested) {
-        bytes += bytes(nested.txn());
+        bytes += bytes(nested.txn(), puts);
       } else if (operation instanceof TxnOp.Put put) {
-        // A later operation may read this value, and a concurrent put may write a similar one.
+        // A concurrent put may write a similar value, which this transaction then returns.
         bytes += Math.max(put.value().length(), query == null ? 0 : bytes(query));
+        puts.add(put);
       } else if (query != null) {
-        bytes += bytes(query);
+        bytes += bytes(query) + (query.keysOnly() ? 0 : writtenInto(query.range(), puts));
       }
     }
     return bytes;
@@ -91,6 +111,7 @@ public final class AnswerEstimate {
   private long bytes(RangeQuery query) {
     boolean isOld = query.revision() > 0 && RangeQueries.refusal(view, query) == null;
     long limit = RangeQueries.limit(query);
+    boolean keepsValues = !query.keysOnly() || query.sortTarget() == RangeQuery.SortTarget.VALUE;
     sum = 0;
     largest = 0;
     count = 0;
@@ -98,10 +119,10 @@ public final class AnswerEstimate {
         view,
         query.range(),
         isOld ? query.revision() : view.revision(),
-        !query.keysOnly(),
+        keepsValues,
         one -> {
           if (RangeQueries.passes(query, one)) {
-            long size = AnswerBudget.sizeOf(RangeQueries.asked(query, one));
+            long size = AnswerBudget.sizeOf(keepsValues ? one : one.withoutValue());
             sum += size;
             largest = Math.max(largest, size);
             count++;
@@ -113,5 +134,12 @@ public final class AnswerEstimate {
 
   private long kept(long limit) {
     return Math.min(sum, largest * Math.min(count, limit));
+  }
+
+  private static long writtenInto(KeyBounds range, List<TxnOp.Put> puts) {
+    return puts.stream()
+        .filter(put -> range.contains(put.key()))
+        .mapToLong(put -> put.value().length())
+        .sum();
   }
 }

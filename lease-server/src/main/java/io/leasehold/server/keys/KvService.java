@@ -37,7 +37,6 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.KeyAnswer;
 import io.leasehold.server.call.ResponseHeaders;
-import io.leasehold.server.memory.AnswerShare;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.KeyMetrics.Call;
 import io.leasehold.server.quota.SpaceQuota;
@@ -66,6 +65,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final RequestRouter router;
   private final KvReader reader;
   private final RangeReads ranges;
+  private final WriteAdmission admission;
   private final TransactionProposer transactions;
   private final KeyRequestCheck check;
   private final SpaceQuota quota;
@@ -83,6 +83,9 @@ public final class KvService extends KVGrpc.KVImplBase {
       KeyMetrics metrics,
       Executor largeRanges) {
     this.ranges = new RangeReads(state, largeRanges, headers, metrics::nanoTime);
+    this.admission =
+        new WriteAdmission(
+            reader.reads(), metrics::nanoTime, why -> ranges.warn("a transaction", why));
     this.state = state;
     this.router = router;
     this.reader = reader;
@@ -237,29 +240,13 @@ public final class KvService extends KVGrpc.KVImplBase {
   private <T> void transact(
       Transaction txn, KeyAnswer<T> answer, Function<Outcome.Transacted, T> response) {
     ClientIdentity client = Caller.current().identity();
-    AnswerShare share = answer.share();
-    share.markWrite();
-    if (!AnswerEstimate.isNeeded(txn)) {
+    answer.share().markWrite();
+    if (AnswerEstimate.isNeeded(txn)) {
+      admission.admit(
+          txn, readsSingleKeys(txn), answer, () -> propose(client, txn, answer, response));
+    } else {
       propose(client, txn, answer, response);
-      return;
     }
-    reader
-        .reads()
-        .read(
-            readsSingleKeys(txn),
-            view -> {
-              long bytes = AnswerEstimate.of(view, txn, share.answerBytesMax());
-              if (bytes > share.answerBytesMax()) {
-                ranges.warn(
-                    "a transaction", "its answer needs more than a quarter of the heap; split it");
-                answer.refuse(EtcdError.REQUEST_TOO_LARGE);
-              } else if (share.reserve(bytes)) {
-                propose(client, txn, answer, response);
-              } else {
-                answer.fail(EtcdError.TOO_MANY_REQUESTS);
-              }
-            },
-            answer::fail);
   }
 
   /** Proposes a transaction. A small response is sent from the thread that has the result. */

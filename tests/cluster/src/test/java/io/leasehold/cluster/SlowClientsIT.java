@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -20,6 +23,11 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
 import io.leasehold.api.etcdserverpb.WatchRequest;
+import io.leasehold.api.v1.AcquireRequest;
+import io.leasehold.api.v1.LockRequest;
+import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LockResponses;
+import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.api.v3electionpb.ElectionGrpc;
 import io.leasehold.api.v3electionpb.LeaderRequest;
 import io.leasehold.harness.Conditions;
@@ -35,6 +43,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -304,6 +314,68 @@ final class SlowClientsIT {
     watch.getCreateRequestBuilder().setRangeEnd(all.getRangeEnd()).setPrevKv(true);
     awaitAnswered(call(1, WatchGrpc.getWatchMethod(), watch.build()));
     Conditions.await("a warning", WAIT, () -> member.logText().contains("cancelled a watcher"));
+
+    List<PausedCall<?, ?>> ofOneKey = new ArrayList<>();
+    ManagedChannel channel = connect(member.clientPort());
+    for (int i = 0; i < 30; i++) {
+      WatchRequest.Builder one = watch("d" + i, revision).toBuilder();
+      one.getCreateRequestBuilder().setPrevKv(true);
+      ofOneKey.add(new PausedCall<>(channel, WatchGrpc.getWatchMethod(), one.build()));
+    }
+    assertReceive(ofOneKey, 1);
+  }
+
+  @Test
+  void burstOfWritesWaitsForMemory() {
+    var writes =
+        call(
+            12,
+            KVGrpc.getTxnMethod(),
+            TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put("count", ByteString.EMPTY)))
+                .addFailure(RequestOp.newBuilder().setRequestRange(ALL))
+                .build());
+    writes.forEach(PausedCall::resume);
+    assertThat(writes).extracting(write -> write.end.join()).allMatch(Status::isOk);
+  }
+
+  @Test
+  void valuesOfWaitingCandidatesStayOnDisk() throws InterruptedException {
+    ByteString name = copyFromUtf8("post");
+    Semaphore answers = new Semaphore(0);
+    var exchange =
+        connect(member.clientPort()).newCall(LocksGrpc.getExchangeMethod(), CallOptions.DEFAULT);
+    exchange.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(LockResponses message) {
+            message.getResponsesList().stream()
+                .filter(one -> one.getErrorCode() == 0)
+                .forEach(one -> answers.release());
+          }
+        },
+        new Metadata());
+    exchange.request(Integer.MAX_VALUE);
+    for (int lease = 1; lease <= 55; lease++) {
+      var acquire =
+          AcquireRequest.newBuilder()
+              .setName(name)
+              .setMode(AcquireRequest.Mode.CANDIDATE)
+              .setValue(VALUE)
+              .setLease(lease)
+              .setTtl(3600)
+              .setWaitMillis(-1)
+              .setAttempt(1);
+      exchange.sendMessage(
+          LockRequests.newBuilder()
+              .addRequests(LockRequest.newBuilder().setAcquire(acquire))
+              .build());
+      assertThat(answers.tryAcquire(WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
+    assertReceive(
+        call(1, ElectionGrpc.getObserveMethod(), LeaderRequest.newBuilder().setName(name).build()),
+        1);
+    assertServesSmallCalls();
   }
 
   @Test
