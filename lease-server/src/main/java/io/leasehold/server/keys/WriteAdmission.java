@@ -28,7 +28,7 @@ final class WriteAdmission {
   /** The client port counts requests that are larger than one frame. */
   private static final int FRAME_BYTES = 16 << 10;
 
-  private static final int CALL_BYTES = 512;
+  private static final long CALL_BYTES = 512;
 
   private final KeyReads reads;
   private final NanoClock clock;
