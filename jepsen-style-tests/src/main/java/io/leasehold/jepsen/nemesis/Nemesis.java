@@ -5,6 +5,7 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.FaultCluster;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -80,7 +81,7 @@ public final class Nemesis {
         });
     all.attempt(fault::heal);
     long toNanos = clock.nowNanos();
-    long readyNanos = Conditions.until(READY_MAX, cluster::isReady) ? clock.nowNanos() : -1;
+    long readyNanos = Conditions.until(READY_MAX, this::isHealed) ? clock.nowNanos() : -1;
     all.attempt(() -> cluster.regulars().forEach(MemberProcess::start));
     return new FaultReport(
         step.kind(),
@@ -92,5 +93,12 @@ public final class Nemesis {
         fault.hasHappened(),
         all.complaint(),
         fault.demands);
+  }
+
+  /** A replacement that lacks a few large entries looks ready long before it may vote. */
+  private boolean isHealed() {
+    return cluster.isReady()
+        && cluster.running().stream()
+            .noneMatch(member -> Files.exists(member.dataDirectory().resolve("joining")));
   }
 }
