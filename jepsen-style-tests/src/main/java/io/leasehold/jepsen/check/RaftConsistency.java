@@ -1,6 +1,7 @@
 package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.trace.Entry.MemberState;
+import io.leasehold.jepsen.trace.Trace;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -23,7 +24,9 @@ final class RaftConsistency implements Checker {
         findings.violated("term " + state.term() + " has two leaders", leader, state);
       }
       MemberState earlier = latest.put(state.node(), state);
-      if (earlier != null && earlier.term() > state.term()) {
+      if (earlier != null
+          && earlier.term() > state.term()
+          && !wasEmptied(evidence.trace(), earlier, state)) {
         findings.violated(state.node() + " went back to an earlier term", earlier, state);
       }
       MemberState same =
@@ -45,5 +48,14 @@ final class RaftConsistency implements Checker {
     findings.figure("terms with a leader", leaders.size());
     findings.figure("digests compared", compared);
     return findings.verdict();
+  }
+
+  /** A member whose directory was emptied knows no term until a leader reaches it. */
+  private static boolean wasEmptied(Trace trace, MemberState before, MemberState after) {
+    return after.appliedIndex() == 0
+        && trace.faults().stream()
+            .filter(fault -> fault.kind().matches("(WIPE|FLIP|REPLACE)_.*"))
+            .filter(fault -> fault.target().equals(after.node()))
+            .anyMatch(fault -> fault.overlaps(before.atNanos(), after.atNanos()));
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.jepsen.check;
 
 import static io.leasehold.jepsen.check.TraceBuilder.nanos;
 
+import io.leasehold.jepsen.trace.Entry.FaultWindow;
 import io.leasehold.jepsen.trace.Entry.MemberState;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +43,20 @@ class RaftConsistencyTest {
         .with(state("n1", 2, 1, false, 5, ""))
         .with(state("n1", 1, 2, false, 5, ""))
         .isRefused(checker, "n1 went back to an earlier term");
+  }
+
+  @Test
+  void onlyAWipedMemberMayForgetItsTerm() {
+    termIsForgottenAfter("WIPE_ONE", "n1").isFine(checker);
+    termIsForgottenAfter("WIPE_ONE", "n2").isRefused(checker, "n1 went back");
+    termIsForgottenAfter("KILL_ONE", "n1").isRefused(checker, "n1 went back");
+  }
+
+  private static TraceBuilder termIsForgottenAfter(String fault, String target) {
+    return new TraceBuilder()
+        .with(state("n1", 1, 3, false, 5, ""))
+        .with(new FaultWindow(fault, target, nanos(2), nanos(3)))
+        .with(state("n1", 4, 1, false, 0, ""));
   }
 
   @Test
