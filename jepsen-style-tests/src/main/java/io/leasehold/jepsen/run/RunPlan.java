@@ -316,13 +316,15 @@ record RunPlan(
   }
 
   ClusterPlan cluster(Path home) {
-    return ClusterPlan.of(home, spec.target(), flags.toArray(new String[0]))
-        .withSize(spec.size())
-        .withHasTls(spec.hasTls())
-        .withSpares(needsSpares() ? SPARES : 0)
-        .withHooks(hooks)
-        .withSizes(spec.sizes())
-        .withDiskMebibytes(diskMebibytes);
+    Sizes sizes = spec.sizes();
+    ClusterPlan cluster =
+        ClusterPlan.of(home, spec.target(), flags.toArray(new String[0]))
+            .withSize(spec.size())
+            .withHasTls(spec.hasTls())
+            .withSpares(needsSpares() ? SPARES : 0)
+            .withHooks(hooks)
+            .withDiskMebibytes(diskMebibytes);
+    return sizes == null ? cluster : cluster.withSizes(sizes);
   }
 
   Workload workload() {
