@@ -3,9 +3,11 @@ package io.leasehold.jepsen.run;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.ServerProgram;
+import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.trace.Scale;
 import io.leasehold.jepsen.trace.Sizes;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +68,11 @@ record RunSpec(
     if (scale != null && scale != Scale.SMALL) {
       return scale.sizes(seed);
     }
-    return FaultGroup.of(faults).needs(Capability.LARGE_VALUES) ? Scale.LARGE.sizes(seed) : null;
+    FaultGroup group = FaultGroup.of(faults);
+    Sizes drawn = group.needs(Capability.LARGE_VALUES) ? Scale.LARGE.sizes(seed) : null;
+    // With a small quota, the lagging member mostly gets a snapshot instead of a long log.
+    boolean needsLongLog = group.kinds().equals(List.of(FaultKind.LAGGING_MAJORITY));
+    return drawn != null && needsLongLog ? drawn.withDefaultQuota() : drawn;
   }
 
   boolean hasTls() {

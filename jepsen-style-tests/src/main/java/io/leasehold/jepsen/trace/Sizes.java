@@ -4,8 +4,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Holds the sizes of a run with large values, and the bounds that the manual derives from
- * them.
+ * Holds the sizes of a run with large values, and the bounds that the manual derives from them.
  *
  * @param bytesPerSecond how much the writers of large values try to write
  */
@@ -29,6 +28,11 @@ public record Sizes(
     int quota = any(QUOTAS, random);
     return new Sizes(
         any(VALUES, random), BYTES_PER_SECOND, any(HEAPS, random), quota, diskMebibytesMin(quota));
+  }
+
+  public Sizes withDefaultQuota() {
+    return new Sizes(
+        valueBytes, bytesPerSecond, heapMebibytes, CHART.quotaMebibytes, CHART.diskMebibytes);
   }
 
   private static int any(List<Integer> choices, SplittableRandom random) {
