@@ -19,7 +19,7 @@ final class LaggingMajority {
   /** The member misses a fifth of its heap, which is more than it may buffer. */
   private static final int HEAP_TO_LAG = 5;
 
-  private static final Duration LAG_MAX = Duration.ofSeconds(30);
+  private static final Duration LAG_MAX = Duration.ofSeconds(60);
 
   /** For a start, an election and the transfer, on a busy machine. */
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(45);

@@ -42,7 +42,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** Executes a run plan in its own directory and checks the recorded trace. */
@@ -226,9 +225,7 @@ final class Run {
         new RunProgress(
             out, () -> progressLine(clock, seen.recorder, seen.poll, breaking.current()))) {
       LastingLeases.begin(context, plan.spec().seconds());
-      // Large writes may saturate the machine, and a member then has no capacity to catch up.
-      AtomicBoolean isRecovering = new AtomicBoolean();
-      LargeValues.begin(context, cluster, watches, isRecovering::get, progress::note);
+      LargeValues.begin(context, cluster, watches, () -> false, progress::note);
       workload.begin(context);
       long endNanos = clock.nowNanos() + Duration.ofSeconds(plan.spec().seconds()).toNanos();
       List<String> complaints =
@@ -243,7 +240,6 @@ final class Run {
                 progress.note(line(fault));
               });
       Conditions.letPass(Duration.ofNanos(endNanos - clock.nowNanos()));
-      isRecovering.set(true);
       ending.awaitService(
           Duration.ofNanos(plan.parameters().recoveryNanosMax()).plus(start).plus(SERVICE_SLACK));
       context.close();

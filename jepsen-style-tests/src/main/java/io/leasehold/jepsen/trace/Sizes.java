@@ -2,6 +2,7 @@ package io.leasehold.jepsen.trace;
 
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Holds the sizes of a run with large values, and the bounds that the manual derives from them.
@@ -21,6 +22,7 @@ public record Sizes(
   private static final List<Integer> HEAPS = List.of(96, 96, 128, 256);
   private static final List<Integer> QUOTAS = List.of(32, 64, 256, 512);
   private static final int BYTES_PER_SECOND = 5_000_000;
+  private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** Draws sizes. The disk is the smallest that the quota allows. */
   static Sizes draw(long seed) {
@@ -65,6 +67,14 @@ public record Sizes(
   /** Returns the bound on resident memory. */
   public int memoryMebibytesMax() {
     return 2 * heapMebibytes + 200;
+  }
+
+  /**
+   * Returns whether writers rest at a time of the run. The rate of drawn sizes saturates a small
+   * machine, where a lagging member could otherwise never catch up.
+   */
+  public boolean isResting(long nanos) {
+    return !equals(CHART) && nanos / BURST_NANOS % 2 == 1;
   }
 
   public long heapBytes() {

@@ -16,8 +16,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Adds large values to any workload. Some clients overwrite them at a steady rate, and slow clients
- * list and watch them.
+ * Adds large values to any workload. Some clients overwrite them, and slow clients list and watch
+ * them.
  */
 public final class LargeValues {
   private static final RecordedKeyRange KEYS = RecordedKeyRange.prefix("large/");
@@ -80,7 +80,7 @@ public final class LargeValues {
     long dueNanos = nextWriteNanos.updateAndGet(last -> Math.max(nowNanos, last + gapNanos));
     client.sleep(TimeUnit.NANOSECONDS.toMillis(dueNanos - nowNanos));
 
-    if (isIdle.getAsBoolean()) {
+    if (isIdle.getAsBoolean() || sizes.isResting(dueNanos)) {
       return;
     }
     long keys = sizes.heapBytes() / HEAP_TO_LIVE_VALUES / sizes.valueBytes();
