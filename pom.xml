@@ -146,7 +146,9 @@
     <!-- Tests compare messages, which must not depend on the user's language. -->
     <test.locale>-Duser.language=en -Duser.country=US</test.locale>
     <test.memory>-Xms256m -Xmx1g -XX:MetaspaceSize=256m -XX:+UseSerialGC</test.memory>
-    <test.jvm.args>-Dleasehold.root="${maven.multiModuleProjectDirectory}" ${test.memory} ${test.archunit} ${test.locale} ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
+    <!-- As in a member's jvm-options, for the members that run inside a test's JVM. -->
+    <test.jraft>-Djraft.max_collector_size_per_thread=0 -Djraft.byte_buf.size=131072</test.jraft>
+    <test.jvm.args>-Dleasehold.root="${maven.multiModuleProjectDirectory}" ${test.jraft} ${test.memory} ${test.archunit} ${test.locale} ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
     <test.native.args/>
     <test.coverage.args/>
     <!-- How many test classes of a module run in parallel, each in its own JVM. ./mvnw derives it from the cores. -->

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests large values on links between members that are slow, but work. */
+/**
+ * Tests large values on links between members that are slow, but work. They run one at a time,
+ * since collecting one test's megabytes would pause the members of the others.
+ */
 @Timeout(180)
-@Execution(ExecutionMode.CONCURRENT)
 @Tag("cluster")
 class NarrowLinksTest {
   private static final int VALUE_BYTES = 500_000;
