@@ -24,6 +24,7 @@ import io.leasehold.server.http.HttpService;
 import io.leasehold.server.http.PageService;
 import io.leasehold.server.http.Pages;
 import io.leasehold.server.insight.MemberInsightService;
+import io.leasehold.server.lock.LockRelayService;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.port.ClientPort;
 import io.leasehold.server.port.ServerTransportLogs;
@@ -173,6 +174,7 @@ public final class LeaseholdServer implements AutoCloseable {
     StandardStreams.register(registry);
     metrics.onStartWait(startup::waits);
     MemberInsightService peerInsight = new MemberInsightService(threads.leaseLists);
+    LockRelayService peerLocks = new LockRelayService(loops.workers());
     MemberEngine started = null;
     ClientServices assembled = null;
     try {
@@ -183,13 +185,22 @@ public final class LeaseholdServer implements AutoCloseable {
                   List.of(
                       forwardService(replica, environment, metrics),
                       peerInsight,
+                      peerLocks,
                       new LeaderTransferService(replica.log())),
               metrics,
               fatal);
       this.engine = started;
       assembled =
           new ClientServices(
-              config, environment, engine, threads, loops, registry, metrics, peerInsight);
+              config,
+              environment,
+              engine,
+              threads,
+              loops,
+              registry,
+              metrics,
+              peerInsight,
+              peerLocks);
       this.services = assembled;
       HealthChecks checks =
           new HealthChecks(

@@ -103,7 +103,8 @@ public enum EtcdError {
       "leasehold: this member cannot follow more locks; watch the key instead"),
   BAD_LOCK_REQUEST(Code.INVALID_ARGUMENT, "leasehold: invalid lock request"),
   NO_LOCK_STREAM(
-      Code.FAILED_PRECONDITION, "leasehold: this member has no such Follow stream; open it first"),
+      Code.FAILED_PRECONDITION,
+      "leasehold: this member has no such Follow stream, and finds none on other members; open it first"),
   HAND_OVER_REFUSED(Code.FAILED_PRECONDITION, "leasehold: no hand-over"),
   NO_LOCKS_YET(
       Code.UNIMPLEMENTED, "leasehold: the service Locks needs all members to run this release"),

@@ -47,6 +47,11 @@ public final class HolderInterceptor implements ServerInterceptor {
     return description == null ? Description.NONE : description;
   }
 
+  /** Returns the current context with another description. */
+  public static Context contextWith(Description description) {
+    return Context.current().withValue(KEY, description);
+  }
+
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
@@ -58,8 +63,7 @@ public final class HolderInterceptor implements ServerInterceptor {
     if (name == null && labels == null) {
       return next.startCall(call, metadata);
     }
-    return Contexts.interceptCall(
-        Context.current().withValue(KEY, read(name, labels)), call, metadata, next);
+    return Contexts.interceptCall(contextWith(read(name, labels)), call, metadata, next);
   }
 
   /** Returns the description that two headers give. */

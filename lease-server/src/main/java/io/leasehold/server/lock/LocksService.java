@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Serves {@code leasehold.v1.Locks}, whose locks are decided in the log. Any thread; nothing
@@ -43,20 +44,45 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
 
   private final LockContext context;
   private final ServerEventLoops loops;
+  private final LockRelay relay;
   private final Map<StreamName, LockStream> followers = new ConcurrentHashMap<>();
 
-  public LocksService(LockContext context, ServerEventLoops loops) {
+  public LocksService(LockContext context, ServerEventLoops loops, LockRelay relay) {
     this.context = context;
     this.loops = loops;
+    this.relay = relay;
+  }
+
+  boolean hasStream(String user, long id) {
+    return followers.containsKey(new StreamName(user, id));
+  }
+
+  private boolean isElsewhere(long stream) {
+    return stream != 0 && !hasStream(Caller.current().user(), stream);
+  }
+
+  <T> PendingCall<T> pending(StreamObserver<T> observer) {
+    return new PendingCall<>((ServerCallStreamObserver<T>) observer, context.openStreams());
   }
 
   @Override
   public void acquire(AcquireRequest request, StreamObserver<LockStatus> observer) {
-    Call call = new Call(observer);
-    ifAvailable(() -> acquire(request, call), call.pending);
+    PendingCall<LockStatus> call = pending(observer);
+    ifAvailable(() -> acquireOrRelay(request, call), call);
   }
 
-  private void acquire(AcquireRequest request, Call call) {
+  private void acquireOrRelay(AcquireRequest request, PendingCall<LockStatus> call) {
+    if (isElsewhere(request.getStream())) {
+      relay.acquire(request, call);
+    } else {
+      acquireHere(request, call, Function.identity());
+    }
+  }
+
+  /** Serves an authorized acquire, in its client's context. */
+  <T> void acquireHere(
+      AcquireRequest request, PendingCall<T> pending, Function<LockStatus, T> response) {
+    Call<T> call = new Call<>(pending, response);
     Caller caller = Caller.current();
     LockStream stream =
         request.getStream() == 0
@@ -85,19 +111,32 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
 
   @Override
   public void release(ReleaseRequest request, StreamObserver<LockStatus> observer) {
-    Call call = new Call(observer);
+    Call<LockStatus> call = new Call<>(pending(observer), Function.identity());
     ifAvailable(() -> context.proposer().release(Caller.current(), request, call), call.pending);
   }
 
   @Override
   public void batch(LockRequests batch, StreamObserver<LockResponses> observer) {
-    PendingCall<LockResponses> call =
-        new PendingCall<>(
-            (ServerCallStreamObserver<LockResponses>) observer, context.openStreams());
-    ifAvailable(() -> batch(batch, call), call);
+    PendingCall<LockResponses> call = pending(observer);
+    ifAvailable(() -> batchOrRelay(batch, call), call);
   }
 
-  private void batch(LockRequests batch, PendingCall<LockResponses> call) {
+  private void batchOrRelay(LockRequests batch, PendingCall<LockResponses> call) {
+    long stream =
+        batch.getRequestsList().stream()
+            .filter(LockRequest::hasAcquire)
+            .mapToLong(request -> request.getAcquire().getStream())
+            .findFirst()
+            .orElse(0);
+    if (isElsewhere(stream) && new BatchedRequests(context).refusal(batch) == null) {
+      relay.batch(batch, stream, call);
+    } else {
+      batchHere(batch, call, Function.identity());
+    }
+  }
+
+  /** Authorizes and serves a batch, in its client's context and on an event loop. */
+  <T> void batchHere(LockRequests batch, PendingCall<T> call, Function<LockResponses, T> response) {
     BatchedRequests requests = new BatchedRequests(context);
     Status refusal = requests.refusal(batch);
     if (refusal != null) {
@@ -134,7 +173,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
           LockResponses.Builder all =
               LockResponses.newBuilder().setHeader(context.headers().current());
           answers.forEach(answer -> all.addResponses(answer.join()));
-          call.send(all.build(), missed);
+          call.send(response.apply(all.build()), missed);
         };
     // The last answer comes on the apply thread, which must not encode them all.
     var unused =
@@ -144,9 +183,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
 
   @Override
   public void handOver(HandOverRequest request, StreamObserver<HandOverResponse> observer) {
-    PendingCall<HandOverResponse> call =
-        new PendingCall<>(
-            (ServerCallStreamObserver<HandOverResponse>) observer, context.openStreams());
+    PendingCall<HandOverResponse> call = pending(observer);
     ifAvailable(new HandOverCall(context, Caller.current(), request, call)::begin, call);
   }
 
@@ -217,15 +254,16 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
   }
 
   /** Answers a unary call. */
-  private final class Call implements LockAnswer {
-    final PendingCall<LockStatus> pending;
+  private final class Call<T> implements LockAnswer {
+    final PendingCall<T> pending;
+    private final Function<LockStatus, T> response;
 
     /** Runs if the client certainly gets no answer. Set before the request is proposed. */
     Runnable missed = () -> {};
 
-    Call(StreamObserver<LockStatus> observer) {
-      pending =
-          new PendingCall<>((ServerCallStreamObserver<LockStatus>) observer, context.openStreams());
+    Call(PendingCall<T> pending, Function<LockStatus, T> response) {
+      this.pending = pending;
+      this.response = response;
     }
 
     @Override
@@ -234,7 +272,8 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
           status.getState() == LockStatus.State.HELD
               || status.getState() == LockStatus.State.QUEUED;
       pending.send(
-          status.setHeader(context.headers().at(revision)).build(), hasKey ? missed : () -> {});
+          response.apply(status.setHeader(context.headers().at(revision)).build()),
+          hasKey ? missed : () -> {});
     }
 
     @Override

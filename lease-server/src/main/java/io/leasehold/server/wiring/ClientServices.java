@@ -33,6 +33,7 @@ import io.leasehold.server.lease.LeaseService;
 import io.leasehold.server.lease.RenewalContext;
 import io.leasehold.server.lease.RenewalsService;
 import io.leasehold.server.lock.HandOverNotifier;
+import io.leasehold.server.lock.LockRelayService;
 import io.leasehold.server.memory.AnswerMemory;
 import io.leasehold.server.metrics.CallMetrics;
 import io.leasehold.server.metrics.ServerMetrics;
@@ -72,9 +73,11 @@ public final class ClientServices implements ClientPort.Services {
   private final InsightParts insight;
   private final MemberGauges gauges;
   private final AnswerMemory answers;
+  private final LockRelayService peerLocks;
 
   /**
    * @param peerInsight answers the diagnostic queries of other members, once it is started here
+   * @param peerLocks serves the acquires that other members relay, once it is started here
    * @throws StartException if a file that the settings name cannot be used
    */
   public ClientServices(
@@ -85,7 +88,8 @@ public final class ClientServices implements ClientPort.Services {
       ServerEventLoops loops,
       MeterRegistry registry,
       ServerMetrics metrics,
-      MemberInsightService peerInsight)
+      MemberInsightService peerInsight,
+      LockRelayService peerLocks)
       throws StartException {
     this.config = config;
     this.environment = environment;
@@ -94,6 +98,7 @@ public final class ClientServices implements ClientPort.Services {
     this.threads = threads;
     this.loops = loops;
     this.metrics = metrics;
+    this.peerLocks = peerLocks;
     ServiceContext member =
         new ServiceContext(config, environment, engine, threads, loops, registry);
     this.answers =
@@ -160,7 +165,7 @@ public final class ClientServices implements ClientPort.Services {
   @Override
   public List<BindableService> services() {
     List<BindableService> services =
-        Stream.of(auth.services(), leaseServices(), keys.services(), clusterServices())
+        Stream.of(auth.services(), leaseServices(), keys.services(peerLocks), clusterServices())
             .flatMap(List::stream)
             .toList();
     services.stream()

@@ -1,6 +1,7 @@
 package io.leasehold.server.wiring;
 
 import io.grpc.BindableService;
+import io.grpc.Channel;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.state.LockTable;
 import io.leasehold.core.time.NanoClock;
@@ -20,6 +21,8 @@ import io.leasehold.server.lock.KeyAccess;
 import io.leasehold.server.lock.LockClaims;
 import io.leasehold.server.lock.LockContext;
 import io.leasehold.server.lock.LockProposer;
+import io.leasehold.server.lock.LockRelay;
+import io.leasehold.server.lock.LockRelayService;
 import io.leasehold.server.lock.LocksService;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.quota.AbsentMemberAlarms;
@@ -27,7 +30,10 @@ import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.watch.WatchContext;
 import io.leasehold.server.watch.WatchHub;
 import io.leasehold.server.watch.WatchService;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -81,7 +87,8 @@ final class KeyParts {
             threads.spaceQuota);
   }
 
-  List<BindableService> services() {
+  /** Creates the services, and starts to serve the acquires that other members relay. */
+  List<BindableService> services(LockRelayService relayed) {
     Function<Caller, KeyAccess> keysOf =
         caller ->
             new ClientKeyAccess(
@@ -95,6 +102,20 @@ final class KeyParts {
             member.environment().random(),
             auth.access(),
             keyReads);
+    LocksService locks =
+        new LocksService(
+            new LockContext(
+                proposer,
+                lockClaims,
+                replica.state().locks(),
+                keysOf,
+                routing.headers,
+                routing.openStreams,
+                threads.router,
+                auth.watches()),
+            member.loops(),
+            new LockRelay(this::peerChannels));
+    relayed.start(locks);
     return List.of(
         new KvService(
             replica.state(),
@@ -117,19 +138,24 @@ final class KeyParts {
             member.loops(),
             member.environment().random(),
             config.services()),
-        new LocksService(
-            new LockContext(
-                proposer,
-                lockClaims,
-                replica.state().locks(),
-                keysOf,
-                routing.headers,
-                routing.openStreams,
-                threads.router,
-                auth.watches()),
-            member.loops()),
+        locks,
         new EtcdLockService(keysOf, routing.headers, routing.openStreams),
         new ElectionService(keysOf, routing.headers, routing.openStreams));
+  }
+
+  private List<Channel> peerChannels() {
+    Set<String> names = new HashSet<>(replica.log().voters());
+    replica.state().members().forEach(peer -> names.add(peer.name()));
+    names.remove(config.name());
+    List<Channel> channels = new ArrayList<>();
+    for (String name : names) {
+      try {
+        channels.add(member.engine().channel(name));
+      } catch (IllegalArgumentException e) {
+        // It has just left the cluster.
+      }
+    }
+    return channels;
   }
 
   /** Subscribes to the changes of keys, and runs an action whenever a snapshot replaces them. */
