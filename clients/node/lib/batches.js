@@ -1,32 +1,26 @@
 // Sends the acquires and releases that are waiting in one call.
 "use strict";
-const { SILENCE_SECONDS } = require("./cluster.js");
 const { LeaseholdError, Refused, Unavailable } = require("./errors.js");
 const { afterInput, clock } = require("./time.js");
 
 /**
- * @typedef {import("./cluster.js").Target} Target
+ * @typedef {import("./http.js").Target} Target
  * @typedef {import("./http.js").LockStatus} LockStatus
- * @typedef {{kind: "acquire" | "release", body: () => object | null}} Request its body is null if it is withdrawn
+ * @typedef {{kind: "acquire" | "release", body: () => object | null, member?: Target["member"]}} Request
  * @typedef {Request & {resolve: (status: LockStatus) => void, reject: (error: unknown) => void}} Waiting
  */
 
 const REQUESTS_MAX = 128;
 
-// For this long, a member that has refused a batch gets single calls. It may be upgraded meanwhile.
+// For this long after a member has refused a batch, the client sends single calls. It may be upgraded meanwhile.
 const SINGLE_SECONDS = 60;
 
-/** @param {Target} target */
-const keyOf = ({ member, incarnation }) => `${member.text} ${incarnation}`;
-
 class Batches {
-  /** Until then, a request without an answer may merely be behind others of this client. */
-  busyUntil = 0;
   #cluster;
-  /** @type {Map<string, Waiting[]>} */
-  #queues = new Map();
-  /** @type {Map<string, number>} */
-  #singleUntil = new Map();
+  /** @type {Waiting[]} */
+  #queue = [];
+  #isDraining = false;
+  #singleUntil = 0;
 
   /** @param {import("./cluster.js").Cluster} cluster */
   constructor(cluster) {
@@ -34,65 +28,53 @@ class Batches {
   }
 
   /**
-   * Makes one attempt, as Cluster.send does. The body is made when its turn has come.
-   * @param {Target} target
+   * Sends a request as Cluster.ask does. The body is made for each attempt; null withdraws the request.
    * @param {Request} request
    * @returns {Promise<LockStatus>}
    */
-  send(target, { kind, body }) {
-    return new Promise((resolve, reject) => this.#queue(target).push({ kind, body, resolve, reject }));
+  send({ kind, body, member }) {
+    if (!this.#isDraining) void this.#drain();
+    return new Promise((resolve, reject) => this.#queue.push({ kind, body, member, resolve, reject }));
   }
 
-  noteBacklog() {
-    this.busyUntil = clock() + SILENCE_SECONDS;
-  }
-
-  /** @param {Target} target */
-  #queue(target) {
-    let queue = this.#queues.get(keyOf(target));
-    if (!queue) {
-      this.#queues.set(keyOf(target), (queue = []));
-      void this.#drain(target, queue);
-    }
-    return queue;
-  }
-
-  /**
-   * @param {Target} target
-   * @param {Waiting[]} queue
-   */
-  async #drain(target, queue) {
-    const { slots } = this.#cluster.calls;
-    for (await afterInput(); queue.length;) {
+  async #drain() {
+    const { slots } = this.#cluster;
+    this.#isDraining = true;
+    for (await afterInput(); this.#queue.length;) {
       await slots.take();
-      if (queue.length > 1) this.noteBacklog();
-      const size = clock() < (this.#singleUntil.get(keyOf(target)) ?? 0) ? 1 : REQUESTS_MAX;
-      void this.#answer(target, queue.splice(0, size)).finally(() => slots.free());
+      const size = clock() < this.#singleUntil ? 1 : REQUESTS_MAX;
+      void this.#answer(this.#queue.splice(0, size)).finally(() => slots.free());
     }
-    this.#queues.delete(keyOf(target));
+    this.#isDraining = false;
+  }
+
+  /** @param {Waiting[]} batch */
+  async #answer(batch) {
+    const member = batch.filter((request) => request.member).at(-1)?.member;
+    try {
+      if (await this.#cluster.ask((target) => this.#attempt(target, batch), { member })) return;
+      this.#singleUntil = clock() + SINGLE_SECONDS;
+      this.#queue.unshift(...batch);
+      if (!this.#isDraining) void this.#drain();
+    } catch (error) {
+      for (const request of batch) request.reject(error);
+    }
   }
 
   /**
+   * Answers the requests. Returns false if they need single calls.
    * @param {Target} target
    * @param {Waiting[]} taken
    */
-  async #answer(target, taken) {
+  async #attempt(target, taken) {
     const batch = taken.flatMap((request) => {
       const fields = request.body();
       if (!fields) request.reject(new Unavailable("the request is withdrawn"));
       return fields ? { ...request, fields } : [];
     });
-    try {
-      const answers = await this.#call(target, batch);
-      answers?.forEach((it, i) => (it instanceof LeaseholdError ? batch[i]?.reject(it) : batch[i]?.resolve(it)));
-      if (answers) return;
-      this.#singleUntil.set(keyOf(target), clock() + SINGLE_SECONDS);
-      this.#queue(target).unshift(...batch);
-    } catch (error) {
-      // If the member has failed, those behind must not wait for it in turn.
-      const behind = error instanceof Unavailable && error.cause ? this.#queues.get(keyOf(target))?.splice(0) : [];
-      for (const request of [...batch, ...(behind ?? [])]) request.reject(error);
-    }
+    const answers = await this.#call(target, batch);
+    answers?.forEach((it, i) => (it instanceof LeaseholdError ? batch[i]?.reject(it) : batch[i]?.resolve(it)));
+    return answers !== null;
   }
 
   /**

@@ -1,22 +1,31 @@
 // Sends calls and opens streams, as the client's user and within its incarnation.
 "use strict";
+const { Attempts } = require("./attempts.js");
 const { LeaseholdError, Refused, textOf, Unavailable } = require("./errors.js");
 const { Pool } = require("./http.js");
-const { INCARNATION, Members } = require("./members.js");
+const { Members } = require("./members.js");
 const { os } = require("./node.js");
+const { INCARNATION } = require("./probes.js");
 const { parseEndpoint } = require("./settings.js");
-const { clock, Signal, within } = require("./time.js");
+const { clock, Signal, Slots, within } = require("./time.js");
 
 /**
  * @typedef {import("./http.js").Headers} Headers
  * @typedef {import("./http.js").Message} Message
- * @typedef {{member: import("./http.js").Member, incarnation: string}} Target
+ * @typedef {import("./http.js").Target} Target
  */
 
-/** A member that does not answer for this long counts as failed. */
-const SILENCE_SECONDS = 3;
+/**
+ * @template Request
+ * @typedef {{member: Target["member"], incarnation: string, request: Request}} Origin the attempt that opened a stream
+ */
 
 const BATCH = "/leasehold/v1/locks/batch";
+
+const NO_STREAM = "no such Follow stream";
+const NO_STREAM_HINT = " (members before 0.5 need a load balancer that sends all requests of a client to one member)";
+
+const CALLS_MAX = 4;
 
 // How often the client lists the members, and how often while no configured one works.
 const [LIST_SECONDS, RETURN_SECONDS] = [60, 5];
@@ -24,7 +33,7 @@ const [LIST_SECONDS, RETURN_SECONDS] = [60, 5];
 // The gRPC codes of failures that another attempt may overcome.
 const TRANSIENT = [1, 4, 10, 13, 14];
 // After these, the same member gets the request again.
-const TRY_AGAIN = /too many requests|user-requests allows|no such Follow stream/;
+const TRY_AGAIN = /too many requests|user-requests allows/;
 const LOG_IN = /invalid auth token|user name is empty|rights are checked from now on/;
 
 /** @param {string} text */
@@ -46,6 +55,8 @@ function expectUnavailable(error) {
 }
 
 class Cluster {
+  /** A call takes one of the slots first. */
+  slots = new Slots(CALLS_MAX);
   #logins;
   #streams;
   /** @type {Headers} */
@@ -60,10 +71,10 @@ class Cluster {
   constructor(settings) {
     this.settings = settings;
     this.members = new Members(settings);
-    this.calls = new Pool(settings, 4);
+    this.calls = new Pool(settings, CALLS_MAX);
     this.renewals = new Pool(settings, 2);
     this.#logins = new Pool(settings, 1);
-    this.#streams = new Pool(settings, Infinity);
+    this.#streams = new Pool(settings, 1);
     const labels = { host: os.hostname(), process: `${process.pid}`, service: process.env["OTEL_SERVICE_NAME"] };
     this.#headers = {
       "grpc-metadata-hasleader": "true",
@@ -81,22 +92,15 @@ class Cluster {
   }
 
   async #learnMembers() {
-    const { members, calls } = this;
+    const { members, settings } = this;
     while (!members.isClosed) {
       if (members.spares.length) await members.leaveSpares();
-      const answer = await calls.slots
-        .run(() => this.send(calls, this.target, "/v3/cluster/member/list", {}))
-        .catch(() => null);
+      const answer = await this.#tryCall("/v3/cluster/member/list", {}, clock() + settings.timeout).catch(() => null);
       const urls = answer?.members?.flatMap(({ isLearner, clientURLs = [] }) => (isLearner ? [] : clientURLs));
       if (urls?.length) members.advertised = urls.flatMap((url) => parseEndpoint(url) ?? []);
       await members.lostOne.wait(members.spares.length || members.isFailing ? RETURN_SECONDS : LIST_SECONDS, false);
       await new Signal().wait(1, false);
     }
-  }
-
-  /** @returns {Target} */
-  get target() {
-    return { member: this.members.current, incarnation: this.members.incarnation };
   }
 
   /** @returns {never} */
@@ -113,9 +117,7 @@ class Cluster {
     const deadline = clock() + seconds;
     const attempts = async () => {
       for (; clock() < deadline; await this.members.pause()) {
-        const answer = await this.calls.slots
-          .run(() => this.send(this.calls, this.target, path, body))
-          .catch(expectUnavailable);
+        const answer = await this.#tryCall(path, body, deadline).catch(expectUnavailable);
         if (answer) return answer;
       }
       return this.giveUp();
@@ -124,19 +126,43 @@ class Cluster {
   }
 
   /**
-   * Makes one attempt. After Unavailable, the outcome is unknown; it has a cause if the member has failed.
+   * @param {string} path
+   * @param {object} body
+   * @param {number} deadline
+   */
+  #tryCall(path, body, deadline) {
+    return this.slots.run(() =>
+      this.ask((target) => this.send(this.calls, target, path, body), { seconds: deadline - clock() }),
+    );
+  }
+
+  /**
+   * Asks a member, and further ones while no answer comes. After Unavailable, the outcome is unknown.
+   * @template T
+   * @param {(target: Target) => Promise<T>} attempt
+   * @param {import("./attempts.js").Plan} [plan]
+   */
+  async ask(attempt, plan) {
+    // The time of a login must not count against the member.
+    await this.#authorized();
+    const attempts = new Attempts(this.members);
+    return attempts.firstAnswer(attempt, plan).finally(() => attempts.close());
+  }
+
+  /**
+   * Makes one attempt, without a time limit. Unavailable has a cause if the member has failed.
    * @param {Pool} pool
    * @param {Target} target
    * @param {string} path
    * @param {object} body
    */
-  async send(pool, { member, incarnation }, path, body, seconds = SILENCE_SECONDS) {
-    const headers = { ...(await this.#authorized()), [INCARNATION]: incarnation };
+  async send(pool, target, path, body) {
+    const headers = await this.#authorized();
     try {
-      const [message] = await pool.call(member, path, headers, body, seconds);
-      return this.#result(member, headers, message);
+      const [message] = await pool.call(target, path, headers, body);
+      return this.#result(headers, message);
     } catch (error) {
-      throw this.#failed(member, error);
+      throw this.#failed(target, error);
     }
   }
 
@@ -145,46 +171,69 @@ class Cluster {
    * @param {Target} target
    * @param {object[]} requests
    */
-  async sendBatch({ member, incarnation }, requests) {
-    const headers = { ...(await this.#authorized()), [INCARNATION]: incarnation };
+  async sendBatch(target, requests) {
+    const headers = await this.#authorized();
     try {
-      const [message] = await this.calls.call(member, BATCH, headers, { requests }, SILENCE_SECONDS);
+      const [message] = await this.calls.call(target, BATCH, headers, { requests });
       if (message.error === "Not Found") return null;
-      const { responses } = this.#result(member, headers, message);
+      const { responses } = this.#result(headers, message);
       if (responses?.length !== requests.length) throw new Error("its answer does not match the batch");
       return responses.map(({ status = {}, error = "", error_code }) =>
-        error_code ? this.#failed(member, this.#failure(headers, error_code, error)) : status,
+        error_code ? this.#failed(target, this.#failure(headers, error_code, error)) : status,
       );
     } catch (error) {
-      throw this.#failed(member, error);
+      throw this.#failed(target, error);
     }
   }
 
   /**
-   * Yields the messages of a stream until it is silent for some seconds, or throws Unavailable.
+   * Yields the messages of the stream that opens first until it is silent for some seconds, or throws Unavailable.
+   * @template {object} Request
+   * @param {string} path
+   * @param {() => Request} newRequest
+   * @param {number} seconds
+   * @returns {AsyncGenerator<[Origin<Request>, Message]>}
+   */
+  async *stream(path, newRequest, seconds) {
+    const { origin, headers, first, later } = await this.ask((target) =>
+      this.#openStream(target, path, newRequest(), seconds),
+    );
+    try {
+      yield [origin, first];
+      for await (const [message] of later) yield [origin, this.#result(headers, message)];
+    } catch (error) {
+      throw this.#failed(origin, error);
+    } finally {
+      await later.return(null);
+    }
+  }
+
+  /**
+   * @template {object} Request
    * @param {Target} target
    * @param {string} path
-   * @param {object} body
+   * @param {Request} request
    * @param {number} seconds
    */
-  async *stream({ member, incarnation }, path, body, seconds) {
-    const headers = { ...(await this.#authorized()), [INCARNATION]: incarnation };
-    const silence = { first: SILENCE_SECONDS, next: seconds };
+  async #openStream(target, path, request, seconds) {
+    const origin = { member: target.member, incarnation: this.members.incarnation, request };
+    const headers = await this.#authorized();
+    const later = this.#streams.post(target, path, headers, request, seconds);
     try {
-      for await (const [message] of this.#streams.post(member, path, headers, body, silence)) {
-        if (incarnation !== this.members.incarnation) throw new Error("belongs to another incarnation");
-        yield this.#result(member, headers, message);
-      }
+      const [message] = (await later.next()).value;
+      return { origin, headers, first: this.#result(headers, message), later };
     } catch (error) {
-      throw this.#failed(member, error);
+      await later.return(null);
+      throw this.#failed(target, error);
     }
   }
 
   /**
-   * @param {Target["member"]} member
+   * @param {Target} target
    * @param {unknown} cause
    */
-  #failed(member, cause) {
+  #failed({ member, signal }, cause) {
+    if (cause instanceof Unavailable && !signal?.aborted) this.members.note(member, cause.message);
     if (cause instanceof LeaseholdError) return cause;
     this.members.failed(member, textOf(cause));
     return new Unavailable(textOf(cause), { cause });
@@ -192,14 +241,15 @@ class Cluster {
 
   /**
    * Returns the result of a message, or throws its failure.
-   * @param {Target["member"]} member
    * @param {Headers} headers of the request
    * @param {Message} message
    */
-  #result(member, headers, message) {
+  #result(headers, message) {
+    if (headers[INCARNATION] !== this.members.incarnation)
+      throw new Unavailable("its answer belongs to a former incarnation");
     const { error } = message;
     if (!error) {
-      this.members.answered(member);
+      this.members.answered();
       return message.result ?? message;
     }
     const [code = 0, text = ""] = typeof error === "string" ? [message.code, error] : [error.grpc_code, error.message];
@@ -219,6 +269,7 @@ class Cluster {
       if (token === this.#token) this.#loginDue = 0;
       return new Unavailable(text);
     }
+    if (text.includes(NO_STREAM)) return new Unavailable(text + NO_STREAM_HINT);
     if (TRY_AGAIN.test(text)) return new Unavailable(text);
     return !TRANSIENT.includes(code) && /^(etcdserver|leasehold): /.test(text) ? new Refused(text) : new Error(text);
   }
@@ -228,47 +279,56 @@ class Cluster {
    * @returns {Promise<Headers>}
    */
   async #authorized() {
+    const headers = { ...this.#headers, [INCARNATION]: this.members.incarnation };
     if (this.settings.user && clock() >= this.#loginDue) {
       this.#login ??= this.#logIn().finally(() => (this.#login = null));
       const refusal = !this.#loginDue && (await this.#login);
       if (refusal) throw refusal;
     }
     if (this.members.isClosed) throw new Refused("the client is closed");
-    return this.#token ? { ...this.#headers, authorization: this.#token } : this.#headers;
+    return this.#token ? { ...headers, authorization: this.#token } : headers;
   }
 
   async #logIn() {
-    const body = { name: this.settings.user, password: this.settings.password };
     for (; !this.members.isClosed; await this.members.pause()) {
-      const [{ member, incarnation }, sent] = [this.target, clock()];
-      const headers = { ...this.#headers, [INCARNATION]: incarnation };
+      const attempts = new Attempts(this.members);
       try {
-        if (this.members.spares.includes(member) && !(await this.members.serves(member)))
-          throw new Error("it no longer serves this cluster");
-        const [message, told] = await this.#logins.call(
-          member,
-          "/v3/auth/authenticate",
-          headers,
-          body,
-          SILENCE_SECONDS,
-        );
-        const isOff = message.error === "etcdserver: authentication is not enabled";
-        this.#token = isOff ? "" : (this.#result(member, headers, message).token ?? "");
-        this.#loginDue = sent + Number(told["grpc-metadata-leasehold-token-ttl-ms"] ?? 120_000) / 2000;
+        [this.#token, this.#loginDue] = await attempts.firstAnswer((target) => this.#authenticate(target));
         break;
       } catch (error) {
-        if (this.#failed(member, error) instanceof Unavailable) continue;
+        if (error instanceof Unavailable) continue;
         this.#loginDue &&= clock() + 1;
         return error;
+      } finally {
+        attempts.close();
       }
     }
     return null;
   }
 
+  /**
+   * @param {Target} target
+   * @returns {Promise<[string, number]>} a token, and when to replace it
+   */
+  async #authenticate(target) {
+    const body = { name: this.settings.user, password: this.settings.password };
+    const [headers, sent] = [{ ...this.#headers, [INCARNATION]: this.members.incarnation }, clock()];
+    try {
+      if (this.members.spares.includes(target.member) && !(await this.members.serves(target.member)))
+        throw new Error("it no longer serves this cluster");
+      const [message, told] = await this.#logins.call(target, "/v3/auth/authenticate", headers, body);
+      const isOff = message.error === "etcdserver: authentication is not enabled";
+      const token = isOff ? "" : (this.#result(headers, message).token ?? "");
+      return [token, sent + Number(told["grpc-metadata-leasehold-token-ttl-ms"] ?? 120_000) / 2000];
+    } catch (error) {
+      throw this.#failed(target, error);
+    }
+  }
+
   close() {
-    this.members.isClosed = true;
+    this.members.close();
     for (const pool of [this.calls, this.renewals, this.#logins, this.#streams]) pool.close();
   }
 }
 
-module.exports = { SILENCE_SECONDS, encode, decode, under, expectUnavailable, Cluster };
+module.exports = { NO_STREAM, encode, decode, under, expectUnavailable, Cluster };

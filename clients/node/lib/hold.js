@@ -1,6 +1,6 @@
 // Waits for a lock, and holds it.
 "use strict";
-const { SILENCE_SECONDS } = require("./cluster.js");
+const { SILENCE_SECONDS } = require("./attempts.js");
 const { HandOver, isError, LockLost, NotAcquired, Refused } = require("./errors.js");
 const { Fence } = require("./fence.js");
 const { millis } = require("./leases.js");
@@ -10,6 +10,9 @@ const { checkOptions } = require("./settings.js");
 const { afterInput, clock, timeout, within } = require("./time.js");
 
 /** @typedef {import("../index.js").Hold} Api */
+
+// In a burst of acquires, each adds this to the time that a first answer may take.
+const BURST_SECONDS_EACH = 0.01;
 
 /** @implements {Api} */
 class Hold {
@@ -52,6 +55,8 @@ class Hold {
     // A short wait still gets the first answer.
     const waitUnanswered = wait ? Math.max(wait, 1) : cluster.settings.timeout;
     const wake = () => this.#entry.lease.changed.notify();
+    const first = this.#entry;
+    let burst = 0;
     let isOverdue = false;
     const expire = () => {
       isOverdue = true;
@@ -61,7 +66,10 @@ class Hold {
     signal?.addEventListener("abort", wake);
     try {
       for (let entry = this.#entry; entry.state !== "HELD" || this.state !== "alive"; entry = this.#entry) {
-        const busyUntil = entry.state || entry.failures ? 0 : this.#queues.batches.busyUntil;
+        burst = Math.max(burst, this.#queues.unanswered.size);
+        const turn = entry.sentAt || Math.max(begun, this.#queues.lastSentAt);
+        const busyUntil =
+          entry === first && !entry.state ? turn + Math.min(burst * BURST_SECONDS_EACH, SILENCE_SECONDS) : 0;
         const remaining = Math.max(begun + (entry.state === "QUEUED" ? wait : waitUnanswered), busyUntil) - clock();
         signal?.throwIfAborted();
         if (this.#release) throw new Refused("the client is closed");

@@ -1,10 +1,11 @@
 // Sends requests to the JSON gateway.
 "use strict";
 const { http, net, tls } = require("./node.js");
-const { Slots, timeout } = require("./time.js");
+const { timeout } = require("./time.js");
 
 /**
  * @typedef {{endpoint: import("./settings.js").Endpoint, address: string, text: string}} Member
+ * @typedef {{member: Member, signal?: AbortSignal}} Target where an attempt goes, and what ends it
  * @typedef {Record<string, string>} Headers
  * @typedef {{key: string, value?: string, create_revision: string, mod_revision: string, lease?: string}} Entry
  * @typedef {{reason?: string, by?: string, within_millis?: string}} PendingHandOver
@@ -18,16 +19,16 @@ const { Slots, timeout } = require("./time.js");
  * }>} Message the fields that this client reads, of all responses
  */
 
-/** Keeps a few connections. A call takes one of the slots first. */
+/** Keeps a few idle connections to each member. */
 class Pool {
-  #agent = new http.Agent({ keepAlive: true });
+  #agent;
 
   /**
    * @param {import("./settings.js").Settings} settings
    * @param {number} size
    */
   constructor(settings, size) {
-    this.slots = new Slots(size);
+    this.#agent = new http.Agent({ keepAlive: true, maxFreeSockets: size });
     /** @param {import("node:http").ClientRequestArgs & {servername?: string}} options the name is that of Host */
     this.#agent.createConnection = ({ host, port, servername }) => {
       const address = { host: String(host), port: Number(port) };
@@ -39,15 +40,15 @@ class Pool {
 
   /**
    * Yields the JSON object of each line of the response, with the response's headers.
-   * @param {Member} member
+   * @param {Target} target
    * @param {string} path
    * @param {Headers} headers
    * @param {object} body
-   * @param {{first: number, next?: number}} silence the seconds before the first message that are a failure, and those
-   *   before a later one that end the stream
+   * @param {number} [silence] for a stream: the seconds after a message that end it
    * @returns {AsyncGenerator<[Message, import("node:http").IncomingHttpHeaders]>}
    */
-  async *post({ endpoint, address }, path, headers, body, silence) {
+  async *post({ member: { endpoint, address }, signal }, path, headers, body, silence) {
+    signal?.throwIfAborted();
     const request = http.request({
       agent: this.#agent,
       host: address,
@@ -56,13 +57,14 @@ class Pool {
       path,
       headers: { ...headers, host: endpoint.text, "content-type": "application/json" },
     });
-    const silent = new Error(`no answer within ${silence.first.toFixed(1)} s`);
     let [count, isSilent, isReusable] = [0, false, false];
     const giveUp = () => {
       isSilent = true;
-      request.destroy(silent);
+      request.destroy();
     };
-    let cancel = timeout(silence.first, giveUp);
+    const abort = () => request.destroy();
+    signal?.addEventListener("abort", abort);
+    let cancel = () => {};
     try {
       /** @type {import("node:http").IncomingMessage} */
       const response = await new Promise((resolve, reject) =>
@@ -71,35 +73,35 @@ class Pool {
       // Behind a load balancer, the next connection may reach another member.
       if (response.statusCode !== 200) request.shouldKeepAlive = false;
       for await (const line of lines(response)) {
-        if (!line.startsWith("{")) throw new Error(`HTTP status ${response.statusCode}: ${line.slice(0, 200)}`);
         count++;
         cancel();
-        cancel = timeout(silence.next ?? silence.first, giveUp);
-        yield [JSON.parse(line), response.headers];
+        if (silence) cancel = timeout(silence, giveUp);
+        yield [parse(line, response.statusCode), response.headers];
       }
       if (!count) throw new Error(`HTTP status ${response.statusCode} without a body`);
-      if (silence.next) throw new Error("the stream has ended");
+      if (silence) throw new Error("the stream has ended");
       isReusable = true;
     } catch (error) {
-      if (!isSilent || !count || !silence.next) throw isSilent ? silent : error;
+      signal?.throwIfAborted();
+      if (!isSilent) throw error;
     } finally {
       cancel();
+      signal?.removeEventListener("abort", abort);
       if (!isReusable) request.destroy();
     }
   }
 
   /**
    * Returns the only message of a response, with its headers.
-   * @param {Member} member
+   * @param {Target} target
    * @param {string} path
    * @param {Headers} headers
    * @param {object} body
-   * @param {number} seconds
    */
-  async call(member, path, headers, body, seconds) {
+  async call(target, path, headers, body) {
     /** @type {[Message, import("node:http").IncomingHttpHeaders]} */
     let last = [{}, {}];
-    for await (const answer of this.post(member, path, headers, body, { first: seconds })) last = answer;
+    for await (const answer of this.post(target, path, headers, body)) last = answer;
     return last;
   }
 
@@ -110,6 +112,18 @@ class Pool {
   close() {
     this.#agent.destroy();
   }
+}
+
+/**
+ * @param {string} line
+ * @param {number | undefined} status
+ * @returns {Message}
+ */
+function parse(line, status) {
+  const message = line.startsWith("{") && line.trimEnd().endsWith("}") ? JSON.parse(line) : null;
+  // A proxy may describe its own failure in JSON too.
+  if (message && (status === 200 || message.error)) return message;
+  throw new Error(`HTTP status ${status}: ${line.slice(0, 200)}`);
 }
 
 /** @param {import("node:http").IncomingMessage} response */

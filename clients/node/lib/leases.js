@@ -1,11 +1,14 @@
 // Renews leases, and tells their state by the clock.
 "use strict";
-const { SILENCE_SECONDS } = require("./cluster.js");
+const { Attempts, SILENCE_SECONDS } = require("./attempts.js");
 const { Refused, warn } = require("./errors.js");
 const { crypto } = require("./node.js");
 const { clock, Signal } = require("./time.js");
 
-/** @typedef {{leases: Set<Lease>, due: number, changed: Signal}} Group the leases of one TTL, renewed together */
+/**
+ * @typedef {{ttl: number, leases: Set<Lease>, due: number, changed: Signal}} Group leases of similar TTLs, which are
+ *   renewed in one request and as often as the shortest needs it
+ */
 
 const BATCH_MAX = 4096;
 
@@ -15,8 +18,17 @@ const running = new Map();
 /** Returns a positive number of 63 bits. */
 const randomId = () => (crypto.randomBytes(8).readBigUInt64BE() >> 1n) | 1n;
 
+/** @type {Set<number>} */
+const reportedTtls = new Set();
+
+/** Returns the TTL of a lease, and warns once about a number that looks like milliseconds. */
 function wholeSeconds(ttl = 10) {
   if (!Number.isFinite(ttl) || ttl <= 0) throw new RangeError(`ttl must be a number of seconds above 0: ${ttl}`);
+  if (ttl % 1000 === 0 && !reportedTtls.has(ttl)) {
+    reportedTtls.add(ttl);
+    const effect = `the lease outlasts a dead client by ${Math.floor(ttl / 60)} minutes`;
+    warn(`ttl ${ttl} is in seconds, so ${effect}. If you meant milliseconds, pass ${ttl / 1000}`);
+  }
   return Math.ceil(ttl);
 }
 
@@ -97,7 +109,7 @@ class Lease {
    */
   renewed(sent, incarnation) {
     if (this.state() === "lost" || (this.incarnation && this.incarnation !== incarnation)) return;
-    this.#sent = sent;
+    this.#sent = Math.max(this.#sent, sent);
     this.changed.notify();
   }
 
@@ -115,8 +127,8 @@ class Lease {
 
 class Leases {
   #cluster;
-  /** @type {Map<number, Group>} */
-  #groups = new Map();
+  /** @type {Set<Group>} */
+  #groups = new Set();
 
   /** @param {import("./cluster.js").Cluster} cluster */
   constructor(cluster) {
@@ -126,34 +138,38 @@ class Leases {
   /** @param {Lease} lease */
   add(lease) {
     const { ttl } = lease;
-    const group = this.#groups.get(ttl) ?? { leases: new Set(), due: clock() + ttl / 3, changed: new Signal() };
+    const similar = [...this.#groups].find(
+      (it) => Math.clz32(it.ttl) === Math.clz32(ttl) && it.leases.size < BATCH_MAX,
+    );
+    const group = similar ?? { ttl, leases: new Set(), due: Infinity, changed: new Signal() };
+    group.ttl = Math.min(group.ttl, ttl);
+    group.due = Math.min(group.due, clock() + ttl / 3);
     group.leases.add(lease);
-    if (!this.#groups.has(ttl)) void this.#keep(ttl, group);
+    if (!similar) void this.#keep(group);
     return group;
   }
 
   close() {
-    for (const group of this.#groups.values()) {
+    for (const group of this.#groups) {
       for (const lease of group.leases) lease.end("the client is closed");
       group.changed.notify();
     }
   }
 
-  /**
-   * @param {number} ttl
-   * @param {Group} group
-   */
-  async #keep(ttl, group) {
+  /** @param {Group} group */
+  async #keep(group) {
     const { members, renewals } = this.#cluster;
-    this.#groups.set(ttl, group);
+    const attempts = new Attempts(members);
+    this.#groups.add(group);
     /** @type {Lease[]} */
     let undecided = [];
     // A program that blocks the event loop leaves too few turns for a new connection.
-    if (!renewals.hasConnection) void renewals.slots.run(() => this.#renew([], SILENCE_SECONDS)).catch(() => {});
+    if (!renewals.hasConnection)
+      void this.#cluster.ask((target) => this.#renew([], target), { seconds: 0 }).catch(() => {});
     // For as long as the program has last blocked the event loop, it may do so again. The renewal comes before that.
     for (let failures = 0, blocked = 0; group.leases.size;) {
       const begun = clock();
-      if (begun + blocked >= group.due) [group.due, undecided] = [clock() + ttl / 3, [...group.leases]];
+      if (begun + blocked >= group.due) [group.due, undecided] = [clock() + group.ttl / 3, [...group.leases]];
       if (!undecided.length) {
         // Timers stand still while the machine is suspended.
         const pause = Math.min(group.due - begun, 0.5);
@@ -161,13 +177,14 @@ class Leases {
         blocked = Math.max(0, clock() - begun - pause);
         continue;
       }
-      // Three members can be tried before a lease is at risk. Later rounds allow for a slow network.
-      const round = Math.min(Math.floor(failures / members.all.length), 2);
-      const seconds = Math.min(Math.max(0.3, ttl / 9), SILENCE_SECONDS) * (1 + round);
+      // Three members can be asked before a lease is at risk.
+      const patience = Math.min(Math.max(0.3, group.ttl / 9), SILENCE_SECONDS);
+      const due = () => (clock() >= group.due ? [...group.leases] : undecided);
       try {
-        for (const leases = undecided.splice(0); leases.length;) {
-          undecided.push(...(await renewals.slots.run(() => this.#renew(leases.splice(0, BATCH_MAX), seconds))));
-        }
+        undecided = await attempts.firstAnswer(
+          async (target) => (group.leases.size ? this.#renew(due(), target) : []),
+          { patience },
+        );
         [failures, blocked] = [0, clock() - begun];
         if (undecided.length) await members.pause();
       } catch (error) {
@@ -178,27 +195,28 @@ class Leases {
         await members.pause();
       }
     }
-    this.#groups.delete(ttl);
+    attempts.close();
+    this.#groups.delete(group);
   }
 
   /**
    * Returns the leases that need another attempt.
    * @param {Lease[]} batch
-   * @param {number} seconds
+   * @param {import("./http.js").Target} target
    */
-  async #renew(batch, seconds) {
+  async #renew(batch, target) {
     const leases = batch.filter((lease) => lease.state() !== "lost");
     // After a suspension, their own timers are late.
     for (const lease of leases) if (lease.state() === "at_risk") lease.changed.notify();
     const granted = new Set(leases.filter((lease) => lease.isGranted));
     const request = { lease_ids: leases.map((lease) => `${lease.id}`) };
-    const [cluster, target, sent] = [this.#cluster, this.#cluster.target, clock()];
-    const answer = await cluster.send(cluster.renewals, target, "/leasehold/v1/renewals", request, seconds);
+    const [cluster, { incarnation }, sent] = [this.#cluster, this.#cluster.members, clock()];
+    const answer = await cluster.send(cluster.renewals, target, "/leasehold/v1/renewals", request);
     const [missing, undecided] = [new Set(answer.not_found), new Set(answer.undecided)];
     for (const lease of leases) {
       const id = `${lease.id}`;
       if (missing.has(id) && granted.has(lease)) lease.end("its lease has ended");
-      else if (!missing.has(id) && !undecided.has(id)) lease.renewed(sent, target.incarnation);
+      else if (!missing.has(id) && !undecided.has(id)) lease.renewed(sent, incarnation);
     }
     return leases.filter((lease) => undecided.has(`${lease.id}`));
   }

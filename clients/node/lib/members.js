@@ -1,17 +1,18 @@
 // Chooses the member that gets the requests, and the incarnation that the client follows.
 "use strict";
 const { Refused, textOf, warn } = require("./errors.js");
-const { Pool } = require("./http.js");
 const { dns } = require("./node.js");
+const { Probes } = require("./probes.js");
 const { clock, Signal, sleep, within } = require("./time.js");
 
 /**
  * @typedef {import("./http.js").Member} Member
  * @typedef {import("./settings.js").Endpoint} Endpoint
- * @typedef {{member: Member, incarnation: string, hasLeader: boolean, predecessors: string[]}} Report
+ * @typedef {import("./probes.js").Report} Report
  */
 
-const INCARNATION = "grpc-metadata-leasehold-history";
+// For this long, errors name a problem. Behind a load balancer, an answer to another request does not disprove it.
+const PROBLEM_SECONDS = 10;
 
 // Outlasts an election, during which a healthy cluster shows no leader either.
 const LEADERLESS_SECONDS = 2;
@@ -40,9 +41,10 @@ class Members {
   /** Runs when the client has chosen an incarnation, or moved to another. */
   onMove = () => {};
   #settings;
+  #probes;
   /** @type {Map<string, Member[]>} */
   #addresses = new Map();
-  /** @type {Map<string, string>} */
+  /** @type {Map<string, {problem: string, time: number}>} */
   #problems = new Map();
   /** @type {Member[]} */
   #configured = [];
@@ -56,6 +58,7 @@ class Members {
   /** @param {import("./settings.js").Settings} settings */
   constructor(settings) {
     this.#settings = settings;
+    this.#probes = new Probes(settings, (member, problem) => this.note(member, problem));
   }
 
   get all() {
@@ -71,13 +74,30 @@ class Members {
   }
 
   problems() {
-    return Array.from(this.#problems, ([member, problem]) => `${member}: ${problem}`).join("; ");
+    const recent = [...this.#problems].filter(([, { time }]) => time > clock() - PROBLEM_SECONDS);
+    return recent.map(([member, { problem }]) => `${member}: ${problem}`).join("; ");
   }
 
-  /** @param {Member} member */
-  answered(member) {
+  /**
+   * @param {Member | Endpoint} member
+   * @param {string} problem
+   */
+  note({ text }, problem) {
+    this.#problems.set(text, { problem, time: clock() });
+  }
+
+  answered() {
     this.#failures = 0;
-    this.#problems.delete(member.text);
+  }
+
+  /**
+   * Uses a member that was the first of several to answer, even if it has counted as failed meanwhile.
+   * @param {Member} member
+   */
+  prefer(member) {
+    const position = () => this.all.findIndex(({ text }) => text === member.text);
+    if (position() < 0 && this.advertised.some(({ text }) => text === member.endpoint.text)) this.spares.push(member);
+    if (position() >= 0) this.#index = position();
   }
 
   /**
@@ -86,7 +106,7 @@ class Members {
    * @param {string} problem
    */
   failed(member, problem) {
-    this.#problems.set(member.text, problem);
+    this.note(member, problem);
     if (member.text !== this.current.text || this.isClosed) return;
     const position = this.#index % this.all.length;
     // A spare's address may be another cluster's by the time it answers again.
@@ -101,14 +121,20 @@ class Members {
     if (this.#failures === 4 * this.all.length) warn(`no member serves requests: ${this.problems()}`);
   }
 
+  /** @param {number} refusals */
+  pauseSeconds(refusals) {
+    return Math.min(0.02 * (1 + this.#failures + refusals), 0.3) * (0.5 + Math.random());
+  }
+
   /** Waits before the next attempt. */
   pause(refusals = 0) {
-    return sleep(Math.min(0.02 * (1 + this.#failures + refusals), 0.3) * (0.5 + Math.random()));
+    return sleep(this.pauseSeconds(refusals));
   }
 
   /** Waits until the client has chosen its first incarnation. */
   async join() {
     for (await this.#survey(); !this.incarnation && !this.isClosed; await this.#survey()) await sleep(0.1);
+    this.#probes.cancel();
   }
 
   /**
@@ -116,7 +142,7 @@ class Members {
    * @param {Member} member
    */
   async serves(member) {
-    return (await this.#ask(member)).some(this.#isUsable);
+    return (await this.#probes.ask(member)).some(this.#isUsable);
   }
 
   /** @param {Report} report */
@@ -160,7 +186,8 @@ class Members {
   async #askConfigured() {
     await Promise.all(this.#settings.endpoints.map((endpoint) => this.#resolve(endpoint)));
     this.#configured = [...this.#addresses.values()].flat();
-    return (await Promise.all(this.#configured.map((member) => this.#ask(member)))).flat();
+    if (this.isClosed) return [];
+    return (await Promise.all(this.#configured.map((member) => this.#probes.ask(member)))).flat();
   }
 
   async #survey() {
@@ -213,34 +240,14 @@ class Members {
     try {
       this.#addresses.set(endpoint.text, await resolve(endpoint));
     } catch (error) {
-      this.#problems.set(endpoint.text, `the name has no address: ${textOf(error)}`);
+      this.note(endpoint, `the name has no address: ${textOf(error)}`);
     }
   }
 
-  /**
-   * @param {Member} member
-   * @returns {Promise<Report[]>} none if the member is of no use
-   */
-  async #ask(member) {
-    const pool = new Pool(this.#settings, 1);
-    try {
-      const seconds = this.incarnation || !this.#problems.has(member.text) ? 1 : 3;
-      // A member describes its incarnation when it refuses a request that expects none.
-      const [, headers] = await pool.call(member, "/v3/maintenance/status", { [INCARNATION]: "none" }, {}, seconds);
-      const incarnation = String(headers[INCARNATION] ?? "-0");
-      if (incarnation.endsWith("-0"))
-        throw new Error("has no leader yet, or not all members run Leasehold 0.3 or newer");
-      const hasLeader = headers["grpc-metadata-leasehold-has-leader"] === "true";
-      if (!hasLeader) this.#problems.set(member.text, "has no leader");
-      const predecessors = String(headers["grpc-metadata-leasehold-predecessors"] ?? "").split(",");
-      return [{ member, incarnation, hasLeader, predecessors }];
-    } catch (error) {
-      this.#problems.set(member.text, textOf(error));
-      return [];
-    } finally {
-      pool.close();
-    }
+  close() {
+    this.isClosed = true;
+    this.#probes.cancel();
   }
 }
 
-module.exports = { INCARNATION, Members };
+module.exports = { Members };

@@ -1,7 +1,8 @@
 // Keeps keys in the queues of locks, through the service leasehold.v1.Locks.
 "use strict";
+const { SILENCE_SECONDS } = require("./attempts.js");
 const { Batches } = require("./batches.js");
-const { encode, expectUnavailable, SILENCE_SECONDS } = require("./cluster.js");
+const { encode, NO_STREAM } = require("./cluster.js");
 const { Refused, textOf, Unavailable, warn } = require("./errors.js");
 const { Lease, randomId } = require("./leases.js");
 const { clock, Signal } = require("./time.js");
@@ -9,16 +10,25 @@ const { clock, Signal } = require("./time.js");
 /**
  * @typedef {"EXCLUSIVE" | "READ" | "WRITE" | "PERMIT" | "CANDIDATE"} Mode
  * @typedef {{mode: Mode, name: string, value: string, ttl: number, permits: number, wait_millis: number}} Request
+ * @typedef {import("./cluster.js").Origin<{stream: string}>} Origin
  */
 
 // How many released locks are remembered. An older one that a restore brings back expires with its TTL.
 const RELEASED_MAX = 1024;
 
+// A stream stays for this long after an acquire has reached it, whatever happens to other acquires.
+const UNREACHED_SECONDS = 1;
+
 /** Holds what all locks of a client share. */
 class Queues {
   /** @type {Map<number, Entry>} the entries by their latest attempt */
   attempts = new Map();
-  lastAttempt = 0;
+  // The cluster remembers no failed try with the number 1, so a late copy of it could take the lock.
+  lastAttempt = 1;
+  /** @type {Set<Entry>} */
+  unanswered = new Set();
+  /** When an entry has last sent its first acquire. */
+  lastSentAt = 0;
   /** @type {bigint[]} the leases of released locks, the newest first. A restore may bring them back */
   #endedLeases = [];
   /** @type {Stream | undefined} */
@@ -56,9 +66,8 @@ class Queues {
   }
 
   async stream() {
-    if (this.#stream && !this.#stream.isOpen && !this.#stream.isEnded) this.batches.noteBacklog();
     const stream = this.#stream && !this.#stream.isEnded ? this.#stream : (this.#stream = new Stream(this));
-    while (!stream.isOpen && !stream.isEnded) await stream.changed.wait();
+    while (!stream.origin && !stream.isEnded) await stream.changed.wait();
     if (stream.refusal) throw stream.refusal;
     return stream;
   }
@@ -66,8 +75,10 @@ class Queues {
 
 /** Reads the grants and losses of all locks from one member. It ends when it is silent, or of no use. */
 class Stream {
-  id = `${randomId()}`;
-  isOpen = false;
+  /** @type {Origin | undefined} set once it is open */
+  origin;
+  /** When an acquire has last reached it. */
+  reachedAt = -Infinity;
   isEnded = false;
   /** @type {Refused | undefined} */
   refusal;
@@ -77,30 +88,28 @@ class Stream {
   /** @param {Queues} queues */
   constructor(queues) {
     this.#queues = queues;
-    this.target = queues.cluster.target;
     void this.#read();
   }
 
   async #read() {
-    const { cluster, attempts } = this.#queues;
-    const request = { stream: this.id, heartbeats: true };
-    if (cluster.members.isFailing) {
-      await cluster.members.pause();
-      this.target = cluster.target;
-    }
+    const { cluster, attempts, unanswered } = this.#queues;
+    const newRequest = () => ({ stream: `${randomId()}`, heartbeats: true });
+    if (cluster.members.isFailing) await cluster.members.pause();
     try {
-      for await (const message of cluster.stream(this.target, "/leasehold/v1/locks/follow", request, SILENCE_SECONDS)) {
-        const isNeeded = attempts.size && cluster.members.all.some(({ text }) => text === this.target.member.text);
-        if (this.isEnded || (this.isOpen && !isNeeded && !message.responses)) return;
-        this.isOpen = true;
+      for await (const [origin, message] of cluster.stream("/leasehold/v1/locks/follow", newRequest, SILENCE_SECONDS)) {
+        const isNeeded =
+          (attempts.size || unanswered.size) && cluster.members.all.some(({ text }) => text === origin.member.text);
+        if (this.isEnded || (this.origin && !isNeeded && !message.responses)) return;
+        this.origin = origin;
         this.changed.notify();
         for (const { status, error } of message.responses ?? []) {
           const entry = attempts.get(Number(status?.attempt));
           if (entry && error) return;
-          entry?.told(status ?? {}, this.target.incarnation);
+          // Only its own copy supersedes the latest attempt, and that copy waits in its place.
+          if (status?.state !== "SUPERSEDED") entry?.told(status ?? {}, origin.incarnation);
         }
       }
-      cluster.members.failed(this.target.member, "its stream is silent");
+      if (this.origin) cluster.members.failed(this.origin.member, "its stream is silent");
     } catch (error) {
       if (error instanceof Refused) this.refusal = error;
     } finally {
@@ -120,7 +129,8 @@ class Stream {
 class Entry {
   token = 0n;
   state = "";
-  failures = 0;
+  /** When its first acquire was sent; 0 until then. */
+  sentAt = 0;
   /** @type {unknown} */
   refusal;
   /** @type {import("./http.js").PendingHandOver | undefined} */
@@ -139,6 +149,7 @@ class Entry {
     this.#queues = queues;
     this.#request = request;
     this.lease = new Lease(request.ttl);
+    queues.unanswered.add(this);
     void this.#follow();
   }
 
@@ -146,11 +157,11 @@ class Entry {
   async #follow() {
     const { members } = this.#queues.cluster;
     try {
-      while (this.lease.state() !== "lost") {
-        const stream = await this.#acquire();
-        if (stream) this.failures = 0;
-        while (stream && !stream.isEnded && !this.lease.loss) await this.lease.wait();
-        if (!this.lease.loss) await members.pause(++this.failures);
+      for (let failures = 0; this.lease.state() !== "lost";) {
+        const stream = await this.#queues.stream();
+        if (stream.origin && (await this.#acquire(stream, stream.origin))) failures = 0;
+        while (!stream.isEnded && !this.lease.loss) await this.lease.wait();
+        if (!this.lease.loss) await members.pause(++failures);
       }
     } catch (error) {
       this.refusal = error;
@@ -158,46 +169,61 @@ class Entry {
     }
   }
 
-  /** Returns the stream that follows the key from now on, if the attempt has succeeded. */
-  async #acquire() {
-    const queues = this.#queues;
-    const stream = await queues.stream();
-    if (stream.isEnded || this.lease.loss) return null;
-    this.#firstIncarnation ||= stream.target.incarnation;
-    if (stream.target.incarnation !== this.#firstIncarnation && !this.#grantedAttempt) {
+  /**
+   * Repeats the acquire until the stream follows the key. Returns false if the stream or the lease ends first.
+   * @param {Stream} stream
+   * @param {Origin} origin
+   */
+  async #acquire(stream, origin) {
+    const { members } = this.#queues.cluster;
+    this.#firstIncarnation ||= origin.incarnation;
+    if (origin.incarnation !== this.#firstIncarnation && !this.#grantedAttempt) {
       // The waiter joins again, so that its token exceeds all tokens of the former incarnation.
       this.lease.end("the cluster was restored or set up again");
-      return null;
     }
-    try {
-      const status = await queues.batches.send(stream.target, {
-        kind: "acquire",
-        body: () => this.#nextAttempt(stream),
-      });
-      this.told(status, stream.target.incarnation);
-      return stream;
-    } catch (error) {
-      expectUnavailable(error);
-      if (error instanceof Unavailable && error.cause) stream.close();
-      return null;
+    for (let failures = 0, begun = clock(); !stream.isEnded && !this.lease.loss; await members.pause(++failures)) {
+      try {
+        this.told(await this.#send(stream, origin), origin.incarnation);
+        stream.reachedAt = clock();
+        return true;
+      } catch (error) {
+        if (!(error instanceof Unavailable)) throw error;
+        // A new stream repeats all acquires, and behind a load balancer another member may have failed.
+        const since =
+          members.current.text === origin.member.text ? Math.max(stream.reachedAt, begun) : stream.reachedAt;
+        if ((error.cause || error.message.includes(NO_STREAM)) && clock() - since > UNREACHED_SECONDS) stream.close();
+      }
     }
+    return false;
   }
 
-  /** @param {Stream} stream */
-  #nextAttempt(stream) {
-    if (this.lease.loss) return null;
-    const queues = this.#queues;
-    this.lease.start(queues.leases);
-    queues.attempts.delete(this.#attempt);
-    queues.attempts.set((this.#attempt = ++queues.lastAttempt), this);
-    return {
-      ...this.#request,
-      name: encode(this.#request.name),
-      lease: `${this.lease.id}`,
-      attempt: this.#attempt,
-      token: `${this.token}`,
-      stream: stream.id,
+  /**
+   * Makes one attempt. Its copies for further members have the same number, so that the answer to each counts.
+   * @param {Stream} stream
+   * @param {Origin} origin
+   */
+  #send(stream, { member, incarnation, request }) {
+    const [queues, former] = [this.#queues, this.#attempt];
+    const body = () => {
+      if (stream.isEnded || this.lease.loss || incarnation !== queues.cluster.members.incarnation) return null;
+      if (this.#attempt === former) {
+        queues.attempts.delete(former);
+        queues.attempts.set((this.#attempt = ++queues.lastAttempt), this);
+      }
+      if (!this.sentAt) {
+        this.sentAt = queues.lastSentAt = clock();
+        this.lease.start(queues.leases);
+      }
+      return {
+        ...this.#request,
+        name: encode(this.#request.name),
+        lease: `${this.lease.id}`,
+        attempt: this.#attempt,
+        token: `${this.token}`,
+        stream: request.stream,
+      };
     };
+    return queues.batches.send({ kind: "acquire", body, member });
   }
 
   /**
@@ -206,6 +232,7 @@ class Entry {
    * @param {string} incarnation
    */
   told({ state = "", token = "0", ttl, hand_over = {}, warning }, incarnation) {
+    this.#queues.unanswered.delete(this);
     if (warning) warn(`a candidate waits, and ${warning}`);
     if (state === "HAND_OVER") {
       this.handOver = hand_over;
@@ -248,6 +275,7 @@ class Entry {
 
   /** Deletes the key and its lease. If no member answers, both end within a TTL. */
   async leave() {
+    this.#queues.unanswered.delete(this);
     this.#queues.attempts.delete(this.#attempt);
     this.lease.end("it was released");
     if (!this.#attempt || this.state === "NOT_ACQUIRED") return;
@@ -257,7 +285,7 @@ class Entry {
     this.#queues.rememberEnded(id);
     for (let failures = 0, deadline = clock() + ttl; clock() < deadline; await cluster.members.pause(failures++)) {
       const answer = await batches
-        .send(cluster.target, { kind: "release", body: () => request })
+        .send({ kind: "release", body: () => (clock() < deadline ? request : null) })
         .catch((error) => error);
       if (!(answer instanceof Unavailable)) break;
     }

@@ -8,6 +8,7 @@ const { fs, tls } = require("./node.js");
 const ENDPOINT = /^(?:(https?):\/\/)?(\[([0-9a-f:.]+)\]|[\w.-]+)(?::([0-9]{1,5}))?\/?$/i;
 // Brackets around a whole list, as JSON and templates print them, unless the first opens an IPv6 address.
 const ARRAY = /^\[(?![0-9a-f:.]*:[0-9a-f.]*:[0-9a-f.]*\])(.*)\]$/is;
+const LINE_END = /[\n\r\u0085\u2028\u2029]/;
 const TEXTS = /** @type {const} */ (["name", "namespace", "user", "password", "cacert", "cert", "key"]);
 
 /**
@@ -43,7 +44,8 @@ class Settings {
     checkOptions(options, [...TEXTS, "timeout", "discoverMembers"]);
     /** @param {typeof TEXTS[number]} name */
     const text = (name) => options[name] ?? process.env[`LEASE_CLIENT_${name.toUpperCase()}`] ?? "";
-    this.name = text("name");
+    // With a line end in it, members take the value of a lock for that of a candidate.
+    this.name = String(text("name")).split(LINE_END).filter(Boolean).join(" ");
     this.namespace = text("namespace");
     this.user = text("user");
     this.password = text("password");

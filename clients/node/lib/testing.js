@@ -38,6 +38,9 @@ async function freeUrls() {
 }
 
 async function startMember() {
+  if (os.platform() === "win32") {
+    throw new LeaseholdError("no member runs on Windows; start one with Testcontainers, and set LEASE_TEST_ENDPOINTS");
+  }
   const [endpoints = "", peer] = await freeUrls();
   const home = fs.mkdtempSync(`${os.tmpdir()}/leasehold-`);
   const flags = [`--data-dir=${home}/data`, `--listen-client-urls=${endpoints}`, `--listen-peer-urls=${peer}`];

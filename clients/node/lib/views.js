@@ -1,6 +1,7 @@
 // Reads holders, observes leaders and instances, and registers instances.
 "use strict";
-const { decode, encode, expectUnavailable, SILENCE_SECONDS, under } = require("./cluster.js");
+const { SILENCE_SECONDS } = require("./attempts.js");
+const { decode, encode, expectUnavailable, under } = require("./cluster.js");
 const { Refused, warn } = require("./errors.js");
 const { util } = require("./node.js");
 const { Signal } = require("./time.js");
@@ -135,7 +136,7 @@ class View extends Repeater {
 
   async #watch() {
     const request = { create_request: { ...under(this.#prefix), start_revision: `${this.#revision + 1n}` } };
-    for await (const message of this.#cluster.stream(this.#cluster.target, "/v3/watch", request, QUIET_SECONDS)) {
+    for await (const [, message] of this.#cluster.stream("/v3/watch", () => request, QUIET_SECONDS)) {
       if (message.canceled || this.isClosed) return;
       for (const { type, kv } of message.events ?? []) {
         if (type === "DELETE") this.#entries.delete(this.#name(kv));

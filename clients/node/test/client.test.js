@@ -10,6 +10,7 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { connect, LockLost } from "../lib/index.js";
 import { Settings } from "../lib/settings.js";
+import { startCluster } from "../lib/testing.js";
 
 const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
 
@@ -80,6 +81,25 @@ withClient("no run starts beside itself, and a generator is not recorded", async
     /generator/,
   );
   assert.equal(await hold.runOnce("a", () => {}), null);
+});
+
+withClient("a TTL that looks like milliseconds is reported once", async (client, name, t) => {
+  const { mock } = t.mock.method(process, "emitWarning", () => {});
+  for (const ttl of [3600, 30000, 30000]) await client.withLock(name, { ttl }, () => {});
+  const warnings = mock.calls.map((call) => call.arguments[0]).join();
+  assert.deepEqual(warnings.match(/ttl \d+ is in seconds/g), ["ttl 30000 is in seconds"]);
+});
+
+withClient("a name loses its line ends", async (client, name, t) => {
+  const named = await connect(undefined, { name: "web\n3\r\n" });
+  t.after(named.close);
+  await named.lock(name);
+  assert.equal((await client.holder(name)).name, "web 3");
+});
+
+test("on Windows, the helper names the other ways to a cluster", async (t) => {
+  t.mock.method(os, "platform", () => "win32");
+  await assert.rejects(startCluster(""), /Windows.*Testcontainers.*LEASE_TEST_ENDPOINTS/);
 });
 
 withClient("the fence refuses a pool", async (client, name) => {

@@ -5,7 +5,7 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from typing import Literal, NamedTuple
 
-from ._cluster import SILENCE_SECONDS, Cluster
+from ._cluster import Cluster
 from ._errors import Error, Refused, Unavailable
 from ._http import Json, Member
 from ._tasks import clock, spawn
@@ -14,76 +14,83 @@ Kind = Literal["acquire", "release"]
 
 _REQUESTS_MAX = 128
 
-# For this long, a member that has refused a batch gets single calls. It may be upgraded meanwhile.
+# For this long after a member has refused a batch, the client sends single calls. It may be upgraded meanwhile.
 _SINGLE_SECONDS = 60
 
 
 class _Request(NamedTuple):
     kind: Kind
-    body: Callable[[], Json]
+    body: Callable[[], Json | None]
+    member: Member | None
     answer: "asyncio.Future[Json | Exception]"
+
+    def finish(self, answer: Json | Exception) -> None:
+        if not self.answer.done():
+            self.answer.set_result(answer)
 
 
 class Batches:
     def __init__(self, cluster: Cluster) -> None:
-        # Until then, a request without an answer may merely be behind others of this client.
-        self.busy_until = 0.0
         self._cluster = cluster
-        self._queues: dict[tuple[Member, str], deque[_Request]] = {}
-        self._single_until: dict[Member, float] = {}
+        self._queue: deque[_Request] = deque()
+        self._draining: asyncio.Task[None] | None = None
+        self._single_until = 0.0
 
-    async def send(self, member: Member, incarnation: str, kind: Kind, body: Callable[[], Json]) -> Json:
-        """Make one attempt, as Cluster.send does. The body is made when its turn has come."""
-        request = _Request(kind, body, asyncio.get_running_loop().create_future())
-        self._queue(member, incarnation).append(request)
+    async def send(self, kind: Kind, body: Callable[[], Json | None], member: Member | None = None) -> Json:
+        """Send a request as Cluster.ask does. The body is made for each attempt; None withdraws the request."""
+        request = _Request(kind, body, member, asyncio.get_running_loop().create_future())
+        self._queue.append(request)
+        self._drain_soon()
         if isinstance(answer := await request.answer, Exception):
             raise answer.with_traceback(None)
         return answer
 
-    def note_backlog(self) -> None:
-        self.busy_until = clock() + SILENCE_SECONDS
+    def _drain_soon(self) -> None:
+        if not self._draining or self._draining.done():
+            self._draining = spawn(self._drain())
 
-    def _queue(self, member: Member, incarnation: str) -> deque[_Request]:
-        if (member, incarnation) not in self._queues:
-            self._queues[member, incarnation] = deque()
-            spawn(self._drain(member, incarnation))
-        return self._queues[member, incarnation]
-
-    async def _drain(self, member: Member, incarnation: str) -> None:
-        queue, slots = self._queues[member, incarnation], self._cluster.calls.slots
+    async def _drain(self) -> None:
+        queue, slots = self._queue, self._cluster.slots
         while queue:
             await slots.acquire()
-            if len(queue) > 1:
-                self.note_backlog()
-            size = 1 if clock() < self._single_until.get(member, 0) else _REQUESTS_MAX
+            size = 1 if clock() < self._single_until else _REQUESTS_MAX
             batch = [queue.popleft() for _ in range(min(size, len(queue)))]
-            spawn(self._answer(member, incarnation, batch)).add_done_callback(lambda _: slots.release())
-        del self._queues[member, incarnation]
+            spawn(self._answer(batch)).add_done_callback(lambda _: slots.release())
 
-    async def _answer(self, member: Member, incarnation: str, batch: list[_Request]) -> None:
-        batch = [request for request in batch if not request.answer.done()]
+    async def _answer(self, batch: list[_Request]) -> None:
+        first = next((request.member for request in reversed(batch) if request.member), None)
         try:
-            answers = await self._call(member, incarnation, batch) if batch else []
+            if not await self._cluster.ask(lambda member: self._attempt(member, batch), first):
+                self._single_until = clock() + _SINGLE_SECONDS
+                self._queue.extendleft(reversed(batch))
+                self._drain_soon()
         except Error as error:
-            if isinstance(error, Unavailable) and error.__cause__:
-                # The member has failed, so those behind must not wait for it in turn.
-                batch += self._queues.get((member, incarnation), [])
-            answers = [error] * len(batch)
-        if answers is None:
-            self._single_until[member] = clock() + _SINGLE_SECONDS
-            self._queue(member, incarnation).extendleft(reversed(batch))
-            return
-        for request, answer in zip(batch, answers, strict=True):
-            if not request.answer.done():
-                request.answer.set_result(answer)
+            for request in batch:
+                request.finish(error)
 
-    async def _call(self, member: Member, incarnation: str, batch: list[_Request]) -> Sequence[Json | Exception] | None:
+    async def _attempt(self, member: Member, batch: list[_Request]) -> bool:
+        """Answer the requests. Return False if they need single calls."""
+        wanted, bodies = [], []
+        for request in batch:
+            if not request.answer.done() and (body := request.body()):
+                wanted.append(request)
+                bodies.append((request.kind, body))
+            else:
+                request.finish(Unavailable("the request is withdrawn"))
+        answers = await self._call(member, bodies) if bodies else []
+        if answers is None:
+            return False
+        for request, answer in zip(wanted, answers, strict=True):
+            request.finish(answer)
+        return True
+
+    async def _call(self, member: Member, bodies: list[tuple[Kind, Json]]) -> Sequence[Json | Exception] | None:
         cluster = self._cluster
-        if len(batch) == 1:
-            path = f"/leasehold/v1/locks/{batch[0].kind}"
-            return [await cluster.send(cluster.calls, member, incarnation, path, batch[0].body())]
+        if len(bodies) == 1:
+            kind, body = bodies[0]
+            return [await cluster.send(cluster.calls, member, f"/leasehold/v1/locks/{kind}", body)]
         try:
-            return await cluster.send_batch(member, incarnation, [{it.kind: it.body()} for it in batch])
+            return await cluster.send_batch(member, [{kind: body} for kind, body in bodies])
         except Refused:
             # It is too large, or one request is malformed. Alone, each gets its own answer.
             return None

@@ -4,23 +4,27 @@ import asyncio
 import base64
 import os
 import socket
-from collections.abc import AsyncGenerator, Awaitable, Iterator, Mapping
-from contextlib import contextmanager, suppress
-from typing import TypeVar
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Iterator, Mapping
+from contextlib import closing, contextmanager, suppress
+from typing import NamedTuple, TypeVar
 from urllib.parse import quote
 
+from ._attempts import Attempt, Attempts
 from ._errors import Error, Refused, Unavailable
 from ._http import FAILURES, Connection, Json, Member, Pool
-from ._members import INCARNATION, Members
+from ._members import Members
+from ._probes import INCARNATION
 from ._settings import Settings, parse_endpoints
 from ._tasks import clock, spawn, within
 
 T = TypeVar("T")
 
-# A member that does not answer for this long counts as failed.
-SILENCE_SECONDS = 3.0
-
 BATCH = "/leasehold/v1/locks/batch"
+
+NO_STREAM = "no such Follow stream"
+_NO_STREAM_HINT = " (members before 0.5 need a load balancer that sends all requests of a client to one member)"
+
+_CALLS_MAX = 4
 
 # How often the client lists the members, and how often while no configured one works.
 _LIST_SECONDS, _RETURN_SECONDS = 60, 5
@@ -28,15 +32,33 @@ _LIST_SECONDS, _RETURN_SECONDS = 60, 5
 # The gRPC codes of failures that another attempt may overcome.
 _TRANSIENT = {1, 4, 10, 13, 14}
 # After these, the same member gets the request again.
-_TRY_AGAIN = ("too many requests", "user-requests allows", "no such Follow stream")
+_TRY_AGAIN = ("too many requests", "user-requests allows")
 _LOG_IN = ("invalid auth token", "user name is empty", "rights are checked from now on")
+
+
+class Origin(NamedTuple):
+    """Describes the attempt that has opened a stream."""
+
+    member: Member
+    incarnation: str
+    request: Json
+
+
+class _Opened(NamedTuple):
+    origin: Origin
+    headers: Mapping[str, str]
+    connection: Connection
+    first: Json
+    later: AsyncIterator[Json]
 
 
 class Cluster:
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self.members = Members(settings)
-        self.calls = Pool(settings, 4)
+        # A call takes one of the slots first.
+        self.slots = asyncio.Semaphore(_CALLS_MAX)
+        self.calls = Pool(settings, _CALLS_MAX)
         self.renewals = Pool(settings, 2)
         self._logins = Pool(settings, 1)
         self._connecting: asyncio.Task[Error | None] | None = None
@@ -80,10 +102,7 @@ class Cluster:
             if members.spares:
                 await members.leave_spares()
             with suppress(Error, ValueError):
-                async with self.calls.slots:
-                    answer = await self.send(
-                        self.calls, members.current, members.incarnation, "/v3/cluster/member/list", {}
-                    )
+                answer = await self._try_call("/v3/cluster/member/list", {})
                 voters = [member for member in answer.get("members", []) if not member.get("isLearner")]
                 members.advertised, _ = parse_endpoints(
                     ",".join(url for it in voters for url in it.get("clientURLs", []))
@@ -109,27 +128,35 @@ class Cluster:
         await self.connect()
         while True:
             with suppress(Unavailable):
-                async with self.calls.slots:
-                    return await self.send(self.calls, self.members.current, self.members.incarnation, path, body)
+                return await self._try_call(path, body)
             await self.members.pause()
 
-    async def send(
-        self, pool: Pool, member: Member, incarnation: str, path: str, body: Json, seconds: float = SILENCE_SECONDS
-    ) -> Json:
-        """Make one attempt. After Unavailable, the outcome is unknown."""
-        headers = {**await self._authorized(), INCARNATION: incarnation}
-        with self._using(member):
-            _, message = await within(seconds, pool.post(member, path, headers, body))
-            return self._result(member, headers, message)
+    async def _try_call(self, path: str, body: Json) -> Json:
+        async with self.slots:
+            return await self.ask(lambda member: self.send(self.calls, member, path, body))
 
-    async def send_batch(self, member: Member, incarnation: str, requests: list[Json]) -> list[Json | Exception] | None:
-        """Make one attempt, and return the status or error of each request; None if the member takes no batches."""
-        headers = {**await self._authorized(), INCARNATION: incarnation}
+    async def ask(self, attempt: Attempt[T], first: Member | None = None) -> T:
+        """Ask a member, and further ones while no answer comes. After Unavailable, the outcome is unknown."""
+        # The time of a login must not count against the member.
+        await self._authorized()
+        with closing(Attempts[T](self.members)) as attempts:
+            return await attempts.first_answer(attempt, member=first)
+
+    async def send(self, pool: Pool, member: Member, path: str, body: Json) -> Json:
+        """Make one attempt, without a time limit. Unavailable has a cause if the member has failed."""
+        headers = await self._authorized()
         with self._using(member):
-            _, message = await within(SILENCE_SECONDS, self.calls.post(member, BATCH, headers, {"requests": requests}))
+            _, message = await pool.post(member, path, headers, body)
+            return self._result(headers, message)
+
+    async def send_batch(self, member: Member, requests: list[Json]) -> list[Json | Exception] | None:
+        """Make one attempt, and return the status or error of each request; None if the member takes no batches."""
+        headers = await self._authorized()
+        with self._using(member):
+            _, message = await self.calls.post(member, BATCH, headers, {"requests": requests})
             if message.get("error") == "Not Found":
                 return None
-            responses = self._result(member, headers, message).get("responses", [])
+            responses = self._result(headers, message).get("responses", [])
             if len(responses) != len(requests):
                 raise ValueError("its answer does not match the batch")
         return [self._outcome(member, headers, response) for response in responses]
@@ -145,37 +172,57 @@ class Cluster:
             return error
 
     async def stream(
-        self, member: Member, incarnation: str, path: str, body: Json, seconds: float
-    ) -> AsyncGenerator[Json, None]:
-        """Yield the messages of a stream until it is silent for some seconds, or raise Unavailable."""
-        headers = {**await self._authorized(), INCARNATION: incarnation}
-        with self._using(member):
-            connection = await within(SILENCE_SECONDS, Connection.open(member, self.settings))
-            try:
-                messages = (await within(SILENCE_SECONDS, connection.post(path, headers, body))).messages()
-                message = await within(SILENCE_SECONDS, anext(messages, None))
-                while message is not None and incarnation == self.members.incarnation:
-                    yield self._result(member, headers, message)
-                    try:
-                        message = await within(seconds, anext(messages, None))
-                    except TimeoutError:
-                        return
-                raise EOFError("the stream has ended")
-            finally:
+        self, path: str, new_request: Callable[[], Json], seconds: float
+    ) -> AsyncGenerator[tuple[Origin, Json], None]:
+        """Yield the messages of the stream that opens first until it is silent for a time, or raise Unavailable."""
+        opened = await self._open_stream(path, new_request)
+        with closing(opened.connection), self._using(opened.origin.member):
+            yield opened.origin, opened.first
+            with suppress(TimeoutError):
+                while True:
+                    yield opened.origin, self._result(opened.headers, await within(seconds, _next(opened.later)))
+
+    async def _open_stream(self, path: str, new_request: Callable[[], Json]) -> _Opened:
+        unused: list[Connection] = []
+
+        async def open_(member: Member) -> _Opened:
+            headers, request = await self._authorized(), new_request()
+            with self._using(member):
+                connection = await Connection.open(member, self.settings)
+                try:
+                    messages = (await connection.post(path, headers, request)).messages()
+                    first = self._result(headers, await _next(messages))
+                except BaseException:
+                    connection.close()
+                    raise
+            unused.append(connection)
+            return _Opened(Origin(member, headers[INCARNATION], request), headers, connection, first, messages)
+
+        try:
+            opened = await self.ask(open_)
+            unused.remove(opened.connection)
+            return opened
+        finally:
+            for connection in unused:
                 connection.close()
 
     @contextmanager
     def _using(self, member: Member) -> Iterator[None]:
         try:
             yield
+        except Unavailable as e:
+            self.members.note(member, str(e))
+            raise
         except FAILURES as e:
             self.members.failed(member, str(e) or type(e).__name__)
             raise Unavailable from e
 
-    def _result(self, member: Member, headers: Mapping[str, str], message: Json) -> Json:
+    def _result(self, headers: Mapping[str, str], message: Json) -> Json:
+        if headers[INCARNATION] != self.members.incarnation:
+            raise Unavailable("its answer belongs to a former incarnation")
         error = message.get("error")
         if error is None:
-            self.members.answered(member)
+            self.members.answered()
             result: Json = message.get("result", message)
             return result
         if isinstance(error, dict):
@@ -191,6 +238,8 @@ class Cluster:
             if token == self._token:
                 self._login_due = 0
             return Unavailable(text)
+        if NO_STREAM in text:
+            return Unavailable(text + _NO_STREAM_HINT)
         if any(words in text for words in _TRY_AGAIN):
             return Unavailable(text)
         is_refusal = code not in _TRANSIENT and text.startswith(("etcdserver: ", "leasehold: "))
@@ -198,36 +247,46 @@ class Cluster:
 
     async def _authorized(self) -> dict[str, str]:
         """Return the headers of a request. A token is replaced at half its lifetime, while it is still in use."""
+        headers = {**self._headers, INCARNATION: self.members.incarnation}
         if self.settings.user and clock() >= self._login_due:
             if not self._login or self._login.done():
                 self._login = spawn(self._log_in())
             if not self._login_due and (refusal := await asyncio.shield(self._login)):
                 raise refusal
-        return {**self._headers, "authorization": self._token} if self._token else self._headers
+        return {**headers, "authorization": self._token} if self._token else headers
 
     async def _log_in(self) -> Refused | None:
-        body = {"name": self.settings.user, "password": self.settings.password}
         while True:
-            member, sent = self.members.current, clock()
-            headers = {**self._headers, INCARNATION: self.members.incarnation}
             try:
-                with suppress(Unavailable), self._using(member):
-                    if member in self.members.spares and not await self.members.serves(member):
-                        raise OSError("it no longer serves this cluster")
-                    request = self._logins.post(member, "/v3/auth/authenticate", headers, body)
-                    told, message = await within(SILENCE_SECONDS, request)
-                    is_off = "authentication is not enabled" in str(message.get("error"))
-                    self._token = "" if is_off else self._result(member, headers, message)["token"]
-                    self._login_due = sent + int(told.get("grpc-metadata-leasehold-token-ttl-ms", 120_000)) / 2000
+                with suppress(Unavailable), closing(Attempts[tuple[str, float]](self.members)) as attempts:
+                    self._token, self._login_due = await attempts.first_answer(self._authenticate)
                     return None
             except Refused as refusal:
                 self._login_due = self._login_due and clock() + 1
                 return refusal
             await self.members.pause()
 
+    async def _authenticate(self, member: Member) -> tuple[str, float]:
+        """Return a token, and when to replace it."""
+        body = {"name": self.settings.user, "password": self.settings.password}
+        headers, sent = {**self._headers, INCARNATION: self.members.incarnation}, clock()
+        with self._using(member):
+            if member.endpoint not in self.settings.endpoints and not await self.members.serves(member):
+                raise OSError("it no longer serves this cluster")
+            told, message = await self._logins.post(member, "/v3/auth/authenticate", headers, body)
+            is_off = "authentication is not enabled" in str(message.get("error"))
+            token = "" if is_off else self._result(headers, message)["token"]
+            return token, sent + int(told.get("grpc-metadata-leasehold-token-ttl-ms", 120_000)) / 2000
+
     def close(self) -> None:
         for pool in (self.calls, self.renewals, self._logins):
             pool.close()
+
+
+async def _next(messages: AsyncIterator[Json]) -> Json:
+    if (message := await anext(messages, None)) is None:
+        raise EOFError("the stream has ended")
+    return message
 
 
 def encode(data: bytes) -> str:

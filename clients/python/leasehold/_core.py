@@ -7,7 +7,8 @@ import sys
 from collections.abc import Callable, Coroutine, Mapping, Sequence
 from typing import Generic, NoReturn, Protocol, TypeVar
 
-from ._cluster import SILENCE_SECONDS, Cluster
+from ._attempts import SILENCE_SECONDS
+from ._cluster import Cluster
 from ._errors import Error
 from ._http import Json
 from ._leases import Leases

@@ -32,7 +32,7 @@ async def resolve(endpoint: Endpoint) -> list[Member]:
     def look_up() -> None:
         outcome: list[Member] | Exception
         try:
-            addresses = original("socket", "getaddrinfo")(*endpoint, type=socket.SOCK_STREAM)
+            addresses = original("socket", "getaddrinfo")(*endpoint, socket.AF_UNSPEC, socket.SOCK_STREAM)
             outcome = [Member(endpoint, str(address[4][0])) for address in addresses]
         except FAILURES as e:
             outcome = e
@@ -60,6 +60,8 @@ class Response:
         while line := await self._line():
             name, _, value = line.partition(":")
             self.headers[name.lower()] = value.strip()
+        if self.headers.get("content-length") == "0":
+            raise ValueError(f"HTTP status {self.status} without a body")
 
     async def _line(self) -> str:
         line = await self._reader.readline()
@@ -94,10 +96,12 @@ class Response:
             yield self._parse(unfinished)
 
     def _parse(self, line: bytearray) -> Json:
-        if not line.startswith(b"{"):
-            raise ValueError(f"HTTP status {self.status}: {line[:200].decode(errors='replace')}")
-        message: Json = json.loads(line)
-        return message
+        if line.startswith(b"{") and line.rstrip().endswith(b"}"):
+            message: Json = json.loads(line)
+            # A proxy may describe its own failure in JSON too.
+            if self.status == 200 or message.get("error"):
+                return message
+        raise ValueError(f"HTTP status {self.status}: {line[:200].decode(errors='replace').strip()}")
 
 
 class Connection:
@@ -133,10 +137,10 @@ class Connection:
 
 
 class Pool:
-    """Keeps a few connections for calls. A caller takes one of the slots first."""
+    """Keeps a few idle connections for calls."""
 
     def __init__(self, settings: Settings, size: int) -> None:
-        self.slots = asyncio.Semaphore(size)
+        self._size = size
         self._settings = settings
         self._idle: list[Connection] = []
 
@@ -153,17 +157,19 @@ class Pool:
         except BaseException:
             connection.close()
             raise
-        if response.status == 200:
+        if response.status == 200 and response.headers.get("connection", "").lower() != "close":
             self._idle.append(connection)
+            if len(self._idle) > self._size:
+                self._idle.pop(0).close()
         else:
             # Behind a load balancer, the next connection may reach another member.
             connection.close()
         return response.headers, messages[0]
 
     async def _take(self, member: Member) -> Connection:
-        while self._idle:
-            connection = self._idle.pop()
-            if connection.member == member and connection.is_open:
+        for connection in [idle for idle in reversed(self._idle) if idle.member == member]:
+            self._idle.remove(connection)
+            if connection.is_open:
                 return connection
             connection.close()
         return await Connection.open(member, self._settings)

@@ -3,10 +3,14 @@
 import math
 import os
 import random
+from contextlib import closing
+from functools import partial
 from typing import Literal
 
-from ._cluster import SILENCE_SECONDS, Cluster
+from ._attempts import SILENCE_SECONDS, Attempts
+from ._cluster import Cluster
 from ._errors import Refused, Unavailable
+from ._http import Member
 from ._members import log
 from ._tasks import Signal, clock, spawn
 
@@ -68,7 +72,7 @@ class Lease:
 
     def renewed(self, sent: float, incarnation: str) -> None:
         if self.state != "lost" and self.incarnation in ("", incarnation):
-            self._sent = sent
+            self._sent = max(self._sent, sent)
             self.changed.notify()
 
     def end(self, loss: str) -> None:
@@ -80,12 +84,16 @@ class Lease:
 
 
 class _Group:
-    """Holds the leases of one TTL, which are renewed together."""
+    """Holds leases of similar TTLs, which are renewed in one request and as often as the shortest needs it."""
 
     def __init__(self, ttl: int) -> None:
+        self.ttl = ttl
         self.leases: set[Lease] = set()
         self.due = clock() + ttl / 3
         self.changed = Signal()
+
+    def takes(self, ttl: int) -> bool:
+        return ttl.bit_length() == self.ttl.bit_length() and len(self.leases) < _BATCH_MAX
 
     def renew_soon(self) -> None:
         self.due = min(self.due, clock() + 0.1)
@@ -95,7 +103,7 @@ class _Group:
 class Leases:
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
-        self._groups: dict[int, _Group] = {}
+        self._groups: list[_Group] = []
         # Seeded by the system, whatever the program does with the module's generator.
         self._random = random.Random()
 
@@ -103,54 +111,54 @@ class Leases:
         return self._random.randrange(1, 2**63)
 
     def group(self, ttl: int) -> _Group:
-        if ttl not in self._groups:
-            self._groups[ttl] = _Group(ttl)
-            spawn(self._keep(ttl, self._groups[ttl]))
-        return self._groups[ttl]
+        group = next((group for group in self._groups if group.takes(ttl)), None)
+        if not group:
+            self._groups.append(group := _Group(ttl))
+            spawn(self._keep(group))
+        group.ttl, group.due = min(group.ttl, ttl), min(group.due, clock() + ttl / 3)
+        return group
 
-    async def _keep(self, ttl: int, group: _Group) -> None:
-        members, failures = self._cluster.members, 0
+    async def _keep(self, group: _Group) -> None:
+        members, has_warned = self._cluster.members, False
         undecided: list[Lease] = []
-        while group.leases:
-            if clock() >= group.due:
-                group.due, undecided = clock() + ttl / 3, list(group.leases)
-            if not undecided:
-                # Timers stand still while the machine is suspended.
-                await group.changed.wait(min(group.due - clock(), 0.5))
-                continue
-            # Three members can be tried before a lease is at risk. Later rounds allow for a slow network.
-            seconds = min(max(0.3, ttl / 9), SILENCE_SECONDS) * (1 + min(failures // len(members.all), 2))
-            leases, undecided = undecided, []
-            try:
-                for start in range(0, len(leases), _BATCH_MAX):
-                    undecided += await self._renew(leases[start : start + _BATCH_MAX], seconds)
-                failures = 0
+        with closing(Attempts[list[Lease]](members)) as attempts:
+            while group.leases:
+                if clock() >= group.due:
+                    group.due, undecided = clock() + group.ttl / 3, list(group.leases)
+                if not undecided:
+                    # Timers stand still while the machine is suspended.
+                    await group.changed.wait(min(group.due - clock(), 0.5))
+                    continue
+                # Three members can be asked before a lease is at risk.
+                patience = min(max(0.3, group.ttl / 9), SILENCE_SECONDS)
+                try:
+                    undecided = await attempts.first_answer(partial(self._renew, group, undecided), patience)
+                    has_warned = False
+                except (Unavailable, Refused) as e:
+                    if isinstance(e, Refused) and not has_warned:
+                        has_warned = True
+                        log.warning("the cluster refuses renewals: %s", e)
+                    group.due = 0
                 if undecided:
                     await members.pause()
-            except (Unavailable, Refused) as e:
-                if isinstance(e, Refused) and not failures:
-                    log.warning("the cluster refuses renewals: %s", e)
-                failures += 1
-                group.due = 0
-                await members.pause()
-        del self._groups[ttl]
+        self._groups.remove(group)
 
-    async def _renew(self, leases: list[Lease], seconds: float) -> list[Lease]:
-        """Return the leases that need another attempt."""
-        cluster = self._cluster
-        async with cluster.renewals.slots:
-            for lease in leases:
-                if lease.state == "lost":
-                    lease.end(lease.loss)
-                elif lease.state == "at_risk":
-                    # After a suspension, its own timer is late.
-                    lease.changed.notify()
-            was_granted = {lease: lease.is_granted for lease in leases if not lease.loss}
-            request = {"lease_ids": [str(lease.id) for lease in was_granted]}
-            member, incarnation, sent = cluster.members.current, cluster.members.incarnation, clock()
-            answer = await cluster.send(
-                cluster.renewals, member, incarnation, "/leasehold/v1/renewals", request, seconds
-            )
+    async def _renew(self, group: _Group, leases: list[Lease], member: Member) -> list[Lease]:
+        """Renew some leases, or the whole group once it is due again. Return those that need another attempt."""
+        if clock() >= group.due:
+            leases = list(group.leases)
+        for lease in leases:
+            if lease.state == "lost":
+                lease.end(lease.loss)
+            elif lease.state == "at_risk":
+                # After a suspension, its own timer is late.
+                lease.changed.notify()
+        was_granted = {lease: lease.is_granted for lease in leases if not lease.loss}
+        if not was_granted:
+            return []
+        cluster, request = self._cluster, {"lease_ids": [str(lease.id) for lease in was_granted]}
+        incarnation, sent = cluster.members.incarnation, clock()
+        answer = await cluster.send(cluster.renewals, member, "/leasehold/v1/renewals", request)
         missing, undecided = (set(map(int, answer.get(name, []))) for name in ("not_found", "undecided"))
         for lease in was_granted:
             if lease.id in missing and was_granted[lease]:

@@ -9,13 +9,14 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Literal
 
+from ._attempts import SILENCE_SECONDS
 from ._batches import Batches
-from ._cluster import SILENCE_SECONDS, Cluster, encode
+from ._cluster import NO_STREAM, Cluster, Origin, encode
 from ._errors import Error, LockLost, NotAcquired, Refused, Unavailable
 from ._http import Json
 from ._leases import Lease, Leases, State
 from ._members import log
-from ._settings import Duration, millis, seconds_of, whole_seconds
+from ._settings import Duration, millis, seconds_of, ttl_seconds
 from ._tasks import Latch, Signal, clock, spawn, within
 from ._threads import Result
 
@@ -25,6 +26,12 @@ _KEYS = {"READ": "/read/{:x}-0", "WRITE": "/write/{:x}-0", "PERMIT": "/{:x}-0"}
 
 # How many released locks are remembered. An older one that a restore brings back expires with its TTL.
 _RELEASED_MAX = 1024
+
+# In a burst of acquires, each adds this to the time that a first answer may take.
+_BURST_SECONDS_EACH = 0.01
+
+# A stream stays for this long after an acquire has reached it, whatever happens to other acquires.
+_UNREACHED_SECONDS = 1
 
 
 @dataclass(frozen=True)
@@ -40,9 +47,9 @@ class _Stream:
     """Reads the grants and losses of all locks from one member. It ends when it is silent, or of no use."""
 
     def __init__(self, locks: "Locks") -> None:
-        self.id = str(locks.leases.new_id())
-        self.member = locks.cluster.members.current
-        self.incarnation = locks.cluster.members.incarnation
+        self.origin: Origin | None = None
+        # When an acquire has last reached it.
+        self.reached_at = -math.inf
         self.refusal: Refused | None = None
         # Both are set if it never opens.
         self.opened = Latch()
@@ -50,24 +57,29 @@ class _Stream:
         self._task = spawn(self._read(locks))
 
     async def _read(self, locks: "Locks") -> None:
-        cluster, request = locks.cluster, {"stream": self.id, "heartbeats": True}
-        if cluster.members.is_failing:
-            await cluster.members.pause()
-            self.member, self.incarnation = cluster.members.current, cluster.members.incarnation
-        messages = cluster.stream(self.member, self.incarnation, "/leasehold/v1/locks/follow", request, SILENCE_SECONDS)
+        members = locks.cluster.members
+        if members.is_failing:
+            await members.pause()
+        messages = locks.cluster.stream(
+            "/leasehold/v1/locks/follow",
+            lambda: {"stream": str(locks.leases.new_id()), "heartbeats": True},
+            SILENCE_SECONDS,
+        )
         try:
             async with aclosing(messages):
-                async for message in messages:
+                async for origin, message in messages:
+                    self.origin = origin
                     self.opened.set()
                     for response in message.get("responses", []):
                         entry = locks.attempts.get(int(response.get("status", {}).get("attempt", 0)))
                         if entry and "error" in response:
-                            self.close()
-                        elif entry:
-                            entry.told(response["status"], self.incarnation)
-                    if "responses" not in message and (not locks.claims or self.member not in cluster.members.all):
+                            return
+                        # Only its own copy supersedes the latest attempt, and that copy waits in its place.
+                        if entry and response["status"].get("state") != "SUPERSEDED":
+                            entry.told(response["status"], origin.incarnation)
+                    if "responses" not in message and (not locks.claims or origin.member not in members.all):
                         return
-            cluster.members.failed(self.member, "its stream is silent")
+            members.failed(origin.member, "its stream is silent")
         except Refused as refusal:
             self.refusal = refusal
         except Unavailable:
@@ -86,7 +98,8 @@ class _Entry:
 
     def __init__(self, locks: "Locks", request: Json, name: bytes) -> None:
         self.lease = Lease(locks.leases, request["ttl"])
-        self.failures = 0
+        # When its first acquire was sent; 0 until then.
+        self.sent_at = 0.0
         self.token = 0
         self.state = ""
         self.refusal: Refused | None = None
@@ -98,49 +111,66 @@ class _Entry:
         self._granted_attempt = 0
         self._first_incarnation = ""
         self._task = spawn(self._follow())
+        locks.unanswered.add(self)
 
     async def _follow(self) -> None:
         """Repeat the acquire for each new stream. That also checks a held lock in another incarnation."""
-        cluster = self._locks.cluster
+        failures = 0
         try:
             while self.lease.state != "lost":
                 stream = await self._locks.stream()
-                if not stream.ended.is_set() and not self.lease.loss and await self._acquire(stream):
-                    self.failures = 0
+                if stream.origin and await self._acquire(stream, stream.origin):
+                    failures = 0
                     await stream.ended.wait()
-                self.failures += 1
-                await cluster.members.pause(self.failures)
+                failures += 1
+                await self._locks.cluster.members.pause(failures)
         except Refused as refusal:
             self.refusal = refusal
             self.lease.end(str(refusal))
 
-    async def _acquire(self, stream: _Stream) -> bool:
-        self._first_incarnation = self._first_incarnation or stream.incarnation
-        if stream.incarnation != self._first_incarnation and not self._granted_attempt:
+    async def _acquire(self, stream: _Stream, origin: Origin) -> bool:
+        """Repeat the acquire until the stream follows the key. Return False if the stream or the lease ends first."""
+        self._first_incarnation = self._first_incarnation or origin.incarnation
+        if origin.incarnation != self._first_incarnation and not self._granted_attempt:
             # The waiter joins again, so that its token exceeds all tokens of the former incarnation.
             self.lease.end("the cluster was restored or set up again")
-            return False
-        try:
-            status = await self._locks.batches.send(
-                stream.member, stream.incarnation, "acquire", lambda: self._next_attempt(stream)
-            )
-        except Unavailable as e:
-            if e.__cause__:
-                stream.close()
-            return False
-        self.told(status, stream.incarnation)
-        return True
+        members, begun, failures = self._locks.cluster.members, clock(), 0
+        while not stream.ended.is_set() and not self.lease.loss:
+            try:
+                self.told(await self._send(stream, origin), origin.incarnation)
+                stream.reached_at = clock()
+                return True
+            except Unavailable as e:
+                # A new stream repeats all acquires, and behind a load balancer another member may have failed.
+                since = max(stream.reached_at, begun) if members.current == origin.member else stream.reached_at
+                if (e.__cause__ or NO_STREAM in str(e)) and clock() - since > _UNREACHED_SECONDS:
+                    stream.close()
+            failures += 1
+            await members.pause(failures)
+        return False
 
-    def _next_attempt(self, stream: _Stream) -> Json:
-        locks = self._locks
-        locks.attempts.pop(self._attempt, None)
-        self._attempt = next(locks.counter)
-        locks.attempts[self._attempt] = self
-        self.lease.start()
-        return {**self._request, "attempt": self._attempt, "token": str(self.token), "stream": stream.id}
+    async def _send(self, stream: _Stream, origin: Origin) -> Json:
+        """Make one attempt. Its copies for further members have the same number, so that the answer to each counts."""
+        locks, former = self._locks, self._attempt
+
+        def body() -> Json | None:
+            if stream.ended.is_set() or self.lease.loss or origin.incarnation != locks.cluster.members.incarnation:
+                return None
+            if self._attempt == former:
+                locks.attempts.pop(former, None)
+                self._attempt = next(locks.counter)
+                locks.attempts[self._attempt] = self
+            if not self.sent_at:
+                self.sent_at = locks.last_sent_at = clock()
+                self.lease.start()
+            stream_id = origin.request["stream"]
+            return {**self._request, "attempt": self._attempt, "token": str(self.token), "stream": stream_id}
+
+        return await locks.batches.send("acquire", body, origin.member)
 
     def told(self, status: Json, incarnation: str) -> None:
         """Take an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise."""
+        self._locks.unanswered.discard(self)
         state = status.get("state", "")
         if status.get("warning"):
             log.warning("a candidate waits, and %s", status["warning"])
@@ -162,6 +192,7 @@ class _Entry:
     async def leave(self) -> None:
         """Delete the key and its lease. If no member answers, both end within a TTL."""
         self._task.cancel()
+        self._locks.unanswered.discard(self)
         self._locks.attempts.pop(self._attempt, None)
         self.lease.end("it was released")
         if self._attempt and self.state != "NOT_ACQUIRED":
@@ -175,7 +206,7 @@ class _Entry:
         request = {"key": self.key, "attempt": self._attempt}
         for failures in itertools.count():
             with suppress(Unavailable):
-                await self._locks.batches.send(members.current, members.incarnation, "release", lambda: request)
+                await self._locks.batches.send("release", lambda: request if clock() < deadline else None)
                 break
             if clock() >= deadline:
                 return
@@ -207,7 +238,7 @@ class Claim:
             value = f"{datetime.now(timezone.utc):%Y-%m-%dT%H:%M:%S.%fZ} {holder}"
         self._request = {
             "mode": mode,
-            "ttl": whole_seconds(ttl),
+            "ttl": ttl_seconds(ttl),
             "value": encode(value.encode()),
             "permits": str(permits),
         }
@@ -269,18 +300,21 @@ class Claim:
             raise ValueError(f"wait must be 0 or more seconds, or None: {wait}")
         cluster, begun = self._locks.cluster, clock()
         limit = math.inf if wait is None else wait
-        # A short wait still gets the first answer.
-        limit_unanswered = max(limit, 1) if limit else cluster.settings.timeout
         if not cluster.is_connected:
-            begun = await self._connect(begun + limit)
+            await self._connect(limit)
+        # A short wait still gets the first answer.
+        answer_due = max(begun + limit, clock() + (1 if limit else cluster.settings.timeout))
         if self.is_released:
             return
         self._locks.claims.add(self)
-        entry = self._join(wait)
+        entry = first = self._join(wait)
+        joined, burst = clock(), 0
         while entry.state != "HELD" or entry.lease.state != "alive":
-            remaining = begun + (limit if entry.state == "QUEUED" else limit_unanswered) - clock()
-            if not entry.state and not entry.failures:
-                remaining = max(remaining, self._locks.batches.busy_until - clock())
+            remaining = (begun + limit if entry.state == "QUEUED" else answer_due) - clock()
+            if entry is first and not entry.state:
+                burst = max(burst, len(self._locks.unanswered))
+                turn = entry.sent_at or max(joined, self._locks.last_sent_at)
+                remaining = max(remaining, turn + min(burst * _BURST_SECONDS_EACH, SILENCE_SECONDS) - clock())
             if self._locks.is_closed or self.is_released:
                 raise Error("the client is closed")
             if entry.refusal:
@@ -296,18 +330,17 @@ class Claim:
                 await entry.lease.wait(remaining)
         spawn(self._guard(entry.lease))
 
-    async def _connect(self, deadline: float) -> float:
-        """Connect for the client's timeout, or until the deadline if that is later. Return when the wait began."""
-        cluster, begun = self._locks.cluster, clock()
-        with suppress(Unavailable):
+    async def _connect(self, wait: float) -> None:
+        """Connect for as long as the caller waits, and long enough to pass a silent member. A try has the timeout."""
+        cluster = self._locks.cluster
+        deadline = clock() + max(wait, min(SILENCE_SECONDS, cluster.settings.timeout))
+        if not wait:
             await cluster.connect()
-            return clock()
         while not cluster.is_connected:
             if clock() >= deadline:
                 raise cluster.unavailable()
             with suppress(Unavailable, TimeoutError):
                 await within(min(deadline - clock(), cluster.settings.timeout), cluster.connect())
-        return begun
 
     def _join(self, wait: float | None) -> _Entry:
         request = {**self._request, "wait_millis": 0 if wait == 0 else -1}
@@ -353,7 +386,11 @@ class Locks:
         self.batches = Batches(cluster)
         self.claims: set[Claim] = set()
         self.released = Signal()
-        self.counter = itertools.count(1)
+        self.unanswered: set[_Entry] = set()
+        # When an entry has last sent its first acquire.
+        self.last_sent_at = 0.0
+        # The cluster remembers no failed try with the number 1, so a late copy of it could take the lock.
+        self.counter = itertools.count(2)
         # The entries by their latest attempt.
         self.attempts: dict[int, _Entry] = {}
         self.is_closed = False
@@ -371,8 +408,6 @@ class Locks:
     async def stream(self) -> _Stream:
         if not self._stream or self._stream.ended.is_set():
             self._stream = _Stream(self)
-        elif not self._stream.opened.is_set():
-            self.batches.note_backlog()
         stream = self._stream
         await stream.opened.wait()
         if stream.refusal:

@@ -5,28 +5,20 @@ import logging
 import random
 from collections.abc import Callable
 from contextlib import suppress
-from typing import NamedTuple
 
 from ._errors import Refused
-from ._http import FAILURES, Member, Pool, resolve
+from ._http import FAILURES, Member, resolve
+from ._probes import Probes, Report
 from ._settings import Endpoint, Settings
 from ._tasks import Signal, clock, spawn, within
 
-INCARNATION = "grpc-metadata-leasehold-history"
+# For this long, errors name a problem. Behind a load balancer, an answer to another request does not disprove it.
+_PROBLEM_SECONDS = 10
 
 # Outlasts an election, during which a healthy cluster shows no leader either.
 _LEADERLESS_SECONDS = 2
 
 log = logging.getLogger("leasehold")
-
-
-class _Report(NamedTuple):
-    incarnation: str
-    has_leader: bool
-    predecessors: list[str]
-
-    def succeeds(self, incarnation: str) -> bool:
-        return not set(self.predecessors).isdisjoint(incarnation.split("-"))
 
 
 class Members:
@@ -46,7 +38,8 @@ class Members:
         self._addresses: dict[Endpoint, list[Member]] = {}
         self._index = 0
         self._failures = 0
-        self._problems: dict[str, str] = {}
+        self._problems: dict[str, tuple[str, float]] = {}
+        self._probes = Probes(settings, self.note)
         self._surveying: asyncio.Task[None] | None = None
         self._candidate = ("", 0.0)
         self._seeking: dict[Endpoint, asyncio.Task[None]] = {}
@@ -65,16 +58,26 @@ class Members:
         return self._failures > 0
 
     def problems(self) -> str:
-        return "; ".join(f"{member}: {problem}" for member, problem in self._problems.items())
+        since = clock() - _PROBLEM_SECONDS
+        return "; ".join(f"{member}: {problem}" for member, (problem, time) in self._problems.items() if time > since)
 
-    def answered(self, member: Member) -> None:
+    def note(self, member: Member | Endpoint, problem: str) -> None:
+        self._problems[str(member)] = (problem, clock())
+
+    def answered(self) -> None:
         self._failures = 0
         self._has_warned = False
-        self._problems.pop(str(member), None)
+
+    def prefer(self, member: Member) -> None:
+        """Use a member that was the first of several to answer, even if it has counted as failed meanwhile."""
+        if member not in self.all and member.endpoint in self.advertised:
+            self.spares.append(member)
+        if member in self.all:
+            self._index = self.all.index(member)
 
     def failed(self, member: Member, problem: str) -> None:
         """Move on to the next member. After a round of failures, look for new addresses and another incarnation."""
-        self._problems[str(member)] = problem
+        self.note(member, problem)
         if member != self.current:
             return
         self._index = self.all.index(member) + 1
@@ -92,9 +95,12 @@ class Members:
             self._has_warned = True
             log.warning("no member serves requests: %s", self.problems())
 
+    def pause_seconds(self, refusals: int) -> float:
+        return min(0.02 * (1 + self._failures + refusals), 0.3) * random.uniform(0.5, 1.5)
+
     async def pause(self, refusals: int = 0) -> None:
         """Wait before the next attempt."""
-        await asyncio.sleep(min(0.02 * (1 + self._failures + refusals), 0.3) * random.uniform(0.5, 1.5))
+        await asyncio.sleep(self.pause_seconds(refusals))
 
     async def join(self) -> None:
         """Wait until the client has chosen its first incarnation."""
@@ -110,7 +116,7 @@ class Members:
 
     async def serves(self, member: Member) -> bool:
         """Ask without credentials whether a member has the client's cluster and incarnation, and a leader."""
-        report = await self._ask(member)
+        report = await self._probes.ask(member)
         return bool(report and report.has_leader and report.incarnation == self.incarnation)
 
     def _seek_spares(self) -> None:
@@ -136,12 +142,12 @@ class Members:
             ):
                 self.spares, self._index = [], self._configured.index(member)
 
-    async def _ask_configured(self) -> dict[Member, _Report]:
+    async def _ask_configured(self) -> dict[Member, Report]:
         await asyncio.gather(*map(self._resolve, self._settings.endpoints))
         members = list(dict.fromkeys(member for found in self._addresses.values() for member in found))
         self._configured = members
         # A name may have addresses that never answer, such as localhost's for IPv6.
-        answers = zip(members, await asyncio.gather(*map(self._ask, members)), strict=True)
+        answers = zip(members, await asyncio.gather(*map(self._probes.ask, members)), strict=True)
         return {member: report for member, report in answers if report}
 
     async def _survey(self) -> None:
@@ -165,7 +171,7 @@ class Members:
             self._index = list(map(reports.get, self.all)).index(led[chosen])
             self.on_move()
 
-    def _choose(self, reports: dict[Member, _Report], led: dict[str, _Report]) -> str:
+    def _choose(self, reports: dict[Member, Report], led: dict[str, Report]) -> str:
         """Return the incarnation to use from now on; empty for no decision."""
         incarnations = {report.incarnation for report in reports.values()}
         endpoints = {member.endpoint for member in reports}
@@ -189,27 +195,4 @@ class Members:
         try:
             self._addresses[endpoint] = await within(3, resolve(endpoint))
         except FAILURES as e:
-            self._problems[str(endpoint)] = f"the name has no address: {e}"
-
-    async def _ask(self, member: Member) -> _Report | None:
-        pool = Pool(self._settings, 1)
-        try:
-            # A member describes its incarnation when it refuses a request that expects none.
-            headers, _ = await within(
-                1 if self.incarnation or str(member) not in self._problems else 3,
-                pool.post(member, "/v3/maintenance/status", {INCARNATION: "none"}, {}),
-            )
-        except FAILURES as e:
-            self._problems[str(member)] = str(e) or type(e).__name__
-            return None
-        finally:
-            pool.close()
-        if headers.get(INCARNATION, "-0").endswith("-0"):
-            self._problems[str(member)] = "has no leader yet, or not all members run Leasehold 0.3 or newer"
-            return None
-        has_leader = headers.get("grpc-metadata-leasehold-has-leader") == "true"
-        if not has_leader:
-            self._problems[str(member)] = "has no leader"
-        return _Report(
-            headers[INCARNATION], has_leader, headers.get("grpc-metadata-leasehold-predecessors", "").split(",")
-        )
+            self.note(endpoint, f"the name has no address: {e}")

@@ -1,5 +1,7 @@
 """Reads the settings of a client from its arguments and from the variables LEASE_CLIENT_*."""
 
+import functools
+import logging
 import math
 import os
 import re
@@ -23,6 +25,24 @@ def whole_seconds(ttl: Duration) -> int:
     if not 0 < (seconds := seconds_of(ttl)) < math.inf:
         raise ValueError(f"ttl must be more than 0 seconds: {ttl}")
     return math.ceil(seconds)
+
+
+def ttl_seconds(ttl: Duration) -> int:
+    """Return the TTL of a lease, and warn about a number that looks like milliseconds."""
+    seconds = whole_seconds(ttl)
+    if seconds % 1000 == 0 and not isinstance(ttl, timedelta):
+        _warn_once_about_millis(seconds)
+    return seconds
+
+
+@functools.lru_cache
+def _warn_once_about_millis(ttl: int) -> None:
+    logging.getLogger("leasehold").warning(
+        "ttl %d is in seconds, so the lease outlasts a dead client by %d minutes. If you meant milliseconds, pass %d",
+        ttl,
+        ttl // 60,
+        ttl // 1000,
+    )
 
 
 def millis(duration: Duration) -> int:
@@ -59,7 +79,9 @@ class Settings:
             given = cast("Mapping[str, str | None]", options).get(name)
             return os.environ.get(f"LEASE_CLIENT_{name.upper()}", "") if given is None else os.fspath(given)
 
-        self.name, self.namespace, self.user, self.password = map(text, ("name", "namespace", "user", "password"))
+        # With a line end in it, members take the value of a lock for that of a candidate.
+        self.name = " ".join(filter(None, text("name").splitlines()))
+        self.namespace, self.user, self.password = map(text, ("namespace", "user", "password"))
         self._files = [text(name).strip() for name in ("cacert", "cert", "key")]
         self.discovers_members = options.get("discover_members", True)
         self.timeout = seconds_of(options.get("timeout", 10.0))

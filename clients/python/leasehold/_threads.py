@@ -14,6 +14,7 @@ from contextlib import suppress
 from typing import Any, Generic, TypeVar
 
 from ._errors import Error
+from ._eventlet import GreenSelector, has_eventlet
 from ._tasks import clock
 
 T = TypeVar("T")
@@ -38,6 +39,9 @@ def start_thread(name: str, run: Callable[[], None]) -> None:
     if _has_gevent():
         # In a greenlet, an event loop would count as running in all other greenlets too.
         original("_thread", "start_new_thread")(run, ())
+    elif has_eventlet():
+        # Unlike Thread.start, this runs no other green thread in the middle of a client's step.
+        sys.modules["eventlet"].spawn_n(run)
     else:
         _OwnThread(target=run, name=name, daemon=True).start()
 
@@ -54,7 +58,7 @@ class Loop(asyncio.SelectorEventLoop):
 
     def __init__(self) -> None:
         # A forked child would share the state of epoll with its parent.
-        selector = getattr(selectors, "PollSelector", selectors.SelectSelector)()
+        selector = GreenSelector() if has_eventlet() else getattr(selectors, "PollSelector", selectors.SelectSelector)()
         if _has_gevent():
             # gevent's poll belongs to the thread that has created it.
             vars(selector)["_selector"] = original("select", "poll")()
@@ -62,6 +66,12 @@ class Loop(asyncio.SelectorEventLoop):
 
     def time(self) -> float:
         return clock()
+
+
+def _is_own_thread() -> bool:
+    loop = asyncio._get_running_loop()
+    # A green thread sees a client's loop while that loop waits for a lock, such as that of a log.
+    return isinstance(loop, Loop) and (not has_eventlet() or vars(loop)["_thread_id"] == threading.get_ident())
 
 
 class Inbox:
@@ -125,7 +135,7 @@ class Result(Generic[T]):
 
     def wait(self, seconds: float | None = None) -> bool:
         """Return whether the work has ended in time. A finalizer on a client's own thread must not wait."""
-        if self.done() or isinstance(asyncio._get_running_loop(), Loop) or sys.is_finalizing():
+        if self.done() or _is_own_thread() or sys.is_finalizing():
             return self.done()
         ended = threading.Lock()
         ended.acquire()

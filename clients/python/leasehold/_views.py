@@ -8,12 +8,13 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Generic, TypeVar
 
-from ._cluster import SILENCE_SECONDS, Cluster, decode, encode, under
+from ._attempts import SILENCE_SECONDS
+from ._cluster import Cluster, decode, encode, under
 from ._errors import Refused, Unavailable
 from ._http import Json
 from ._leases import Lease, Leases
 from ._members import log
-from ._settings import Duration, millis, whole_seconds
+from ._settings import Duration, millis, ttl_seconds
 from ._tasks import Signal, spawn, within
 
 T = TypeVar("T")
@@ -139,12 +140,9 @@ class Observer(Generic[T]):
                 await asyncio.sleep(_QUIET_SECONDS)
 
     async def _watch(self, revision: int) -> None:
-        members, request = self._cluster.members, {**under(self._prefix), "start_revision": str(revision + 1)}
-        messages = self._cluster.stream(
-            members.current, members.incarnation, "/v3/watch", {"create_request": request}, _QUIET_SECONDS
-        )
-        async with aclosing(messages):
-            async for message in messages:
+        request = {"create_request": {**under(self._prefix), "start_revision": str(revision + 1)}}
+        async with aclosing(self._cluster.stream("/v3/watch", lambda: request, _QUIET_SECONDS)) as messages:
+            async for _, message in messages:
                 if message.get("canceled"):
                     return
                 entries = dict(self._entries)
@@ -165,7 +163,7 @@ class Registrar:
         self._leases = leases
         self._key = {"key": encode(cluster.key(key))}
         self._value = encode(value.encode())
-        self._ttl = whole_seconds(ttl)
+        self._ttl = ttl_seconds(ttl)
         self._lease: Lease | None = None
         self._task: asyncio.Task[None] | None = None
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import AsyncIterator, Callable, Coroutine, Generator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager
 from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
@@ -29,8 +30,14 @@ C = TypeVar("C", bound=AbstractAsyncContextManager[Any])
 class Opening(Generic[C]):
     """Is the result of a call, for ``await`` or ``async with``."""
 
-    def __init__(self, open_: Callable[[], Coroutine[Any, Any, C]]) -> None:
+    def __init__(self, open_: Callable[[], Coroutine[Any, Any, C]], what: str = "the call") -> None:
         self._unused = [open_]
+        self._what = what
+
+    def __del__(self) -> None:
+        if self._unused:
+            text = f"{self._what} was never awaited, and had no effect; use await or async with"
+            warnings.warn(text, RuntimeWarning, stacklevel=2)
 
     def __await__(self) -> Generator[Any, None, C]:
         if not self._unused:
@@ -74,7 +81,7 @@ def connect(
             raise
         return Client(cores)
 
-    return Client(Cores(endpoints, options, is_lazy=True)) if lazy else Opening(open_)
+    return Client(Cores(endpoints, options, is_lazy=True)) if lazy else Opening(open_, "connect")
 
 
 class _Closing:
@@ -157,7 +164,7 @@ class Client(_Closing, BaseClient):
     def _hold(self, new_claim: Callable[[Locks], Claim], wait: Duration | None) -> Opening[Hold]:
         core = self._cores.get()
         claim = new_claim(core.locks)
-        return Opening(lambda: acquire_async(core, claim, wait))
+        return Opening(lambda: acquire_async(core, claim, wait), f"lock {claim.name}")
 
     async def holder(self, name: str) -> Holder | None:
         core = self._cores.get()
@@ -170,14 +177,15 @@ class Client(_Closing, BaseClient):
         return await core.submit(lambda: ask_holder(core.cluster, name, reason, to, within, token))
 
     def observe(self, name: str) -> Opening[View[Leader | None]]:
-        return Opening(View(self._cores, name + "/", leader_of)._started)
+        return Opening(View(self._cores, name + "/", leader_of)._started, f"observe {name}")
 
     def register(self, service: str, instance: str, value: str, *, ttl: Duration = 10) -> Opening[Registration]:
         core = self._cores.get()
-        return Opening(Registration(core, core.registrar(service, instance, value, ttl))._started)
+        registration = Registration(core, core.registrar(service, instance, value, ttl))
+        return Opening(registration._started, f"register {service}")
 
     def discover(self, service: str) -> Opening[View[Mapping[str, str]]]:
-        return Opening(View(self._cores, service_prefix(service), instances_of)._started)
+        return Opening(View(self._cores, service_prefix(service), instances_of)._started, f"discover {service}")
 
     async def close(self) -> None:
         await self._cores.close()

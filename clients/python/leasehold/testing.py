@@ -4,6 +4,7 @@ import os
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 import uuid
 from collections.abc import Iterator
@@ -32,6 +33,8 @@ def cluster() -> Iterator[str]:
     if given := os.getenv("LEASE_TEST_ENDPOINTS"):
         yield given
         return
+    if sys.platform == "win32":
+        raise Error("no member runs on Windows; start one with Testcontainers, and set LEASE_TEST_ENDPOINTS")
     if not (program := shutil.which("leasehold-server")):
         raise Error("no leasehold-server on the PATH; add its directory, or set LEASE_TEST_ENDPOINTS")
     with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as other:

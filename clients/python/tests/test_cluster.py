@@ -140,6 +140,16 @@ class BlockingTest(unittest.TestCase):
         self.assertRaisesRegex(TypeError, "generator", locked, lambda order: (yield))
         self.assertRaisesRegex(TypeError, "without the lock", locked(lambda order: later()), 7)
 
+    def test_a_ttl_that_looks_like_milliseconds_is_reported_once(self):
+        with self.assertLogs("leasehold") as logs:
+            for ttl in (3600, timedelta(seconds=5000), 30000, 30000):
+                self.client.lock(self.name, ttl=ttl).release()
+        self.assertEqual(re.findall(r"ttl (\d+) is in seconds", str(logs.output)), ["30000"])
+
+    def test_a_name_loses_its_line_ends(self):
+        with leasehold.connect(name="web\n3\r\n") as client, client.lock(self.name):
+            self.assertEqual(client.holder(self.name).name, "web 3")
+
     def test_a_refusal_has_the_clusters_text(self):
         self.assertRaisesRegex(leasehold.Refused, "needs a value", self.client.campaign, self.name, "")
 
@@ -222,6 +232,10 @@ class AsyncioTest(unittest.IsolatedAsyncioTestCase):
         async with self.client.lock(self.name) as hold:
             _, request = await asyncio.gather(self.client.hand_over(self.name, within=600), hold.wait_for_hand_over())
             self.assertEqual((request.within, hold.require()), (600, hold.token))
+
+    async def test_a_forgotten_await_is_reported(self):
+        with self.assertWarnsRegex(RuntimeWarning, f"lock {self.name} was never awaited"):
+            self.client.lock(self.name)
 
     async def test_an_observer_sees_the_leader(self):
         async with self.client.campaign(self.name, "me") as term, self.client.observe(self.name) as view:

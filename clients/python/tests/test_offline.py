@@ -7,6 +7,7 @@ import unittest
 from unittest import mock
 
 import leasehold
+import leasehold.testing
 from leasehold._http import FAILURES, Response
 from leasehold._settings import Settings
 
@@ -69,3 +70,10 @@ class VariablesTest(unittest.TestCase):
         for own, expected in ("", "all:1"), ("own:1", "own:1"):
             with mock.patch.dict("os.environ", LEASE_CLIENT_ENDPOINTS=own, LEASEHOLD_ENDPOINTS="all:1"):
                 self.assertEqual(Settings(None, {}).endpoints, Settings(expected, {}).endpoints)
+
+
+class TestingTest(unittest.TestCase):
+    def test_on_windows_the_helper_names_the_other_ways_to_a_cluster(self):
+        with mock.patch("sys.platform", "win32"), mock.patch.dict("os.environ", LEASE_TEST_ENDPOINTS="", PATH=""):
+            start = leasehold.testing.cluster().__enter__
+            self.assertRaisesRegex(leasehold.Error, "Windows.*Testcontainers.*LEASE_TEST_ENDPOINTS", start)

@@ -206,3 +206,19 @@ def test_connect_may_be_the_first_call_that_blocks_under_gevent(run):
         print(leasehold.connect(timeout=30).try_lock("first").state)
     """
     assert run(script) == "alive\n"
+
+
+@pytest.mark.parametrize("before_the_patch", ["", "import leasehold"])
+def test_under_eventlet_clients_block_only_their_callers(before_the_patch, run):
+    script = f"""
+        {before_the_patch}
+        import eventlet
+        eventlet.monkey_patch()
+        import asyncio, leasehold
+        one, other = leasehold.connect(timeout=30), leasehold.connect(timeout=30)
+        with one.lock("job", ttl=3) as hold:
+            waiter = eventlet.spawn(other.lock, "job")
+            print(hold.wait_for_risk(2.5), waiter.dead, asyncio._get_running_loop())
+        print(waiter.wait().token > hold.token)
+    """
+    assert run(script).endswith("False False None\nTrue\n")

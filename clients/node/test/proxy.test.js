@@ -1,0 +1,100 @@
+// Tests the client behind a proxy that delays, drops and answers requests, on the cluster at LEASE_CLIENT_ENDPOINTS.
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import http from "node:http";
+import { pipeline } from "node:stream";
+import { describe, test } from "node:test";
+import { setTimeout } from "node:timers/promises";
+import { connect, NotAcquired, Unavailable } from "../lib/index.js";
+import { Settings } from "../lib/settings.js";
+
+const [{ host, port }] = new Settings(undefined, {}).endpoints;
+const HANG = "hang";
+
+/** Passes a request on. The proxy's rule may give a delay of the answer in seconds, HANG, or a status and a body. */
+function serve(proxy, request, response) {
+  const { url: path, method, headers } = request;
+  const call = path.split("/").at(-1);
+  proxy.seen[call] = (proxy.seen[call] ?? 0) + 1;
+  const action = proxy.rule(call) || 0;
+  if (action === HANG) return;
+  if (Array.isArray(action)) return response.writeHead(action[0]).end(JSON.stringify(action[1]));
+  const passed = http.request({ host, port, path, method, headers }, async (answer) => {
+    await setTimeout(action * 1000);
+    pipeline(answer, response.writeHead(answer.statusCode, answer.headers), () => {});
+  });
+  response.on("close", () => response.writableEnded || passed.destroy());
+  request.pipe(passed).on("error", () => response.destroy());
+}
+
+/** Runs a test with a proxy, a client behind it, and a name of its own. */
+function withProxy(title, { ports = 1, rule = () => 0, ...options }, body) {
+  test(title, async (t) => {
+    const proxy = { rule, seen: {} };
+    const servers = Array.from({ length: ports }, () => http.createServer(serve.bind(null, proxy)));
+    await Promise.all(servers.map((server) => once(server.listen(0, "127.0.0.1"), "listening")));
+    t.after(() => servers.forEach((server) => server.close().closeAllConnections()));
+    const endpoints = servers.map((server) => `127.0.0.1:${server.address().port}`);
+    const client = await connect(endpoints, { discoverMembers: false, ...options });
+    try {
+      await body(proxy, client, `node-${randomUUID()}`);
+    } finally {
+      proxy.rule = () => 0;
+      await client.close();
+    }
+  });
+}
+
+describe("behind a proxy", { concurrency: 4 }, () => {
+  withProxy("late renewals keep a lock alive", { ports: 5 }, async (proxy, client, name) => {
+    const { signal } = await client.lock(name, { ttl: 6 });
+    proxy.rule = () => 0.8;
+    await setTimeout(5000, null, { signal });
+  });
+
+  for (const late of ["status", "authenticate", "follow", "acquire", "range"]) {
+    const options = { rule: (call) => call === late && 3.3, user: "any", password: "any" };
+    withProxy(`a late answer to ${late} counts`, options, async (proxy, client, name) => {
+      const { token } = await client.lock(name, { ttl: 60, wait: 10 });
+      assert.equal((await client.holder(name)).token, token);
+    });
+  }
+
+  withProxy("a waiter keeps its place when its acquire arrives twice", {}, async (proxy, client, name) => {
+    await client.lock(name, { ttl: 60 });
+    proxy.rule = (call) => /acquire|batch/.test(call) && 3.3;
+    await assert.rejects(client.lock(name, { ttl: 60, wait: 5 }), NotAcquired);
+  });
+
+  withProxy("an error of a proxy renews nothing, and is named", {}, async (proxy, client, name) => {
+    const hold = await client.lock(name, { ttl: 3 });
+    proxy.rule = () => [502, { message: "no upstream" }];
+    await assert.rejects(client.lock(name, { wait: 2 }), /502.*no upstream/);
+    assert.notEqual(hold.state, "alive");
+  });
+
+  withProxy("a wait names the refusal that it has repeated", {}, async (proxy, client, name) => {
+    for (const [text, cause] of [
+      ["too many requests", /too many requests/],
+      ["no such Follow stream", /before 0.5/],
+    ]) {
+      proxy.rule = (call) => /acquire|batch/.test(call) && [400, { error: `leasehold: ${text}`, code: 9 }];
+      await assert.rejects(client.lock(name, { wait: 1 }), cause);
+    }
+  });
+
+  withProxy("a failed acquire leaves the stream to the other locks", {}, async (proxy, client, name) => {
+    await client.lock(name);
+    proxy.rule = (call) => call === "acquire" && proxy.seen.acquire === 2 && [503, "down"];
+    await client.lock(`${name}-other`);
+    assert.equal(proxy.seen.follow, 1);
+  });
+
+  withProxy("overlapping waits end in time while the member hangs", {}, async (proxy, client, name) => {
+    proxy.rule = () => HANG;
+    const begun = performance.now();
+    await Promise.all(Array.from({ length: 8 }, () => assert.rejects(client.lock(name, { wait: 1 }), Unavailable)));
+    assert.ok(performance.now() - begun < 2500);
+  });
+});

@@ -1,0 +1,86 @@
+"""Repeats a slow request on the next member, and keeps the earlier attempts open."""
+
+import asyncio
+from collections.abc import Callable, Coroutine
+from typing import Generic, TypeVar
+
+from ._errors import Unavailable
+from ._http import Member
+from ._members import Members
+from ._tasks import clock, spawn
+
+T = TypeVar("T")
+
+Attempt = Callable[[Member], Coroutine[object, None, T]]
+
+# A member that does not answer for this long counts as failed.
+SILENCE_SECONDS = 3.0
+
+# A ninth of the TTL apart, so many renewals fill the time until a lease is lost.
+_OPEN_MAX = 6
+
+# After this long, the caller decides whether it still needs an answer.
+_ROUND_SECONDS = 20
+
+
+class Attempts(Generic[T]):
+    """Holds the open attempts of a request. Those that are newer than the answered one run on until the close."""
+
+    def __init__(self, members: Members) -> None:
+        self._members = members
+        # The oldest first.
+        self._open: dict[asyncio.Task[T], Member] = {}
+
+    async def first_answer(
+        self, attempt: Attempt[T], patience: float = SILENCE_SECONDS, member: Member | None = None
+    ) -> T:
+        """Start an attempt, and another after each silence. Raise Unavailable once all of them have failed."""
+        members, end = self._members, clock() + _ROUND_SECONDS
+        awaited: set[asyncio.Task[T]] = set()
+        repeats = 0
+        while clock() < end:
+            member = member or members.current
+            latest, due = self._start(attempt, member), clock() + patience
+            awaited = awaited.intersection(self._open) | {latest}
+            while clock() < due:
+                done, _ = await asyncio.wait(awaited, timeout=due - clock(), return_when=asyncio.FIRST_COMPLETED)
+                for task in done:
+                    awaited.remove(task)
+                    if not awaited or not isinstance(task.exception(), Unavailable):
+                        return self._accept(task, is_repeated=repeats > 0)
+                    del self._open[task]
+                if latest in done:
+                    due = clock() + members.pause_seconds(repeats)
+            if not latest.done():
+                members.failed(member, f"no answer within {patience:.1f} s")
+            member, repeats = None, repeats + 1
+        raise Unavailable from TimeoutError()
+
+    def _start(self, attempt: Attempt[T], member: Member) -> "asyncio.Task[T]":
+        if len(self._open) >= _OPEN_MAX:
+            # The oldest stays: if all members are slow, it is answered first.
+            oldest, second, *_ = self._open
+            self._cancel(oldest if oldest.done() else second)
+        task = spawn(attempt(member))
+        # Keeps asyncio from logging a failure that comes too late to matter.
+        task.add_done_callback(lambda _: task.cancelled() or task.exception())
+        self._open[task] = member
+        return task
+
+    def _accept(self, task: "asyncio.Task[T]", is_repeated: bool) -> T:
+        older = list(self._open)[: list(self._open).index(task)]
+        member = self._open.pop(task)
+        answer = task.result()
+        for needless in older:
+            self._cancel(needless)
+        if is_repeated:
+            self._members.prefer(member)
+        return answer
+
+    def _cancel(self, task: "asyncio.Task[T]") -> None:
+        del self._open[task]
+        task.cancel()
+
+    def close(self) -> None:
+        for task in list(self._open):
+            self._cancel(task)

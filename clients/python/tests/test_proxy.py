@@ -1,0 +1,135 @@
+"""Tests the client behind a proxy that delays, drops and answers requests, on the cluster at LEASE_CLIENT_ENDPOINTS."""
+
+import asyncio
+import json
+import os
+import re
+import time
+import unittest
+import uuid
+from collections import Counter
+from contextlib import closing, suppress
+
+import leasehold
+import leasehold.aio
+from leasehold._settings import parse_endpoints
+
+MEMBER = parse_endpoints(os.environ["LEASE_CLIENT_ENDPOINTS"])[0][0]
+HANG = "hang"
+BAD_GATEWAY = (502, {"message": "no upstream"})
+
+
+class Proxy:
+    """Passes each request on. Its rule may give a delay of the answer in seconds, HANG, or a status and a body."""
+
+    def __init__(self):
+        self.rule = lambda call: 0
+        self.seen = Counter()
+
+    async def serve(self, reader, writer):
+        with closing(writer), suppress(OSError, EOFError, asyncio.CancelledError):
+            while True:
+                head = await reader.readuntil(b"\r\n\r\n")
+                body = await reader.readexactly(int(re.search(rb"Content-Length: (\d+)", head)[1]))
+                call = head.split()[1].decode().rpartition("/")[2]
+                self.seen[call] += 1
+                action = self.rule(call) or 0
+                if action == HANG:
+                    await reader.read()
+                elif isinstance(action, tuple):
+                    text = json.dumps(action[1])
+                    writer.write(f"HTTP/1.1 {action[0]} Error\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
+                else:
+                    await self._pass(head + body, action, writer)
+
+    async def _pass(self, request, delay, client):
+        reader, writer = await asyncio.open_connection(*MEMBER)
+        with closing(writer):
+            writer.write(request.replace(b"\r\n", b"\r\nConnection: close\r\n", 1))
+            await asyncio.sleep(delay)
+            while part := await reader.read(65536):
+                client.write(part.replace(b"connection: close\r\n", b""))
+                await client.drain()
+
+
+class ProxyTest(unittest.IsolatedAsyncioTestCase):
+    async def asyncSetUp(self):
+        asyncio.get_running_loop().set_debug(False)
+        self.name, self.proxy = f"python-{uuid.uuid4()}", Proxy()
+
+    async def endpoint(self, proxy):
+        server = await asyncio.start_server(proxy.serve, "127.0.0.1", 0)
+        self.addCleanup(server.close)
+        return f"127.0.0.1:{server.sockets[0].getsockname()[1]}"
+
+    async def connect(self, proxy, ports=1, **options):
+        endpoints = [await self.endpoint(proxy) for _ in range(ports)]
+        client = await leasehold.aio.connect(endpoints, discover_members=False, **options)
+        self.addAsyncCleanup(client.close)
+        self.addCleanup(setattr, proxy, "rule", lambda call: 0)
+        return client
+
+    async def test_late_renewals_keep_a_lock_alive(self):
+        hold = await (await self.connect(self.proxy, ports=5)).lock(self.name, ttl=6)
+        self.proxy.rule = lambda call: 0.8
+        with self.assertRaises(asyncio.TimeoutError):
+            await asyncio.wait_for(hold.wait_for_risk(), 5)
+        await hold.release()
+
+    async def test_each_kind_of_request_takes_a_late_answer(self):
+        async def use(late):
+            proxy, name = Proxy(), f"{self.name}-{late}"
+            proxy.rule = {late: 3.3}.get
+            client = await self.connect(proxy, user="any", password="any")
+            async with client.lock(name, ttl=60, wait=10) as hold:
+                self.assertEqual((await client.holder(name)).token, hold.token)
+
+        calls = ["status", "authenticate", "follow", "acquire", "range"]
+        self.assertEqual(await asyncio.gather(*map(use, calls), return_exceptions=True), [None] * len(calls))
+
+    async def test_a_waiter_keeps_its_place_when_its_acquire_arrives_twice(self):
+        client = await self.connect(self.proxy)
+        hold = await client.lock(self.name, ttl=60)
+        self.proxy.rule = {"acquire": 3.3, "batch": 3.3}.get
+        with self.assertRaises(leasehold.NotAcquired):
+            await client.lock(self.name, ttl=60, wait=5)
+        await hold.release()
+
+    async def test_an_error_of_a_proxy_renews_nothing_and_is_named(self):
+        client = await self.connect(self.proxy)
+        hold = await client.lock(self.name, ttl=3)
+        self.proxy.rule = lambda call: BAD_GATEWAY
+        with self.assertRaisesRegex(leasehold.Unavailable, "502.*no upstream"):
+            await client.lock(self.name, wait=2)
+        self.assertNotEqual(hold.state, "alive")
+        self.proxy.rule = lambda call: 0
+        await hold.release()
+
+    async def test_a_wait_names_the_refusal_that_it_has_repeated(self):
+        client = await self.connect(self.proxy)
+        for text, cause in ("too many requests", "too many requests"), ("no such Follow stream", "before 0.5"):
+            refusal = (400, {"error": f"leasehold: {text}", "code": 9})
+            self.proxy.rule = {"acquire": refusal, "batch": refusal}.get
+            with self.assertRaisesRegex(leasehold.Unavailable, cause):
+                await client.lock(self.name, wait=1)
+
+    async def test_a_failed_acquire_leaves_the_stream_to_the_other_locks(self):
+        client = await self.connect(self.proxy)
+        async with client.lock(self.name):
+            self.proxy.rule = lambda call: call == "acquire" and self.proxy.seen[call] == 2 and (503, "down")
+            async with client.lock(self.name + "-other"):
+                self.assertEqual(self.proxy.seen["follow"], 1)
+
+    async def test_overlapping_waits_end_in_time_while_the_member_hangs(self):
+        client = await self.connect(self.proxy)
+        self.proxy.rule = lambda call: HANG
+        begun = time.monotonic()
+        ends = await asyncio.gather(*(client.lock(self.name, wait=1) for _ in range(8)), return_exceptions=True)
+        self.assertLess(time.monotonic() - begun, 2.5)
+        self.assertEqual(set(map(type, ends)), {leasehold.Unavailable})
+
+    async def test_a_short_wait_of_a_lazy_client_does_not_last_for_its_timeout(self):
+        self.proxy.rule = lambda call: BAD_GATEWAY
+        async with leasehold.aio.connect(await self.endpoint(self.proxy), lazy=True, timeout=60) as client:
+            with self.assertRaisesRegex(leasehold.Unavailable, "502"):
+                await asyncio.wait_for(client.lock(self.name, wait=1), 6)
