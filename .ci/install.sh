@@ -48,6 +48,20 @@ from_conda() {
 # need PROGRAM PACKAGE PURPOSE
 need() { command -v "$1" >/dev/null || install_package "$2" "$3" || failed+=("no $2"); }
 
+# need_daemon PACKAGE PURPOSE: puts the package's program in /usr/sbin on PATH, and does not start its service.
+need_daemon() {
+  local policy=/usr/sbin/policy-rc.d is_own_policy=
+  PATH=$PATH:/usr/sbin
+  command -v "$1" >/dev/null && return
+  # Debian's packages ask this script before they start a service. Container images bring their own.
+  if [ ! -e "$policy" ] && [ -w /usr/sbin ]; then
+    printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod +x "$policy"
+    is_own_policy=yes
+  fi
+  need "$1" "$1" "$2"
+  [ -z "$is_own_policy" ] || rm "$policy"
+}
+
 # need_from_conda PROGRAM...
 need_from_conda() { hash "$@" 2>/dev/null || from_conda "$@" || failed+=("no $*"); }
 
@@ -140,10 +154,11 @@ install_for_tools() {
   need chromium chromium "the tests in a browser"
   need dig bind9-dnsutils "the test with CoreDNS"
   need_from_conda coredns
+  need_daemon haproxy "the tests behind a load balancer"
   [ -d /usr/lib/postgresql ] || install_package postgresql "the tests with PostgreSQL" || failed+=("no postgresql")
   [ -x /usr/sbin/mariadbd ] || install_package mariadb-server-core "the tests with MariaDB" || failed+=("no MariaDB")
   local module
-  for module in etcd etcd3 pytest freezegun celery django gunicorn gevent fastapi uvicorn psycopg2 pymysql; do
+  for module in etcd etcd3 pytest freezegun celery django gunicorn gevent eventlet fastapi uvicorn psycopg2 pymysql; do
     /usr/bin/python3 -c "import $module" 2>/dev/null || install_package "python3-$module" "the tests with it" ||
       failed+=("no python3-$module")
   done
@@ -164,6 +179,7 @@ install_for_containers() {
 install_for_long() {
   install_for_tools
   need_packaging
+  need_daemon nginx "the tests behind a load balancer"
   need patroni patroni "the test with Patroni"
   need systemd-nspawn systemd-container "machines to install on"
   need xfs_io xfsprogs "power cuts and full disks"
