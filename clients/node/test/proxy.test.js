@@ -6,8 +6,11 @@ import http from "node:http";
 import { pipeline } from "node:stream";
 import { describe, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
+import { Attempts } from "../lib/attempts.js";
 import { connect, NotAcquired, Unavailable } from "../lib/index.js";
+import { Lease } from "../lib/leases.js";
 import { Settings } from "../lib/settings.js";
+import { clock } from "../lib/time.js";
 
 const [{ host, port }] = new Settings(undefined, {}).endpoints;
 const HANG = "hang";
@@ -45,6 +48,22 @@ function withProxy(title, { ports = 1, rule = () => 0, ...options }, body) {
     }
   });
 }
+
+test("the first attempt and the five newest stay open", async () => {
+  const started = [];
+  const attempt = ({ signal }) =>
+    new Promise((resolve) => started.push({ signal, resolve }) === 10 && started[0].resolve("first"));
+  const members = { failed() {}, prefer() {} };
+  assert.equal(await new Attempts(members).firstAnswer(attempt, { patience: 0.01 }), "first");
+  const stillOpen = started.flatMap(({ signal }, i) => (signal.aborted ? [] : i));
+  assert.deepEqual(stillOpen, [0, 5, 6, 7, 8, 9]);
+});
+
+test("the answer to an older renewal shortens no lease", () => {
+  const lease = new Lease(600).start({ add() {} });
+  lease.renewed(clock() - 500, "");
+  assert.equal(lease.state(), "alive");
+});
 
 describe("behind a proxy", { concurrency: 4 }, () => {
   withProxy("late renewals keep a lock alive", { ports: 5 }, async (proxy, client, name) => {

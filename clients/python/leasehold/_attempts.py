@@ -42,8 +42,10 @@ class Attempts(Generic[T]):
             member = member or members.current
             latest, due = self._start(attempt, member), clock() + patience
             awaited = awaited.intersection(self._open) | {latest}
-            while clock() < due:
+            while True:
                 done, _ = await asyncio.wait(awaited, timeout=due - clock(), return_when=asyncio.FIRST_COMPLETED)
+                if not done:
+                    break
                 for task in done:
                     awaited.remove(task)
                     if not awaited or not isinstance(task.exception(), Unavailable):

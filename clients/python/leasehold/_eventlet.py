@@ -23,11 +23,10 @@ class GreenSelector(selectors.SelectSelector):
         vars(self)["_select"] = importlib.import_module("eventlet.green.select").select
         self._process = os.getpid()
         self._other_loop: asyncio.AbstractEventLoop | None = None
+        self._other_hooks = sys.get_asyncgen_hooks()
 
     def select(self, timeout: float | None = None) -> list[tuple[selectors.SelectorKey, int]]:
-        # asyncio keeps one running loop for each real thread.
-        own_loop = asyncio._get_running_loop()
-        asyncio._set_running_loop(self._other_loop)
+        self._swap_loops()
         try:
             ready = super().select(_SLEEP_SECONDS_MAX if timeout is None else timeout)
             # Green threads survive a fork, but the connections are the parent's.
@@ -35,5 +34,11 @@ class GreenSelector(selectors.SelectSelector):
                 sys.modules["eventlet"].sleep(_SLEEP_SECONDS_MAX)
             return ready
         finally:
-            self._other_loop = asyncio._get_running_loop()
-            asyncio._set_running_loop(own_loop)
+            self._swap_loops()
+
+    def _swap_loops(self) -> None:
+        """Exchange the running loop and its hooks for generators, which Python keeps once for each real thread."""
+        running = asyncio._get_running_loop(), sys.get_asyncgen_hooks()
+        asyncio._set_running_loop(self._other_loop)
+        sys.set_asyncgen_hooks(*self._other_hooks)
+        self._other_loop, self._other_hooks = running

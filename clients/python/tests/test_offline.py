@@ -8,6 +8,8 @@ from unittest import mock
 
 import leasehold
 import leasehold.testing
+from leasehold import _leases
+from leasehold._attempts import Attempts
 from leasehold._http import FAILURES, Response
 from leasehold._settings import Settings
 
@@ -44,6 +46,27 @@ class ResponseTest(unittest.IsolatedAsyncioTestCase):
                 self.assertTrue(all(isinstance(m, dict) for m in await parse(bytes(data))), seed)
             except FAILURES:
                 continue
+
+
+class SlowAnswersTest(unittest.IsolatedAsyncioTestCase):
+    async def test_the_first_attempt_and_the_five_newest_stay_open(self):
+        answers, still_open = [], []
+
+        async def attempt(_member):
+            answers.append(asyncio.Future())
+            if len(answers) == 10:
+                still_open.extend(i for i, answer in enumerate(answers) if not answer.cancelled())
+                answers[0].set_result("first")
+            return await answers[-1]
+
+        self.assertEqual(await Attempts(mock.Mock()).first_answer(attempt, 0.05), "first")
+        self.assertEqual(still_open, [0, 5, 6, 7, 8, 9])
+
+    async def test_the_answer_to_an_older_renewal_shortens_no_lease(self):
+        lease = _leases.Lease(mock.Mock(), 600)
+        lease.start()
+        lease.renewed(_leases.clock() - 500, "")
+        self.assertEqual(lease.state, "alive")
 
 
 class SettingsTest(unittest.TestCase):

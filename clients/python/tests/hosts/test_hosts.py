@@ -220,5 +220,8 @@ def test_under_eventlet_clients_block_only_their_callers(before_the_patch, run):
             waiter = eventlet.spawn(other.lock, "job")
             print(hold.wait_for_risk(2.5), waiter.dead, asyncio._get_running_loop())
         print(waiter.wait().token > hold.token)
+        kept = one.lock("kept")
+        other.close()
+        kept.release()
     """
     assert run(script).endswith("False False None\nTrue\n")
