@@ -56,7 +56,9 @@ class Hold {
     const waitUnanswered = wait ? Math.max(wait, 1) : cluster.settings.timeout;
     const wake = () => this.#entry.lease.changed.notify();
     const first = this.#entry;
-    let burst = 0;
+    let [burst, joined] = [0, begun];
+    // The time in which the program starts the other calls of a burst does not count.
+    void Promise.resolve().then(() => (joined = clock()));
     let isOverdue = false;
     const expire = () => {
       isOverdue = true;
@@ -67,7 +69,7 @@ class Hold {
     try {
       for (let entry = this.#entry; entry.state !== "HELD" || this.state !== "alive"; entry = this.#entry) {
         burst = Math.max(burst, this.#queues.unanswered.size);
-        const turn = entry.sentAt || Math.max(begun, this.#queues.lastSentAt);
+        const turn = entry.sentAt || Math.max(joined, this.#queues.lastSentAt);
         const busyUntil =
           entry === first && !entry.state ? turn + Math.min(burst * BURST_SECONDS_EACH, SILENCE_SECONDS) : 0;
         const remaining = Math.max(begun + (entry.state === "QUEUED" ? wait : waitUnanswered), busyUntil) - clock();
