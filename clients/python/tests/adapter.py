@@ -13,7 +13,7 @@ import leasehold
 import leasehold.aio
 
 NAME = os.environ["LEASE_CLIENT_NAME"]
-threads = ThreadPoolExecutor(100)
+threads = ThreadPoolExecutor(1000)
 holds = {}
 runs = {}
 database = {}

@@ -178,4 +178,9 @@ final class Adapter implements AutoCloseable {
     process.toHandle().destroyForcibly();
     process.onExit().join();
   }
+
+  @Override
+  public String toString() {
+    return name;
+  }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,13 +34,14 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(180)
 @Tag("tools")
-final class CommandConformanceIT {
+class CommandConformanceIT {
   static final String LEASECTL = Distribution.ROOT.resolve("leasectl").toString();
   private static final Path TREE =
       Distribution.ROOT.resolve("tests/client/src/test/resources/commands/tree.sh");
 
   @AutoClose private static LoopbackCluster cluster;
   @AutoClose private static LeaseClient rival;
+  @AutoClose private static Route route;
 
   @TempDir Path home;
 
@@ -52,7 +54,7 @@ final class CommandConformanceIT {
   }
 
   @BeforeAll
-  static void start(@TempDir Path directory) {
+  static void start(@TempDir Path directory, TestInfo suite) throws IOException {
     HostPrograms.run(LEASECTL, "--prepare");
     cluster = LoopbackCluster.start(directory, "256m", 1);
     // Nothing listens at the advertised address, so a holder that is cut off finds no other way.
@@ -69,6 +71,8 @@ final class CommandConformanceIT {
                 .output()
                 .contains(nowhere));
     rival = LeaseClient.connect(cluster.endpoints());
+    cluster.awaitReady();
+    route = new Route(suite, cluster, directory);
   }
 
   /** Starts a command as cron does: without a locale. */
@@ -122,7 +126,7 @@ final class CommandConformanceIT {
         hasTerminal
             ? new String[] {"script", "-qc", line, "/dev/null"}
             : new String[] {"sh", "-c", line};
-    try (Network network = new Network(List.of(cluster.members()));
+    try (Network network = route.network();
         ChildProcess caller = start(shell, directory, network.endpoints(), command)) {
       Path pids = directory.resolve("pids");
       assertThat(
@@ -169,7 +173,7 @@ final class CommandConformanceIT {
             start(
                     "dash",
                     home,
-                    cluster.endpoints(),
+                    route.endpoints(),
                     LEASECTL,
                     "lock",
                     "stopped",
@@ -188,7 +192,7 @@ final class CommandConformanceIT {
     start(
             "dash",
             home,
-            cluster.endpoints(),
+            route.endpoints(),
             LEASECTL,
             "lock",
             "killed",
@@ -206,7 +210,7 @@ final class CommandConformanceIT {
         start(
                 "dash",
                 home,
-                cluster.endpoints(),
+                route.endpoints(),
                 LEASECTL,
                 "lock",
                 "left",
@@ -240,7 +244,7 @@ final class CommandConformanceIT {
         diff -a <(env a.b=ü root=$'\\xff' env | variables) <(leasectl lock a -- env | variables)
         """);
     try (Hold taken = rival.tryHold("zürich", Duration.ZERO, Duration.ofMinutes(1)).orElseThrow()) {
-      assertThat(start(shell, home, cluster.endpoints(), "bash", "test").finish().output())
+      assertThat(start(shell, home, route.endpoints(), "bash", "test").finish().output())
           .isEqualTo(
               """
           Error: could not acquire lock zürich within 0
@@ -270,7 +274,7 @@ final class CommandConformanceIT {
       TZ=Pacific/Kiritimati $LEASECTL lock nightly --once-per day -- true
       $LEASECTL why nightly
       """);
-    String output = start("dash", home, cluster.endpoints(), "sh", "test").finish().output();
+    String output = start("dash", home, route.endpoints(), "sh", "test").finish().output();
     assertThat(output.replaceAll("process \\d+ on \\S+ at \\S+Z", "RUNNER"))
         .startsWith(
             """

@@ -19,6 +19,7 @@ import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.sockets.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,12 +27,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,21 +44,21 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(600)
 @Tag("tools")
-final class ConformanceIT {
+class ConformanceIT {
   private static final Duration TTL = Duration.ofSeconds(5);
 
   /** For locks that must outlast an election on a busy machine. */
   private static final Duration SAFE_TTL = Duration.ofSeconds(9);
 
-  /** Holds a client that is tested through its network, and a rival that is connected directly. */
+  /** Holds a client that is tested through its network, and a rival that is never cut off. */
   private record Pair(Language language, Adapter client, Network network, Adapter rival) {
     static Pair start(Language language, Language other) {
-      Network network = new Network(cluster.members().stream().map(List::of).toList());
+      Network network = route.network();
       return new Pair(
           language,
           new Adapter(language, "client", network.endpoints(), Map.of()),
           network,
-          new Adapter(other, "rival", cluster.endpoints(), Map.of()));
+          new Adapter(other, "rival", route.endpoints(), Map.of()));
     }
 
     /** Has the client hold a new lock, and the rival wait for it. Returns the name. */
@@ -80,13 +84,16 @@ final class ConformanceIT {
 
   @TempDir static Path home;
   private static LoopbackCluster cluster;
+  @AutoClose private static Route route;
   private static LeaseClient observer;
   private static List<Pair> pairs;
 
   @BeforeAll
-  static void start() {
+  static void start(TestInfo suite) throws IOException {
     cluster = LoopbackCluster.start(home.resolve("cluster"));
     observer = LeaseClient.connect(cluster.endpoints());
+    pairs = List.of();
+    route = new Route(suite, cluster, home);
     List<Language> all = Language.all();
     pairs =
         IntStream.range(0, all.size())
@@ -104,9 +111,13 @@ final class ConformanceIT {
   }
 
   private static void awaitKeys(String lock, int count) {
+    awaitKeys(observer, lock, count);
+  }
+
+  static void awaitKeys(LeaseClient reader, String lock, int count) {
     Read all = Read.of(KeyRange.prefix(Bytes.of(lock + "/")));
     Conditions.await(
-        count + " keys of " + lock, SOON, () -> observer.keys().read(all).count() == count);
+        count + " keys of " + lock, SOON, () -> reader.keys().read(all).count() == count);
   }
 
   @Test
@@ -142,8 +153,7 @@ final class ConformanceIT {
         pair -> {
           for (String[] modes : new String[][] {{"read", "write"}, {"permit", "permit"}}) {
             String lock = pair + "-" + modes[0];
-            try (Adapter third =
-                new Adapter(pair.language, "third", cluster.endpoints(), Map.of())) {
+            try (Adapter third = new Adapter(pair.language, "third", route.endpoints(), Map.of())) {
               long unused = pair.client.hold(modes[0], lock, SAFE_TTL);
               long last = pair.rival.hold(modes[0], lock, SAFE_TTL);
               third.acquire(modes[1], lock, SAFE_TTL);
@@ -338,22 +348,37 @@ final class ConformanceIT {
 
   @Test
   void locksOutlastAMemberThatHangs() {
+    if (!route.isDirect()) {
+      cluster.members().forEach(member -> keepWhileHanging("hung-" + member.name(), () -> member));
+      return;
+    }
     List<Pair> untested = new ArrayList<>(pairs);
     while (!untested.isEmpty()) {
-      List<MemberProcess> frozen = new ArrayList<>();
-      try {
-        keepAndHandOver(
-            "hung-" + untested.size(),
-            () -> {
-              MemberProcess member = untested.get(0).network.lastAsked();
-              untested.removeIf(pair -> member.equals(pair.network.lastAsked()));
-              frozen.add(member);
-              member.freeze();
-            });
-      } finally {
-        frozen.forEach(MemberProcess::thaw);
-        cluster.awaitReady();
-      }
+      keepWhileHanging(
+          "hung-" + untested.size(),
+          () -> {
+            HostPort asked = untested.get(0).network.lastAsked();
+            untested.removeIf(pair -> asked.equals(pair.network.lastAsked()));
+            return cluster.members().stream()
+                .filter(it -> it.machine().client().equals(asked))
+                .findAny()
+                .orElseThrow();
+          });
+    }
+  }
+
+  private static void keepWhileHanging(String purpose, Supplier<MemberProcess> member) {
+    List<MemberProcess> frozen = new ArrayList<>();
+    try {
+      keepAndHandOver(
+          purpose,
+          () -> {
+            frozen.add(member.get());
+            frozen.forEach(MemberProcess::freeze);
+          });
+    } finally {
+      frozen.forEach(MemberProcess::thaw);
+      cluster.awaitReady();
     }
   }
 
@@ -393,9 +418,9 @@ final class ConformanceIT {
     for (int round = 0; round < 5; round++) {
       try (ChildProcess etcdctl =
           round % 2 == 0
-              ? Etcdctl.start(cluster.endpoints(), "lock", "shared")
+              ? Etcdctl.start(route.endpoints(), "lock", "shared")
               : ChildProcess.start(
-                  Map.of("LEASECTL_ENDPOINTS", cluster.endpoints()),
+                  Map.of("LEASECTL_ENDPOINTS", route.endpoints()),
                   List.of(CommandConformanceIT.LEASECTL, "lock", "shared"))) {
         List<Adapter> waiting = new ArrayList<>(clients);
         waiting.forEach(client -> client.acquire("lock", "shared", SAFE_TTL));

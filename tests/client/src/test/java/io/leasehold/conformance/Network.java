@@ -25,26 +25,40 @@ final class Network implements Closeable {
   /** Null while the network is whole; completes with the time of the last request. */
   private volatile CompletableFuture<Long> cut;
 
-  private volatile MemberProcess lastAsked;
+  private volatile HostPort lastAsked;
   private volatile boolean isDown;
+  private volatile Duration answerDelay = Duration.ZERO;
   private final ByteArrayOutputStream requests = new ByteArrayOutputStream();
 
   /** Opens a port for each list of members, whose connections go to these in turn. */
   Network(List<List<MemberProcess>> targets) {
-    for (List<MemberProcess> members : targets) {
-      AtomicInteger turn = new AtomicInteger();
-      ports.add(
-          new TcpRelay(
-              new HostPort("127.0.0.1", 0),
-              () -> filterTo(members.get(turn.getAndIncrement() % members.size()))));
-    }
+    targets.forEach(members -> open(members.stream().map(it -> it.machine().client()).toList()));
+  }
+
+  /** Opens a port for each address. */
+  static Network to(List<HostPort> addresses) {
+    Network network = new Network(List.of());
+    addresses.forEach(address -> network.open(List.of(address)));
+    return network;
+  }
+
+  private void open(List<HostPort> targets) {
+    AtomicInteger turn = new AtomicInteger();
+    ports.add(
+        new TcpRelay(
+            new HostPort("127.0.0.1", 0),
+            () -> filterTo(targets.get(turn.getAndIncrement() % targets.size()))));
+  }
+
+  void delayAnswers(Duration delay) {
+    answerDelay = delay;
   }
 
   String endpoints() {
     return String.join(",", ports.stream().map(it -> "127.0.0.1:" + it.port()).toList());
   }
 
-  MemberProcess lastAsked() {
+  HostPort lastAsked() {
     return lastAsked;
   }
 
@@ -69,11 +83,16 @@ final class Network implements Closeable {
     cut = null;
   }
 
-  private TcpRelay.Filter filterTo(MemberProcess member) {
+  private TcpRelay.Filter filterTo(HostPort member) {
     return new TcpRelay.Filter() {
       @Override
       public HostPort target() {
-        return member.machine().client();
+        return member;
+      }
+
+      @Override
+      public Duration answerDelay() {
+        return answerDelay;
       }
 
       @Override
@@ -89,7 +108,7 @@ final class Network implements Closeable {
     };
   }
 
-  private boolean passesRequest(MemberProcess member) {
+  private boolean passesRequest(HostPort member) {
     lastAsked = member;
     CompletableFuture<Long> planned = cut;
     return planned == null || planned.complete(System.nanoTime());

@@ -5,11 +5,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -40,6 +44,11 @@ public final class TcpRelay implements Closeable {
      */
     boolean passes(boolean isFromCaller, byte[] bytes, int length)
         throws IOException, InterruptedException;
+
+    /** Returns how late the bytes for the caller arrive. They do not hold up later bytes. */
+    default Duration answerDelay() {
+      return Duration.ZERO;
+    }
   }
 
   /**
@@ -90,19 +99,41 @@ public final class TcpRelay implements Closeable {
 
   private void copy(Filter filter, boolean isFromCaller, Socket from, Socket to) {
     byte[] buffer = new byte[BUFFER_BYTES];
+    CompletableFuture<?> late = CompletableFuture.completedFuture(null);
     try {
       to.setTcpNoDelay(true);
       for (int length = 0; length >= 0; ) {
         length = from.getInputStream().read(buffer);
         if (filter.passes(isFromCaller, buffer, length) && length > 0) {
-          to.getOutputStream().write(buffer, 0, length);
+          Duration delay = isFromCaller ? Duration.ZERO : filter.answerDelay();
+          if (delay.isZero() && late.isDone()) {
+            to.getOutputStream().write(buffer, 0, length);
+          } else {
+            late = writeLate(to, Arrays.copyOf(buffer, length), delay, late);
+          }
         }
       }
     } catch (IOException | InterruptedException e) {
       // One end is gone, and the other is closed below.
     } finally {
+      late.join();
       end(filter);
     }
+  }
+
+  private static CompletableFuture<?> writeLate(
+      Socket to, byte[] bytes, Duration delay, CompletableFuture<?> previous) {
+    Runnable write =
+        () -> {
+          previous.join();
+          try {
+            to.getOutputStream().write(bytes);
+          } catch (IOException e) {
+            closeQuietly(to);
+          }
+        };
+    return CompletableFuture.runAsync(
+        write, CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, THREADS));
   }
 
   private void end(Filter filter) {
