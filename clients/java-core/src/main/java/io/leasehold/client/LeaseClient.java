@@ -411,10 +411,11 @@ public final class LeaseClient implements AutoCloseable {
     /**
      * Names the client, such as by host and purpose. The name is found in its threads' names, in
      * the tag {@code client} of its metrics, with its leases, where {@code leasectl why} finds it,
-     * and with the time in the keys of its locks, where {@link LeaseClient#holder} reads it.
+     * and with the time in the keys of its locks, where {@link LeaseClient#holder} reads it. A line
+     * end at its end is dropped, and any other becomes a space.
      */
     public Builder name(String text) {
-      name = text;
+      name = String.join(" ", text.split("\\R+", 0));
       return this;
     }
 

@@ -44,7 +44,7 @@ final class LeasedLocks {
                 held.ifPresent(HeldKey::releaseInBackground);
               }
             },
-            core.waiting());
+            core.lockResults());
     return result;
   }
 

@@ -61,6 +61,10 @@ final class ClientSimulationTest {
     pass(STEPS, () -> act(random, users.get(random.nextInt(users.size()))));
     users.forEach(user -> user.faults.heal());
     pass(STEPS, () -> {});
+    // Without other requests, only a probe reveals a silent stream.
+    users.forEach(user -> user.faults.silenceOne(user.network.streams("")));
+    member.queue("e/").stream().limit(1).forEach(leader -> breakKey(leader, false));
+    pass(STEPS / 6, () -> {});
     // A waiter of etcd's recipe notices the deletion of its own key only at its turn.
     boolean canBeTold = users.stream().allMatch(user -> user.network.hasLockService);
     pass(canBeTold ? 0 : users.size(), () -> users.forEach(user -> user.election.resign()));
@@ -114,6 +118,8 @@ final class ClientSimulationTest {
       incarnationBegin += 1_000_000;
       member.restore(backup, incarnationBegin);
       users.forEach(each -> each.core.incarnations().revisionFell(0, 0));
+    } else if (lot < 520) {
+      user.faults.silenceOne(user.network.streams(""));
     }
   }
 

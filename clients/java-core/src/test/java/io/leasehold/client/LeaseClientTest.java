@@ -293,4 +293,11 @@ final class LeaseClientTest {
     assertThat(System.getProperties().stringPropertyNames())
         .noneMatch(name -> name.endsWith("noNative"));
   }
+
+  @Test
+  void aNameFromAFileLosesItsLineEnds() {
+    try (LeaseClient named = LeaseClient.builder("127.0.0.1:1").name("web\n1\r\n").build()) {
+      assertThat(named.name()).isEqualTo("web 1");
+    }
+  }
 }

@@ -15,9 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -453,5 +457,42 @@ final class LockRequestsTest {
 
     assertThat(taking).failsWithin(Duration.ofSeconds(20));
     assertThat(requests()).last().matches(LockRequest::hasRelease);
+  }
+
+  @Test
+  void holdsThatAreClosedFromTheirFuturesShareThreads() {
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    network.setReady(false);
+    var closed =
+        IntStream.range(0, 500)
+            .mapToObj(
+                i ->
+                    LeasedLocks.takeAsync(cluster.core, "l" + i, LONG, TTL)
+                        .thenAccept(
+                            hold -> {
+                              threads.add(Thread.currentThread());
+                              hold.orElseThrow().close();
+                            }))
+            .toList();
+    network.setReady(true);
+    closed.forEach(CompletableFuture::join);
+    assertThat(threads.size()).isLessThan(200);
+  }
+
+  @Test
+  void futuresWhoseCallbacksBlockDoNotStopLaterOnes() {
+    CountDownLatch begun = new CountDownLatch(200);
+    network.setReady(false);
+    for (int i = 0; i < 200; i++) {
+      var unused =
+          LeasedLocks.takeAsync(cluster.core, "l" + i, LONG, TTL)
+              .thenApply(
+                  hold -> {
+                    begun.countDown();
+                    return BackgroundCall.await(begun, TTL);
+                  });
+    }
+    network.setReady(true);
+    cluster.passUntil("all have begun", () -> begun.getCount() == 0);
   }
 }

@@ -56,6 +56,14 @@ public final class RandomFaults implements Consumer<Request> {
     }
   }
 
+  /** Silences one of some streams, and leaves all other calls alone. */
+  public void silenceOne(List<SimulatedCall<?, ?>> streams) {
+    if (!streams.isEmpty()) {
+      streams.get(random.nextInt(streams.size())).silence();
+      disturbedUntilNanos = time.nanoTime() + SimulatedNetwork.REQUEST_TIMEOUT.toNanos();
+    }
+  }
+
   public void heal() {
     spell.clear();
     chance = 0;
@@ -106,11 +114,10 @@ public final class RandomFaults implements Consumer<Request> {
     }
     long delay = random.nextLong(5 * SECOND);
     // A stream loses a message only with all that follow it.
-    long forGood = 3600 * SECOND;
     switch (fault) {
-      case DROP -> request.call().stall(forGood);
+      case DROP -> request.call().silence();
       case DROP_ANSWER -> {
-        request.call().stall(forGood);
+        request.call().silence();
         request.serve();
       }
       case DELAY -> time.after(delay, request::serve);

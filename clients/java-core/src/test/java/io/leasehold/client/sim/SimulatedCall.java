@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.leasehold.client.internal.protocol.LockProtocol.Listener;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -62,12 +63,18 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
   @Override
   @SuppressWarnings("unchecked")
   public void send(Message response) {
-    if (isOpen) {
-      network.execute(
-          () -> {
-            unread.add((A) response);
-            deliver();
-          });
+    if (!isOpen) {
+      return;
+    }
+    Runnable arrive =
+        () -> {
+          unread.add((A) response);
+          deliver();
+        };
+    if (network.latency.isZero()) {
+      network.execute(arrive);
+    } else {
+      network.time.after(network.latency.toNanos(), () -> network.execute(arrive));
     }
   }
 
@@ -78,6 +85,11 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
           wanted += count;
           deliver();
         });
+  }
+
+  /** Keeps the call open without responses, as a proxy in front of a frozen member does. */
+  public void silence() {
+    stall(Duration.ofHours(1).toNanos());
   }
 
   /** Delays the responses. */

@@ -7,6 +7,9 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.leasehold.api.etcdserverpb.WatchCreateRequest;
+import io.leasehold.api.etcdserverpb.WatchRequest;
+import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.client.internal.Owner;
@@ -43,6 +46,14 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
 
   /** Whether new streams find the lock service. */
   public volatile boolean hasLockService = true;
+
+  /** Whether requests for progress are answered, which etcd does not always do. */
+  public volatile boolean reportsProgress = true;
+
+  /** How late each response arrives. */
+  public volatile Duration latency = Duration.ZERO;
+
+  public final AtomicInteger probes = new AtomicInteger();
 
   volatile boolean isReady = true;
   final VirtualTime time;
@@ -137,7 +148,10 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   }
 
   void sent(SimulatedCall<?, ?> call, Message message) {
-    if (call.isOpen() && message instanceof LockRequests batch) {
+    if (isProbe(message)) {
+      probes.incrementAndGet();
+      answerProbe(call, message);
+    } else if (call.isOpen() && message instanceof LockRequests batch) {
       batches.add(batch);
       batch
           .getRequestsList()
@@ -145,6 +159,36 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
     } else if (call.isOpen()) {
       fate.accept(new Request(call, message, member, member.incarnation.get()));
     }
+  }
+
+  private static boolean isProbe(Message message) {
+    if (message instanceof WatchRequest watch) {
+      WatchCreateRequest create = watch.getCreateRequest();
+      return watch.hasProgressRequest()
+          || (create.getKey().size() > 1 && create.getKey().equals(create.getRangeEnd()));
+    }
+    return message instanceof LockRequests batch
+        && batch.getRequests(0).hasFollow()
+        && batch.getRequests(0).getFollow().getKey().isEmpty();
+  }
+
+  private void answerProbe(SimulatedCall<?, ?> call, Message probe) {
+    WatchResponse.Builder response = WatchResponse.newBuilder().setWatchId(-1);
+    if (probe instanceof LockRequests batch) {
+      new Request(call, batch.getRequests(0), member, 0).fail(Status.INVALID_ARGUMENT);
+    } else if (((WatchRequest) probe).hasCreateRequest()) {
+      call.send(response.setCreated(true).setCanceled(true).build());
+    } else if (reportsProgress) {
+      call.send(response.build());
+    }
+  }
+
+  /** Returns the open streams whose method has a name that contains a text. */
+  public List<SimulatedCall<?, ?>> streams(String method) {
+    return List.copyOf(calls).stream()
+        .filter(call -> call.method.getType() != MethodDescriptor.MethodType.UNARY)
+        .filter(call -> call.method.getFullMethodName().contains(method))
+        .toList();
   }
 
   /** Sets whether streams take messages. */

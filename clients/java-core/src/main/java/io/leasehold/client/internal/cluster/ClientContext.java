@@ -9,6 +9,7 @@ import io.leasehold.client.internal.LeaseAlarm;
 import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.Owner;
+import io.leasehold.client.internal.PacedExecutor;
 import io.leasehold.client.internal.Workers;
 import io.leasehold.client.internal.grpc.Calls;
 import io.leasehold.client.internal.grpc.ClientTransportLogs;
@@ -65,6 +66,7 @@ public final class ClientContext implements AutoCloseable {
   private final Owner owner;
   private final RenewalCounters counters = new RenewalCounters();
   private final Workers callbacks;
+  private final PacedExecutor lockResults;
   private final Namespace namespace;
   private final Transport transport;
   private final Calls calls;
@@ -107,6 +109,7 @@ public final class ClientContext implements AutoCloseable {
     this.callbacks = callbacks;
     clock = platform.clock();
     owner = platform.owner();
+    lockResults = new PacedExecutor(callbacks.waiting(), owner, clock);
     JitterSource random = platform.jitter();
     name = settings.name();
     namespace = new Namespace(Bytes.of(settings.namespace()));
@@ -245,6 +248,11 @@ public final class ClientContext implements AutoCloseable {
     return callbacks.waiting();
   }
 
+  /** Returns the executor that completes the futures of locks, whose callbacks may block. */
+  public Executor lockResults() {
+    return lockResults;
+  }
+
   public KeptLeases kept() {
     return kept;
   }
@@ -378,6 +386,7 @@ public final class ClientContext implements AutoCloseable {
   private void disconnect() {
     locks.close();
     transport.close();
+    lockResults.close();
     callbacks.close();
   }
 }

@@ -13,10 +13,15 @@ import io.leasehold.client.UnavailableException;
 import io.leasehold.client.internal.time.Backoff;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +46,10 @@ public final class Calls {
   /** Holds a response and the time its request was sent. */
   record Answered<A>(A answer, long sentNanos) {}
 
-  /** Timeout of one attempt, which leaves time to try other members. */
+  /** The number of slow attempts of one request that stay open. */
+  private static final int SLOW_ATTEMPTS_MAX = 3;
+
+  /** After this time an attempt is slow, and the next member is asked as well. */
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
 
   private final Platform platform;
@@ -200,7 +208,10 @@ public final class Calls {
     private volatile boolean isUnderWay;
 
     /** Each member's last failure; at most one per endpoint. */
-    private final Map<String, Status> problems = new LinkedHashMap<>();
+    private final Map<String, Status> problems = Collections.synchronizedMap(new LinkedHashMap<>());
+
+    /** The latest attempt and the slow ones. */
+    private final List<Answer> open = new CopyOnWriteArrayList<>();
 
     Attempts(
         MethodDescriptor<Q, A> method,
@@ -217,11 +228,15 @@ public final class Calls {
 
     CompletableFuture<Answered<A>> start() {
       endWithClient(result, isRevoke(), this::endAsClosed);
+      var unused = result.whenComplete((answer, failure) -> open.forEach(Answer::cancel));
       next();
       return result;
     }
 
     void next() {
+      if (result.isDone()) {
+        return;
+      }
       if (isClosed || (isClosing && !isRevoke())) {
         endAsClosed();
         return;
@@ -231,7 +246,8 @@ public final class Calls {
       long leftNanos = deadlineNanos - now;
       boolean hasWholeTimeout =
           repeat == Repeat.NEVER || (settings.isCommand() && endpoints.size() == 1);
-      long attemptNanos = hasWholeTimeout ? leftNanos : Math.min(leftNanos, ATTEMPT_MAX.toNanos());
+      boolean staysOpen = hasWholeTimeout || open.size() < SLOW_ATTEMPTS_MAX;
+      long attemptNanos = staysOpen ? leftNanos : Math.min(leftNanos, ATTEMPT_MAX.toNanos());
       Endpoint endpoint = endpoints.current();
       Departure departure = new Departure(clock, now);
       ClientCall<Q, A> call =
@@ -241,13 +257,20 @@ public final class Calls {
                   method,
                   platform.network().within(attemptNanos).withStreamTracerFactory(departure));
       boolean isGrant = method.equals(LeaseGrpc.getLeaseGrantMethod());
-      call.start(
-          new Answer(call, endpoint, departure), isGrant ? holder.metadata() : new Metadata());
+      Answer attempt = new Answer(call, endpoint, departure);
+      call.start(attempt, isGrant ? holder.metadata() : new Metadata());
       call.request(2);
       call.sendMessage(request);
       if (isUnary()) {
         call.halfClose();
       }
+      attempt.track(!hasWholeTimeout && attemptNanos > ATTEMPT_MAX.toNanos());
+    }
+
+    /** Returns whether an attempt without a response may have changed something. */
+    private boolean isInDoubt() {
+      return (repeat != Repeat.READ && open.stream().anyMatch(one -> one.departure.hasLeft))
+          || mayHaveTakenEffect;
     }
 
     private boolean isRevoke() {
@@ -261,8 +284,15 @@ public final class Calls {
     }
 
     private void fail(CallFailure.Kind kind, Endpoint endpoint) {
-      CallFailure failure =
-          new CallFailure(kind, method.getFullMethodName(), endpoint.address(), problems);
+      CallFailure failure;
+      synchronized (problems) {
+        failure =
+            new CallFailure(
+                kind,
+                method.getFullMethodName(),
+                endpoint.address(),
+                new LinkedHashMap<>(problems));
+      }
       if (kind == CallFailure.Kind.TIMED_OUT || kind == CallFailure.Kind.TIMED_OUT_IN_DOUBT) {
         outage.unanswered(Failures.outOfTime(failure));
       }
@@ -274,7 +304,7 @@ public final class Calls {
     }
 
     void endAsClosed() {
-      boolean isUnknown = repeat != Repeat.READ && (mayHaveTakenEffect || isUnderWay);
+      boolean isUnknown = repeat != Repeat.READ && (isInDoubt() || isUnderWay);
       fail(
           isUnknown
               ? new OutcomeUnknownException(
@@ -287,11 +317,10 @@ public final class Calls {
 
     private void failed(Status status, Endpoint endpoint, boolean hasLeft) {
       isUnderWay = false;
-      // A timeout must not hide an earlier cause.
-      if (status.getCode() != Status.Code.DEADLINE_EXCEEDED
-          || (repeat == Repeat.NEVER && hasLeft)
-          || !problems.containsKey(endpoint.address())) {
+      if (repeat == Repeat.NEVER && hasLeft) {
         problems.put(endpoint.address(), status);
+      } else {
+        problems.merge(endpoint.address(), status, Failures::lastCause);
       }
       boolean canHaveNoEffect = repeat == Repeat.READ || !hasLeft;
       if (Failures.isRefusal(status) || (canHaveNoEffect && !Failures.isTransient(status))) {
@@ -316,7 +345,7 @@ public final class Calls {
       long at = clock.nanoTime() + pauseNanos;
       if (at - deadlineNanos >= 0) {
         fail(
-            mayHaveTakenEffect ? CallFailure.Kind.TIMED_OUT_IN_DOUBT : CallFailure.Kind.TIMED_OUT,
+            isInDoubt() ? CallFailure.Kind.TIMED_OUT_IN_DOUBT : CallFailure.Kind.TIMED_OUT,
             endpoint);
       } else if (pauseNanos == 0) {
         next();
@@ -327,9 +356,9 @@ public final class Calls {
 
     private void refused(Status status, Endpoint endpoint) {
       outage.answered(endpoint.address());
-      if (mayHaveTakenEffect && whenGone != null && status.getCode() == Status.Code.NOT_FOUND) {
+      if (isInDoubt() && whenGone != null && status.getCode() == Status.Code.NOT_FOUND) {
         boolean unused = result.complete(new Answered<>(whenGone, clock.nanoTime()));
-      } else if (mayHaveTakenEffect && !Failures.isLeaseNotFound(status)) {
+      } else if (isInDoubt() && !Failures.isLeaseNotFound(status)) {
         // The earlier attempt may have taken effect. Only a missing lease proves that its effects
         // are gone.
         fail(CallFailure.Kind.IN_DOUBT, endpoint);
@@ -351,6 +380,11 @@ public final class Calls {
       private final ClientCall<Q, A> call;
       private final Endpoint endpoint;
       private final Departure departure;
+      private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+      /** Cleared by the end of the call or by its timer, whichever continues the request. */
+      private final AtomicBoolean isLatest = new AtomicBoolean(true);
+
       private @Nullable A answer;
 
       Answer(ClientCall<Q, A> call, Endpoint endpoint, Departure departure) {
@@ -359,22 +393,63 @@ public final class Calls {
         this.departure = departure;
       }
 
+      /** Counts this as open until its call ends, which may have happened already. */
+      void track(boolean canBeSlow) {
+        open.add(this);
+        var unused = closed.thenRun(() -> open.remove(this));
+        if (result.isDone()) {
+          cancel();
+        } else if (canBeSlow) {
+          Future<?> timer = platform.after(ATTEMPT_MAX.toNanos(), this::becomeSlow);
+          unused = closed.thenRun(() -> timer.cancel(false));
+        }
+      }
+
+      private void becomeSlow() {
+        if (!result.isDone() && isLatest.getAndSet(false)) {
+          if (repeat != Repeat.READ) {
+            writesInDoubt.incrementAndGet();
+          }
+          // Whether it has left is asked later, since it still can.
+          failed(Status.DEADLINE_EXCEEDED, endpoint, false);
+        }
+      }
+
+      void cancel() {
+        call.cancel("no longer needed", null);
+      }
+
       @Override
       public void onMessage(A message) {
         outage.answered(endpoint.address());
         answer = message;
+        if (!isLatest.get()) {
+          endpoints.respondedLate();
+        }
         if (!isUnary()) {
           // Only one response is needed. Closing the stream earlier could prevent it.
           boolean unused = result.complete(new Answered<>(message, departure.sentNanos));
-          call.cancel("answered", null);
         }
       }
 
       @Override
       public void onClose(Status status, Metadata trailers) {
+        boolean isSlow = !isLatest.getAndSet(false);
+        if (isSlow && repeat != Repeat.READ && departure.hasLeft) {
+          mayHaveTakenEffect = true;
+        }
+        closed.complete(null);
+        if (result.isDone()) {
+          return;
+        }
         if (answer != null) {
           // It is the answer, however the stream ended.
           boolean unused = result.complete(new Answered<>(answer, departure.sentNanos));
+        } else if (isSlow) {
+          problems.merge(endpoint.address(), status, Failures::lastCause);
+          if (Failures.isRefusal(status)) {
+            refused(status, endpoint);
+          }
         } else {
           failed(
               status.isOk()

@@ -42,6 +42,9 @@ public final class Endpoints implements AutoCloseable {
   /** Bound on the random index at which a client starts among a host name's members. */
   private static final int FIRST_MEMBER_MAX = 1 << 16;
 
+  /** How long after a late response a silent member is taken for slow, and keeps its streams. */
+  private static final long SLOW_NANOS = Duration.ofSeconds(30).toNanos();
+
   private final Network network;
   private final @Nullable Login login;
   private final IncarnationTracker incarnation;
@@ -51,6 +54,8 @@ public final class Endpoints implements AutoCloseable {
   private final EndpointSelector selector;
   private final AtomicLong reconnectedNanos;
   private final List<Consumer<Endpoint>> hearers = new CopyOnWriteArrayList<>();
+  private final List<Consumer<Endpoint>> streams = new CopyOnWriteArrayList<>();
+  private volatile long slowUntilNanos;
   private final AtomicBoolean isUsed = new AtomicBoolean();
   private volatile Runnable firstUse = () -> {};
 
@@ -67,6 +72,7 @@ public final class Endpoints implements AutoCloseable {
     this.network = platform.network();
     this.incarnation = incarnation;
     this.clock = platform.clock();
+    this.slowUntilNanos = clock.nanoTime();
     Transport.User user = settings.user();
     this.login = user == null ? null : new Login(user.name(), user.password(), clock);
     this.reconnectedNanos = new AtomicLong(clock.nanoTime() - RECONNECT_PAUSE_NANOS);
@@ -178,6 +184,16 @@ public final class Endpoints implements AutoCloseable {
     hearers.add(listener);
   }
 
+  /** Adds a listener that moves streams away from a failed member, under the same rules. */
+  void whenFailed(Consumer<Endpoint> listener) {
+    streams.add(listener);
+  }
+
+  /** Notes a response to a request that was already repeated elsewhere. */
+  void respondedLate() {
+    slowUntilNanos = clock.nanoTime() + SLOW_NANOS;
+  }
+
   /** Sets a listener for the first request. Any thread calls it; it must not block. */
   void whenFirstUsed(Runnable listener) {
     firstUse = listener;
@@ -209,15 +225,31 @@ public final class Endpoints implements AutoCloseable {
    * front several members, so the next connection may reach a different one.
    */
   public void leave(Endpoint endpoint) {
+    if (switchFrom(endpoint) && clock.nanoTime() - slowUntilNanos >= 0) {
+      streams.forEach(listener -> listener.accept(endpoint));
+    }
+  }
+
+  /**
+   * As {@link #leave}, but open streams stay. Behind a proxy each has a member of its own, and
+   * streams that moved each other would never all find a healthy one.
+   */
+  void avoid(Endpoint endpoint) {
+    boolean unused = switchFrom(endpoint);
+  }
+
+  private boolean switchFrom(Endpoint endpoint) {
     boolean isLone = selector.configured().size() == 1 && selector.configured().contains(endpoint);
     boolean isToReconnect = isLone && selector.current().equals(endpoint) && mayReconnect();
     if (isToReconnect) {
       // Calls in flight stay on the old connection until they end.
       endpoint.channel().enterIdle();
     }
-    if (isToReconnect || selector.leave(endpoint)) {
+    boolean hasSwitched = isToReconnect || selector.leave(endpoint);
+    if (hasSwitched) {
       hearers.forEach(hearer -> hearer.accept(endpoint));
     }
+    return hasSwitched;
   }
 
   private boolean mayReconnect() {

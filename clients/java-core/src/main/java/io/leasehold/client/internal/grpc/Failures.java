@@ -57,6 +57,10 @@ public final class Failures {
           Status.Code.ABORTED,
           Status.Code.INTERNAL);
 
+  /** How gRPC begins to describe the failures of a proxy, some of them with the code UNKNOWN. */
+  private static final List<String> PROXY_FAILURES =
+      List.of("HTTP status code 50", "HTTP status code 408", "missing GRPC status in response");
+
   /** Bounds the cause chain, in case it has a cycle. */
   private static final int CAUSES_MAX = 16;
 
@@ -66,6 +70,7 @@ public final class Failures {
   static boolean isTransient(Status status) {
     return TRANSIENT.contains(status.getCode())
         || isTurnedAway(status)
+        || PROXY_FAILURES.stream().anyMatch(String.valueOf(status.getDescription())::startsWith)
         // A connection closed because of its traffic fails all its requests.
         || (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && !isInOwnWords(status));
   }
@@ -161,6 +166,11 @@ public final class Failures {
   /** Returns whether a stream has ended by an accident that another stream may not meet. */
   static boolean isBroken(Status status) {
     return status.isOk() || status.getCode() == Status.Code.UNKNOWN || isTransient(status);
+  }
+
+  /** Returns the later failure, unless it is a timeout, which must not hide a cause. */
+  static Status lastCause(Status earlier, Status later) {
+    return later.getCode() == Status.Code.DEADLINE_EXCEEDED ? earlier : later;
   }
 
   /** Returns what a status says, in one line. */

@@ -17,6 +17,9 @@ abstract class LockCall {
   /** Whether a sending had no response, so that it may take effect at any time. */
   boolean isInDoubt;
 
+  /** Numbers the acquires of a client as they begin; 0 for a release. */
+  long order;
+
   long deadlineNanos;
 
   /**

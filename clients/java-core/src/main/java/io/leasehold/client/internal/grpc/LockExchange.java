@@ -4,6 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.leasehold.api.v1.FollowedLock;
 import io.leasehold.api.v1.LockRequest;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LockResponse;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,8 +49,16 @@ public final class LockExchange implements LockProtocol.Service {
   /** The interval of the one timer that checks all requests. */
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** Leaves time to try other members within the request timeout. */
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+
+  /**
+   * Follows no key, which a member rejects at once and without a log entry. No call has its ID. A
+   * ping would prove nothing, since a proxy answers it.
+   */
+  private static final LockRequests PROBE =
+      LockRequests.newBuilder()
+          .addRequests(LockRequest.newBuilder().setFollow(FollowedLock.getDefaultInstance()))
+          .build();
 
   /** How long the recipes are used before the service is tried again. */
   private static final long UNAVAILABLE_NANOS = Duration.ofSeconds(30).toNanos();
@@ -63,6 +73,8 @@ public final class LockExchange implements LockProtocol.Service {
   private final Namespace namespace;
   private final DeadlineRule rule;
   private final LongSupplier leaseIds;
+  private final SilenceLimit silence;
+  private final AtomicLong acquires = new AtomicLong();
 
   private final Set<LockCall> unsent = new LinkedHashSet<>();
 
@@ -85,6 +97,10 @@ public final class LockExchange implements LockProtocol.Service {
   private int failures;
   private boolean isFlushPlanned;
   private boolean isTickPlanned;
+  private boolean isProbePlanned;
+
+  /** The highest {@link LockCall#order} that has had a response. */
+  private volatile long answeredOrder;
 
   /** Whether nothing is sent until a back-off has passed. */
   private boolean isPaused;
@@ -98,8 +114,9 @@ public final class LockExchange implements LockProtocol.Service {
     this.namespace = namespace;
     this.rule = rule;
     this.leaseIds = leaseIds;
+    this.silence = new SilenceLimit(transport.requestTimeout);
     this.availableNanos = clock.nanoTime();
-    transport.endpoints.whenLeft(endpoint -> post(() -> left(endpoint)));
+    transport.endpoints.whenFailed(endpoint -> post(() -> left(endpoint)));
     incarnations.addListener(() -> post(this::flush));
   }
 
@@ -116,6 +133,7 @@ public final class LockExchange implements LockProtocol.Service {
   @Override
   public Ticket acquire(Request request, Listener listener) {
     LockTicket ticket = new LockTicket(this, request, listener, namespace, rule);
+    ticket.order = acquires.incrementAndGet();
     if (request.key().size() + request.lock().value().size() > BATCH_BYTES_MAX) {
       // A member ends the stream at a message that is too large, with all other requests on it.
       ticket.unsupported();
@@ -123,6 +141,11 @@ public final class LockExchange implements LockProtocol.Service {
       replace(null, ticket);
     }
     return ticket;
+  }
+
+  /** As {@link Ticket#backlog}. Any thread. */
+  long backlog(LockCall call) {
+    return Math.max(0, call.order - answeredOrder);
   }
 
   /** Ends a call, if one is given, and starts another unless that is under way. Any thread. */
@@ -273,6 +296,7 @@ public final class LockExchange implements LockProtocol.Service {
     }
     if (batch.getRequestsCount() > 0) {
       to.call.sendMessage(batch.build());
+      planProbe();
     }
   }
 
@@ -291,6 +315,9 @@ public final class LockExchange implements LockProtocol.Service {
       availableNanos = clock.nanoTime();
     }
     problems.clear();
+    if (call.order > answeredOrder) {
+      answeredOrder = call.order;
+    }
     transport.outage.answered(from.endpoint.address());
     acknowledge(from, call);
     unanswered.remove(call);
@@ -341,6 +368,8 @@ public final class LockExchange implements LockProtocol.Service {
     if (code == Status.Code.UNIMPLEMENTED && !from.hasAnswered) {
       sent.values().forEach(call -> acknowledge(from, call));
     }
+    // A proxy also closes idle streams, and a lone endpoint has no other member to move them to.
+    boolean hasMemberFailed = from.awaited > 0 && transport.endpoints.size() > 1;
     drop();
     boolean isRefused = !Failures.isBroken(status) && !from.hasAnswered;
     if (isRefused && code == Status.Code.UNAUTHENTICATED && Failures.isInOwnWords(status)) {
@@ -351,7 +380,11 @@ public final class LockExchange implements LockProtocol.Service {
       removeAll().forEach(LockCall::unsupported);
     } else if (!unsent.isEmpty()) {
       note(from, status);
-      transport.endpoints.leave(from.endpoint);
+      if (hasMemberFailed) {
+        transport.endpoints.leave(from.endpoint);
+      } else {
+        transport.endpoints.avoid(from.endpoint);
+      }
       failOver();
     }
   }
@@ -367,7 +400,7 @@ public final class LockExchange implements LockProtocol.Service {
 
   private void note(Stream from, Status status) {
     lastAddress = from.endpoint.address();
-    problems.put(lastAddress, status);
+    problems.merge(lastAddress, status, Failures::lastCause);
   }
 
   /** Fails over if the stream uses a member that other calls found unresponsive. */
@@ -398,6 +431,28 @@ public final class LockExchange implements LockProtocol.Service {
     return all;
   }
 
+  private void planProbe() {
+    if (!isProbePlanned) {
+      isProbePlanned = true;
+      var unused = platform.after(PROBE_INTERVAL.toNanos(), () -> post(this::probe));
+    }
+  }
+
+  /** Asks for a response while holders or waiters depend on a stream that owes none. */
+  private void probe() {
+    isProbePlanned = false;
+    Stream open = stream;
+    if (open == null || sent.isEmpty()) {
+      return;
+    }
+    planProbe();
+    if (open.awaited == 0 && !open.isProbed) {
+      open.isProbed = true;
+      open.call.sendMessage(PROBE);
+      planTick();
+    }
+  }
+
   private void planTick() {
     if (!isTickPlanned) {
       isTickPlanned = true;
@@ -409,11 +464,14 @@ public final class LockExchange implements LockProtocol.Service {
     isTickPlanned = false;
     Stream open = stream;
 
-    if (open != null && (open.awaited > 0 || !unsent.isEmpty())) {
+    boolean hasRequests = open != null && (open.awaited > 0 || !unsent.isEmpty());
+    if (open != null && (hasRequests || open.isProbed)) {
       planTick();
       // Counted in ticks, so that a pause of this process is not taken for silence.
       long silenceNanos = ++open.silentTicks * TICK.toNanos();
-      if (silenceNanos >= Math.min(SILENCE_MAX.toNanos(), transport.requestTimeout.toNanos())) {
+      if (silenceNanos >= silence.nanos()
+          || (hasRequests && silenceNanos >= transport.requestTimeout.toNanos())) {
+        silence.exceeded();
         ended(open, Status.DEADLINE_EXCEEDED.withDescription("no response in time"));
       }
     }
@@ -464,6 +522,7 @@ public final class LockExchange implements LockProtocol.Service {
 
     int silentTicks;
     boolean hasAnswered;
+    boolean isProbed;
 
     Stream() {
       // The stream grants leases, so it describes their holder.
@@ -491,7 +550,9 @@ public final class LockExchange implements LockProtocol.Service {
     public void onMessage(LockResponses message) {
       ifOpen(
           () -> {
+            silence.respondedAfter(silentTicks * TICK.toNanos());
             silentTicks = 0;
+            isProbed = false;
             message.getResponsesList().forEach(response -> received(this, response));
           });
     }

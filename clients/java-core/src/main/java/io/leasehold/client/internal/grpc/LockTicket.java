@@ -75,6 +75,11 @@ final class LockTicket extends LockCall implements LockProtocol.Ticket {
   }
 
   @Override
+  public long backlog() {
+    return exchange.backlog(this);
+  }
+
+  @Override
   public void followAgain(long revision) {
     exchange.replace(null, this);
   }
@@ -151,7 +156,10 @@ final class LockTicket extends LockCall implements LockProtocol.Ticket {
   void answered(LockStatus status) {
     switch (status.getState()) {
       case FOLLOWED -> listener.toHolder(HoldListener::followed);
-      case QUEUED -> join(status);
+      case QUEUED -> {
+        join(status);
+        listener.queued();
+      }
       case HAND_OVER -> {
         PendingHandOver asked = status.getHandOver();
         Optional<Duration> within =

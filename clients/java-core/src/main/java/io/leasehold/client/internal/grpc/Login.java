@@ -19,6 +19,7 @@ import io.leasehold.api.incarnation.IncarnationHeaders;
 import io.leasehold.api.incarnation.IncarnationPin;
 import io.leasehold.client.internal.protocol.LockProtocol.Listener;
 import io.leasehold.client.internal.time.MonotonicClock;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +48,7 @@ public final class Login {
   private static final long NOT_ASKED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long ANSWER_SECONDS_MAX = 3;
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
   private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
   private static final String VOID = "etcdserver: invalid auth token";
@@ -69,6 +70,7 @@ public final class Login {
 
   private final AuthenticateRequest request;
   private final MonotonicClock clock;
+  private final SilenceLimit silence = new SilenceLimit(ANSWER_MAX);
   private volatile @Nullable Token token;
 
   public Login(String user, String password, MonotonicClock clock) {
@@ -144,7 +146,7 @@ public final class Login {
       ClientCall<AuthenticateRequest, AuthenticateResponse> call =
           channel.newCall(
               AuthGrpc.getAuthenticateMethod(),
-              CallOptions.DEFAULT.withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS));
+              CallOptions.DEFAULT.withDeadlineAfter(silence.nanos(), TimeUnit.NANOSECONDS));
       call.start(new Answer(token, result), IncarnationHeaders.expecting(pin.expected()));
       call.request(2);
       call.sendMessage(request);
@@ -191,12 +193,16 @@ public final class Login {
           || status.getCode() == Status.Code.UNIMPLEMENTED) {
         has(new Token(null, sentNanos + NOT_ASKED_NANOS));
       } else {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+          silence.exceeded();
+        }
         postpone(before);
         boolean unused = result.completeExceptionally(refusal(status).asException());
       }
     }
 
     private void has(Token found) {
+      silence.respondedAfter(clock.nanoTime() - sentNanos);
       token = found;
       boolean unused = result.complete(found);
     }

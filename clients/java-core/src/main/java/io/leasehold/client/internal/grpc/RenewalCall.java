@@ -23,6 +23,8 @@ abstract class RenewalCall<Q, A> {
   interface Hearer {
     void writable();
 
+    void responded();
+
     void ended(Status status);
   }
 
@@ -82,6 +84,7 @@ abstract class RenewalCall<Q, A> {
         answers = waiting;
         waiting = new ArrayDeque<>();
       }
+      hearer.responded();
       answers.forEach(RenewalCall.this::answered);
     }
 

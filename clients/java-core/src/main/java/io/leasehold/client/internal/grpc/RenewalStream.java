@@ -2,7 +2,9 @@ package io.leasehold.client.internal.grpc;
 
 import io.grpc.Status;
 import io.leasehold.client.internal.keepalive.KeepAliveEngine;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,12 @@ public final class RenewalStream implements KeepAliveEngine.Stream {
   private @Nullable Endpoint endpoint;
   private @Nullable RenewalCall<?, ?> call;
 
+  /** The call in use and the retired ones, by number. The engine bounds them. */
+  private final Map<Long, RenewalCall<?, ?>> open = new HashMap<>();
+
+  private long lastNumber;
+  private boolean isRetired;
+
   public RenewalStream(Endpoints endpoints, Executor owner) {
     this.endpoints = endpoints;
     this.owner = owner;
@@ -44,9 +52,13 @@ public final class RenewalStream implements KeepAliveEngine.Stream {
 
   @Override
   public void open(long number, boolean isElsewhere) {
-    if (isElsewhere && endpoint != null) {
+    if (isRetired && endpoint != null) {
       endpoints.leave(endpoint);
+    } else if (isElsewhere && endpoint != null) {
+      endpoints.avoid(endpoint);
     }
+    isRetired = false;
+    lastNumber = number;
     endpoint = endpoints.current();
     boolean isInBatches = !withoutBatches.contains(endpoint);
     Fate fate = new Fate(number, endpoint, isInBatches);
@@ -54,6 +66,7 @@ public final class RenewalStream implements KeepAliveEngine.Stream {
         isInBatches
             ? new BatchRenewals(endpoint, owner, fate, engine(), number)
             : new SingleRenewals(endpoint, owner, fate, engine(), number);
+    open.put(number, call);
     call.start();
   }
 
@@ -77,10 +90,15 @@ public final class RenewalStream implements KeepAliveEngine.Stream {
   }
 
   @Override
-  public void close() {
-    if (call != null) {
-      call.cancel();
-      call = null;
+  public void retire() {
+    isRetired = true;
+  }
+
+  @Override
+  public void close(long number) {
+    RenewalCall<?, ?> closed = open.remove(number);
+    if (closed != null) {
+      closed.cancel();
     }
   }
 
@@ -102,7 +120,17 @@ public final class RenewalStream implements KeepAliveEngine.Stream {
     }
 
     @Override
+    public void responded() {
+      if (number != lastNumber || isRetired) {
+        endpoints.respondedLate();
+      }
+    }
+
+    @Override
     public void ended(Status status) {
+      if (open.remove(number) == null) {
+        return;
+      }
       LOG.debug("the stream of renewals to {} ended: {}", member.address(), status);
       if (isInBatches && isRefusal(status)) {
         withoutBatches.add(member);

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class ResumedWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ResumedWatch.class);
-  private static final long ATTEMPT_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long TICK_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** A client with very many watches probes each less often. */
+  private static final int PROBES_PER_TICK_MAX = 500;
 
   /** Lists why a watch has no stream. */
   public enum Problem {
@@ -55,6 +58,7 @@ public final class ResumedWatch {
   private final Platform platform;
   private final WatchCreateRequest request;
   private final Sink sink;
+  private final SilenceLimit silence;
 
   /** The incarnation that {@link #nextRevision} belongs to. */
   private long incarnation;
@@ -67,6 +71,7 @@ public final class ResumedWatch {
   /** The highest revision that a member has reported in {@link #incarnation}. */
   private long seenRevision;
 
+  private Status lastCause = Status.DEADLINE_EXCEEDED;
   private int failures;
   private long failingSinceNanos;
   private boolean isClosed;
@@ -80,6 +85,7 @@ public final class ResumedWatch {
     this.request = request;
     this.incarnation = incarnation;
     this.sink = sink;
+    silence = new SilenceLimit(transport.requestTimeout);
     nextRevision = request.getStartRevision();
     failingSinceNanos = platform.clock().nanoTime();
     transport.watches.add(this);
@@ -107,9 +113,41 @@ public final class ResumedWatch {
     opened.call.request(1);
   }
 
+  /**
+   * Probes a quiet stream, and leaves a silent one. Counts ticks, so that a pause of this process
+   * is not taken for silence.
+   */
+  private void tick(Incoming from) {
+    from.timer = platform.after(TICK_NANOS, () -> tick(from));
+    if (from.isDelivering) {
+      return;
+    }
+    from.quietTicks++;
+    if (from.isCreated && !from.isProbed) {
+      if (from.quietTicks > Math.max(1, transport.watches.size() / PROBES_PER_TICK_MAX)) {
+        from.isProbed = true;
+        from.quietTicks = 0;
+        from.call.sendMessage(WatchProbes.PROGRESS);
+      }
+    } else if (from.quietTicks * TICK_NANOS >= silence.nanos()) {
+      silence.exceeded();
+      ended(from, Status.DEADLINE_EXCEEDED);
+    } else if (from.isProbed && from.quietTicks == 1 && !from.reportsProgress) {
+      from.call.sendMessage(WatchProbes.emptyWatch(request.getKey()));
+    }
+  }
+
   private void heard(Incoming from, WatchResponse message) {
     long revision = message.getHeader().getRevision();
-    if (message.getCompactRevision() != 0) {
+    if (from.isProbed || !from.isCreated) {
+      silence.respondedAfter(from.quietTicks * TICK_NANOS);
+    }
+    from.isProbed = false;
+    from.quietTicks = 0;
+    if (from.isCreated && WatchProbes.isResponse(message)) {
+      from.reportsProgress |= !message.getCreated();
+      from.fetch();
+    } else if (message.getCompactRevision() != 0) {
       sink.skipped(nextRevision, message.getCompactRevision(), false);
       nextRevision = message.getCompactRevision();
       reopen();
@@ -121,7 +159,8 @@ public final class ResumedWatch {
       if (message.getEventsCount() > 0) {
         nextRevision = message.getEvents(message.getEventsCount() - 1).getKv().getModRevision() + 1;
       }
-      sink.received(message, () -> from.ifOpen(() -> from.call.request(1)));
+      from.isDelivering = true;
+      sink.received(message, () -> from.ifOpen(from::fetch));
     } else if (revision < seenRevision) {
       checkRevision(from);
     } else {
@@ -130,7 +169,7 @@ public final class ResumedWatch {
   }
 
   private void created(Incoming from, long revision) {
-    from.creationTimer.cancel(false);
+    lastCause = Status.DEADLINE_EXCEEDED;
     from.isCreated = true;
     seenRevision = revision;
     from.createdNanos = platform.clock().nanoTime();
@@ -143,7 +182,7 @@ public final class ResumedWatch {
       lostFromRevision = 0;
     }
     sink.created();
-    from.call.request(1);
+    from.fetch();
   }
 
   /**
@@ -160,7 +199,7 @@ public final class ResumedWatch {
                 from.endpoint,
                 KVGrpc.getRangeMethod(),
                 read,
-                ATTEMPT_NANOS,
+                silence.nanos(),
                 Status::asRuntimeException)
             .whenComplete(
                 (response, failure) ->
@@ -182,7 +221,7 @@ public final class ResumedWatch {
     LOG.debug("a stream of a watch ended: {}", status);
     reopen();
     if (!Failures.isRefusal(status)) {
-      transport.endpoints.leave(from.endpoint);
+      transport.endpoints.avoid(from.endpoint);
     }
     if (!Failures.isBroken(status)) {
       report(Problem.REFUSED, from, status);
@@ -192,9 +231,10 @@ public final class ResumedWatch {
   }
 
   private void reportIfOverdue(Incoming from, Status status) {
+    lastCause = Failures.lastCause(lastCause, status);
     if (failures > transport.endpoints.size()
         && platform.clock().nanoTime() - failingSinceNanos >= transport.requestTimeout.toNanos()) {
-      report(Problem.UNANSWERED, from, status);
+      report(Problem.UNANSWERED, from, lastCause);
     }
   }
 
@@ -233,7 +273,7 @@ public final class ResumedWatch {
         failingSinceNanos = platform.clock().nanoTime();
         failures = failingSinceNanos - before.createdNanos < Backoff.STEADY_NANOS ? failures : 0;
       }
-      before.creationTimer.cancel(false);
+      before.timer.cancel(false);
       before.call.cancel("no longer needed", null);
     }
   }
@@ -261,18 +301,28 @@ public final class ResumedWatch {
   private final class Incoming extends ClientCall.Listener<WatchResponse> {
     final Endpoint endpoint;
     final ClientCall<WatchRequest, WatchResponse> call;
-    final Future<?> creationTimer;
+    Future<?> timer;
+
+    /** The ticks since the last message or probe. */
+    int quietTicks;
+
+    /** Whether the sink has a message, so that the stream is not read. */
+    boolean isDelivering;
+
+    boolean isProbed;
+    boolean reportsProgress;
     boolean isCreated;
     long createdNanos;
 
     Incoming(Endpoint endpoint) {
       this.endpoint = endpoint;
       call = endpoint.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
-      creationTimer =
-          platform.after(
-              Math.max(
-                  ATTEMPT_NANOS, transport.requestTimeout.toNanos() / transport.endpoints.size()),
-              () -> ended(this, Status.DEADLINE_EXCEEDED));
+      timer = platform.after(TICK_NANOS, () -> tick(this));
+    }
+
+    void fetch() {
+      isDelivering = false;
+      call.request(1);
     }
 
     void ifOpen(Runnable task) {

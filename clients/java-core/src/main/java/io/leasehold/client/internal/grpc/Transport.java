@@ -45,7 +45,7 @@ public final class Transport {
     incarnations = new IncarnationTracker(platform, settings);
     endpoints = new Endpoints(platform, settings, incarnations);
     calls = new Calls(platform, settings, endpoints, holder, outage);
-    endpoints.whenLeft(
+    endpoints.whenFailed(
         left ->
             platform
                 .owner()

@@ -2,6 +2,7 @@ package io.leasehold.client.internal.keepalive;
 
 import io.leasehold.client.LeaseEvent;
 import io.leasehold.client.LossReason;
+import io.leasehold.client.internal.keepalive.SlowRenewals.Attempt;
 import io.leasehold.client.internal.time.Backoff;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * sent a third of the TTL after the one before it, less a random jitter, and counts from when it
  * was <em>sent</em>. A stream that fails, or is silent although responses are due, is replaced by
  * one to another member, which resends all renewals in flight, the shortest deadline first. The
- * stream decides how many leases share a message.
+ * silent stream stays open in {@link SlowRenewals}. The stream decides how many leases share a
+ * message.
  *
  * <p>Confined to the owner thread. Reads the clock once for each call. Nothing here blocks or
  * throws.
@@ -48,8 +50,11 @@ public final class KeepAliveEngine {
     /** Sends what was gathered. */
     void flush();
 
-    /** Closes the stream; it reports no further events. */
-    void close();
+    /** Sends no more on the stream, which is silent. It still reports responses. */
+    void retire();
+
+    /** Closes a stream; it reports no further events. */
+    void close(long number);
   }
 
   /** Calls {@link #wake} at an instant, replacing any earlier schedule. */
@@ -101,6 +106,7 @@ public final class KeepAliveEngine {
 
   private final Map<Long, KeepAliveState> leases = new HashMap<>();
   private final RenewalWheel wheel;
+  private final SlowRenewals slow;
   private final ArrayDeque<KeepAliveState> ready = new ArrayDeque<>();
 
   /**
@@ -137,6 +143,7 @@ public final class KeepAliveEngine {
     this.alarm = alarm;
     this.audience = audience;
     this.counters = counters;
+    this.slow = new SlowRenewals(stream::close);
     this.wheel = new RenewalWheel(clock.nanoTime());
   }
 
@@ -209,19 +216,21 @@ public final class KeepAliveEngine {
    */
   public void renewed(long number, long leaseId, long ttlNanos, boolean isExact) {
     long now = clock.nanoTime();
-    KeepAliveState kept = answered(number, leaseId, now);
-    if (kept == null) {
+    Attempt attempt = answered(number, leaseId, now);
+    if (attempt == null) {
       return;
     }
+    KeepAliveState kept = attempt.kept();
     long ttl = Math.min(ttlNanos, DeadlineRule.TTL_MAX_NANOS);
-    if (!kept.renewed(ttl, rule, now)) {
+    if (!kept.renewed(attempt.sentNanos(), ttl, rule, now)) {
       lose(kept, kept.reasonOfSilence());
       closeIdleStream();
       return;
     }
     kept.isTtlKnown = isExact;
     kept.isOfFormerIncarnation = false;
-    counters.answered(now - kept.sentNanos);
+    counters.answered(now - attempt.sentNanos());
+    slow.closeObsolete();
     shortestTtlNanos = Math.min(shortestTtlNanos, ttl);
     kept.planRenewal(interval(kept), now);
     if (kept.isAtRisk() && now - kept.riskNanos() < 0) {
@@ -236,8 +245,9 @@ public final class KeepAliveEngine {
   /** Handles a response that the lease does not exist. */
   public void notFound(long number, long leaseId) {
     long now = clock.nanoTime();
-    KeepAliveState kept = answered(number, leaseId, now);
-    if (kept != null) {
+    Attempt attempt = answered(number, leaseId, now);
+    if (attempt != null) {
+      KeepAliveState kept = attempt.kept();
       // The cluster never expires a lease early, so it was revoked.
       boolean isEarly = kept.isConfirmed() && !kept.isLost(now);
       LossReason reason = isEarly ? LossReason.REVOKED : LossReason.EXPIRED;
@@ -249,18 +259,19 @@ public final class KeepAliveEngine {
   /** Handles an undecided renewal, which is retried soon. */
   public void undecided(long number, long leaseId) {
     long now = clock.nanoTime();
-    KeepAliveState kept = answered(number, leaseId, now);
-    if (kept != null) {
+    Attempt attempt = answered(number, leaseId, now);
+    if (attempt != null) {
+      KeepAliveState kept = attempt.kept();
       kept.nextSendNanos = now + AGAIN_NANOS;
       attend(kept, now);
       setAlarm(now);
     }
   }
 
-  /** Records a response; returns the lease if the response matches its renewal in flight. */
-  private @Nullable KeepAliveState answered(long number, long leaseId, long now) {
+  /** Records a response; returns the renewal that it belongs to, unless that is obsolete. */
+  private @Nullable Attempt answered(long number, long leaseId, long now) {
     if (number != streamNumber || !isOpen) {
-      return null;
+      return slow.answered(number, leaseId);
     }
     progressNanos = now;
     failures = 0;
@@ -278,7 +289,7 @@ public final class KeepAliveEngine {
       setAlarm(now);
       return null;
     }
-    return kept;
+    return new Attempt(kept, kept.sentNanos);
   }
 
   /** Stops renewing a lease, and records whether a response is still outstanding. */
@@ -303,6 +314,7 @@ public final class KeepAliveEngine {
 
   /** Notes that a stream has ended by itself. */
   public void ended(long number) {
+    slow.close(number);
     if (number == streamNumber && isOpen) {
       long now = clock.nanoTime();
       streamFailed(now);
@@ -315,6 +327,7 @@ public final class KeepAliveEngine {
    * at once with another protocol, and resends the renewals in flight.
    */
   public void unsupported(long number) {
+    slow.close(number);
     if (number == streamNumber && isOpen) {
       reopen(clock.nanoTime());
     }
@@ -322,6 +335,7 @@ public final class KeepAliveEngine {
 
   /** Renews all leases at once on a new stream, to learn which of them the new incarnation has. */
   public void incarnationChanged() {
+    slow.closeAll();
     long now = clock.nanoTime();
     for (KeepAliveState kept : List.copyOf(leases.values())) {
       kept.isOfFormerIncarnation = true;
@@ -329,7 +343,7 @@ public final class KeepAliveEngine {
       attend(kept, now);
     }
     if (isOpen) {
-      stream.close();
+      stream.close(streamNumber);
       reopen(now);
     } else {
       setAlarm(now);
@@ -356,8 +370,7 @@ public final class KeepAliveEngine {
       open(now, failures > 0);
     }
     if (isSilent(now)) {
-      stream.close();
-      streamFailed(now);
+      retireStream(now);
     }
     closeIdleStream();
     pump(now);
@@ -407,8 +420,7 @@ public final class KeepAliveEngine {
   /** Abandons a stream that responds for other leases but not for this one. */
   private void giveUpStreamThatForgot(KeepAliveState kept, long now) {
     if (isOpen && kept.isInFlight && now - kept.sentNanos > silenceNanos()) {
-      stream.close();
-      streamFailed(now);
+      retireStream(now);
     }
   }
 
@@ -439,6 +451,12 @@ public final class KeepAliveEngine {
     progressNanos = now;
     counters.opened();
     stream.open(streamNumber, isElsewhere);
+  }
+
+  private void retireStream(long now) {
+    stream.retire();
+    slow.add(streamNumber, leases.values());
+    streamFailed(now);
   }
 
   private void streamFailed(long now) {
@@ -486,11 +504,12 @@ public final class KeepAliveEngine {
   }
 
   private void closeIdleStream() {
+    slow.closeObsolete();
     if (!leases.isEmpty()) {
       return;
     }
     if (isOpen) {
-      stream.close();
+      stream.close(streamNumber);
     }
     isOpen = false;
     isReopening = false;

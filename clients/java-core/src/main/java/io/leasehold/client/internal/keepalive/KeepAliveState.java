@@ -185,9 +185,9 @@ public final class KeepAliveState extends AtomicLong {
     return riskNanos;
   }
 
-  /** Handles the response to the renewal in flight; false if the lease was lost meanwhile. */
-  boolean renewed(long ttl, DeadlineRule rule, long nowNanos) {
-    long until = instant(sentNanos + rule.validNanos(ttl));
+  /** Handles the response to a renewal; false if the lease was lost meanwhile. */
+  boolean renewed(long askedNanos, long ttl, DeadlineRule rule, long nowNanos) {
+    long until = instant(askedNanos + rule.validNanos(ttl));
     if (nowNanos - until >= 0) {
       set(LOST);
       return false;
@@ -199,8 +199,8 @@ public final class KeepAliveState extends AtomicLong {
       return false;
     }
     ttlNanos = ttl;
-    confirmedNanos = sentNanos;
-    riskNanos = sentNanos + DeadlineRule.riskNanos(ttl);
+    confirmedNanos = askedNanos;
+    riskNanos = askedNanos + DeadlineRule.riskNanos(ttl);
     isConfirmed = true;
     lastsUntilEnd = false;
     return true;

@@ -56,6 +56,7 @@ public final class Acquisition implements OpenSessions.Open {
   private final CompletableFuture<Optional<HeldKey>> result = new CompletableFuture<>();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
+  private final FirstResponse firstResponse = new FirstResponse();
   private State state = State.PAUSED;
   private Round round;
   private int rounds;
@@ -81,7 +82,12 @@ public final class Acquisition implements OpenSessions.Open {
     core.sessions().add(acquisition);
     first.decided(Outcome.DONE);
     return new PendingLock(
-        core, timeout, acquisition.result, acquisition.finished, acquisition::stop);
+        core,
+        timeout,
+        acquisition.result,
+        acquisition.finished,
+        acquisition.firstResponse,
+        acquisition::stop);
   }
 
   private State next(Outcome outcome, @Nullable Throwable failure) {
@@ -169,6 +175,7 @@ public final class Acquisition implements OpenSessions.Open {
         new LockProtocol.Request(lock, entry.leaseId, entry.key, ttl, waits(), round.incarnation);
     LockProtocol protocol = round.isByService ? core.locks() : Recipe.protocol(core);
     entry.ticket = protocol.acquire(request, round);
+    firstResponse.ticket = entry.ticket;
     return State.ASKING;
   }
 
@@ -180,6 +187,7 @@ public final class Acquisition implements OpenSessions.Open {
   }
 
   private State startOver() {
+    firstResponse.endWait();
     if (++rounds >= TRY_ROUNDS && !waits() && timeout.elapsedNanos() >= TRY_MAX.toNanos()) {
       return giveUp(null);
     }
@@ -225,6 +233,7 @@ public final class Acquisition implements OpenSessions.Open {
     } else {
       result.completeExceptionally(failure);
     }
+    firstResponse.endWait();
     return State.ENDED;
   }
 
@@ -332,6 +341,11 @@ public final class Acquisition implements OpenSessions.Open {
               requireNonNull(entry).lease = lease;
             }
           });
+    }
+
+    @Override
+    public void queued() {
+      firstResponse.endWait();
     }
 
     @Override

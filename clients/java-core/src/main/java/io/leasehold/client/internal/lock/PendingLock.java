@@ -23,14 +23,20 @@ public final class PendingLock {
   private final WaitTimeout timeout;
   private final CompletableFuture<Optional<HeldKey>> result;
   private final CompletableFuture<Void> undone;
+  private final FirstResponse firstResponse;
   private final Runnable stop;
+
+  /** Zero once the cluster has shown that it is silent. */
+  private volatile Duration removalMax = REMOVAL_MAX;
 
   PendingLock(
       ClientContext core,
       WaitTimeout timeout,
       CompletableFuture<Optional<HeldKey>> result,
       CompletableFuture<Void> undone,
+      FirstResponse firstResponse,
       Runnable stop) {
+    this.firstResponse = firstResponse;
     this.core = core;
     this.timeout = timeout;
     this.result = result;
@@ -46,11 +52,18 @@ public final class PendingLock {
   /** Returns the result as a direct future; empty if the wait has ended without the lock. */
   public CompletableFuture<Optional<HeldKey>> future() {
     if (timeout.kind == WaitTimeout.Kind.TIMED) {
-      var unused = core.within(timeout.leftNanos(), result).thenRun(stop);
+      var unused =
+          core.within(timeout.leftNanos(), result)
+              .thenCompose(
+                  isInTime ->
+                      isInTime
+                          ? CompletableFuture.completedFuture(true)
+                          : firstResponse.future(core))
+              .thenAccept(this::timeOut);
     }
     return result
         .exceptionally(failure -> Optional.empty())
-        .thenCompose(held -> core.within(REMOVAL_MAX.toNanos(), undone))
+        .thenCompose(held -> core.within(removalMax.toNanos(), undone))
         .thenCompose(isRemoved -> result);
   }
 
@@ -61,7 +74,7 @@ public final class PendingLock {
           ? result.get(timeout.leftNanos(), TimeUnit.NANOSECONDS)
           : result.get();
     } catch (TimeoutException | ExecutionException e) {
-      stop();
+      timeOut(firstResponse.await());
       return join();
     } catch (InterruptedException e) {
       stop();
@@ -81,6 +94,13 @@ public final class PendingLock {
     }
   }
 
+  private void timeOut(boolean hasResponse) {
+    if (!hasResponse) {
+      removalMax = Duration.ZERO;
+    }
+    stop();
+  }
+
   private Optional<HeldKey> join() {
     try {
       return result.join();
@@ -90,6 +110,6 @@ public final class PendingLock {
   }
 
   private void awaitRemoval() {
-    boolean unused = Waits.await(undone, REMOVAL_MAX);
+    boolean unused = Waits.await(undone, removalMax);
   }
 }

@@ -142,6 +142,7 @@ final class Recipe implements LockProtocol.Ticket {
                 revision ->
                     revision.ifPresentOrElse(this::held, () -> listener.decided(Outcome.KEY_LOST)));
           } else if (request.waits()) {
+            listener.queued();
             // A waiter with a single predecessor must not be notified of all other entries.
             KeyRange range =
                 queue.permits() == 1 ? KeyRange.of(ahead.keys().get(0)) : queue.range();
@@ -197,6 +198,11 @@ final class Recipe implements LockProtocol.Ticket {
   @Override
   public long token() {
     return token;
+  }
+
+  @Override
+  public long backlog() {
+    return 0;
   }
 
   @Override

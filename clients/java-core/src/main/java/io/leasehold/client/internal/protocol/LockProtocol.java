@@ -43,6 +43,9 @@ public interface LockProtocol {
     /** Takes the lease that came with the key. Its TTL counts from the first attempt. */
     void granted(GrantedLease lease, boolean isRepeated);
 
+    /** Notes that the lock is not free, and the key waits. */
+    void queued();
+
     void decided(Outcome outcome);
 
     void failed(Throwable failure);
@@ -84,6 +87,9 @@ public interface LockProtocol {
   interface Ticket {
     /** Returns the key's create revision, which rises if it steps back; 0 while it is unknown. */
     long token();
+
+    /** Returns about how many acquires of the client lack their first response, up to this one. */
+    long backlog();
 
     /**
      * Tries again to follow a held key, which was read at a revision of the current incarnation.

@@ -80,14 +80,34 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void responseFromAnEarlierStreamIsIgnored() {
-    world.isAnswering = false;
-    KeptLease lease = world.keep(1, Duration.ofSeconds(3));
-    world.run(Duration.ofMillis(2900));
-    assertThat(world.sent.size()).isGreaterThan(1);
-    Duration before = lease.remaining();
+  void aLateResponseCountsFromItsOwnRequestAndNeverShortensTheLease() {
+    KeptLease lease = keepWithThreeOpenRenewals();
+    Sent second = world.sent.get(1);
+
+    world.engine.renewed(second.stream(), 1, TTL.toNanos(), true);
     world.engine.renewed(world.sent.get(0).stream(), 1, TTL.toNanos(), true);
+
+    assertThat(world.now() + lease.remaining().toNanos())
+        .isEqualTo(second.atNanos() + world.rule.validNanos(TTL.toNanos()));
+  }
+
+  @Test
+  void aLateResponseOfAFormerIncarnationIsIgnored() {
+    KeptLease lease = keepWithThreeOpenRenewals();
+    Duration before = lease.remaining();
+
+    world.engine.incarnationChanged();
+    world.engine.renewed(world.sent.get(0).stream(), 1, TTL.toNanos(), true);
+
     assertThat(lease.remaining()).isEqualTo(before);
+  }
+
+  private KeptLease keepWithThreeOpenRenewals() {
+    world.isAnswering = false;
+    KeptLease lease = world.keep(1, TTL);
+    world.run(Duration.ofSeconds(8));
+    assertThat(world.sent).hasSize(3);
+    return lease;
   }
 
   @ParameterizedTest

@@ -212,8 +212,15 @@ final class KeepAliveSimulation implements KeepAliveEngine.Stream, KeepAliveEngi
   }
 
   @Override
-  public void close() {
+  public void retire() {
     stream = -1;
+  }
+
+  @Override
+  public void close(long number) {
+    if (number == stream) {
+      stream = -1;
+    }
   }
 
   @Override

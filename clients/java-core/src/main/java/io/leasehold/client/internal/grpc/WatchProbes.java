@@ -1,0 +1,38 @@
+package io.leasehold.client.internal.grpc;
+
+import com.google.protobuf.ByteString;
+import io.leasehold.api.etcdserverpb.WatchCreateRequest;
+import io.leasehold.api.etcdserverpb.WatchProgressRequest;
+import io.leasehold.api.etcdserverpb.WatchRequest;
+import io.leasehold.api.etcdserverpb.WatchResponse;
+
+/**
+ * Builds the requests that prove a watch stream alive, and recognizes their responses. A ping would
+ * prove nothing, since a proxy answers it.
+ */
+final class WatchProbes {
+  static final WatchRequest PROGRESS =
+      WatchRequest.newBuilder()
+          .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+          .build();
+
+  private static final long NO_WATCHER = -1;
+
+  private WatchProbes() {}
+
+  /**
+   * Returns a request to watch an empty range, which every server rejects. etcd may ignore {@link
+   * #PROGRESS} until the watch has reached its start revision.
+   */
+  static WatchRequest emptyWatch(ByteString watchedKey) {
+    ByteString key = watchedKey.concat(ByteString.copyFromUtf8("-probe"));
+    return WatchRequest.newBuilder()
+        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key).setRangeEnd(key))
+        .build();
+  }
+
+  /** Returns whether a message on the stream of a created watch answers a probe. */
+  static boolean isResponse(WatchResponse message) {
+    return message.getWatchId() == NO_WATCHER || (message.getCreated() && message.getCanceled());
+  }
+}
