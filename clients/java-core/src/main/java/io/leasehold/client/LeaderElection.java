@@ -98,11 +98,7 @@ public final class LeaderElection implements AutoCloseable {
             priority.afterMillis());
     ExecutorService executor =
         Executors.newSingleThreadExecutor(
-            task -> {
-              Thread thread = new Thread(task, "leasehold-election-events-" + name);
-              thread.setDaemon(true);
-              return thread;
-            });
+            task -> core.threads().adopt(new Thread(task, "leasehold-election-events-" + name)));
     LeaderElection election = new LeaderElection(core, candidate, ttl, listener, executor);
     var unused = election.stopped.thenRun(executor::shutdown);
     return election;

@@ -326,7 +326,8 @@ public final class LeaseClient implements AutoCloseable {
   /**
    * Revokes the leases of its open sessions, and ends all renewals, watches and pending requests.
    * Waits one second at most; the lease of guarded work that takes longer to stop is revoked when
-   * that work has ended. Never fails; idempotent.
+   * that work has ended. Then waits up to half a second for the client's threads, and logs those
+   * that still run. Never fails; idempotent.
    */
   @Override
   public void close() {

@@ -79,8 +79,7 @@ final class PartitionWorker {
 
   private void startThread(HeldKey key) {
     held = key;
-    Thread thread = new Thread(() -> serve(key), "leasehold-" + lock);
-    thread.setDaemon(true);
+    Thread thread = key.core().threads().adopt(new Thread(() -> serve(key), "leasehold-" + lock));
     var unusedRequest = key.handOvers().request().thenAccept(stop::complete);
     var unusedStop =
         stop.thenAccept(

@@ -46,7 +46,7 @@ final class PartitionWorkers {
     this.consumer = consumer;
     this.changed = changed;
     retry = new Retry(core, "the partitions of " + name);
-    starter = CallbackThreads.single("leasehold-" + name + "-start");
+    starter = CallbackThreads.single("leasehold-" + name + "-start", core.threads());
   }
 
   /** Starts a partition, unless it has a worker or waits for its retry. */

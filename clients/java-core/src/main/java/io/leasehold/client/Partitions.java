@@ -96,9 +96,7 @@ public final class Partitions implements AutoCloseable {
       // An instance with another count may have joined in between.
       key.requireSameCount(key.readInstances(), leaseId);
       Partitions partitions = new Partitions(session, key, grace, consumer);
-      Thread thread = new Thread(partitions::run, "leasehold-" + name);
-      thread.setDaemon(true);
-      thread.start();
+      core.threads().adopt(new Thread(partitions::run, "leasehold-" + name)).start();
       return partitions;
     } catch (RuntimeException e) {
       session.close();

@@ -35,8 +35,8 @@ public final class CallbackThreads implements Executor, AutoCloseable {
   private long started;
   private boolean isClosed;
 
-  CallbackThreads(String name) {
-    this(name, THREADS_MAX, Thread::new);
+  CallbackThreads(String name, ThreadFactory factory) {
+    this(name, THREADS_MAX, factory);
   }
 
   CallbackThreads(String name, int threadsMax, ThreadFactory factory) {
@@ -46,13 +46,13 @@ public final class CallbackThreads implements Executor, AutoCloseable {
   }
 
   /** Creates an unbounded pool, for tasks that may all wait for a later task. */
-  public static CallbackThreads unbounded(String name) {
-    return new CallbackThreads(name, Integer.MAX_VALUE, Thread::new);
+  public static CallbackThreads unbounded(String name, ThreadFactory factory) {
+    return new CallbackThreads(name, Integer.MAX_VALUE, factory);
   }
 
   /** Creates a pool of one thread. */
-  public static CallbackThreads single(String name) {
-    return new CallbackThreads(name, 1, Thread::new);
+  public static CallbackThreads single(String name, ThreadFactory factory) {
+    return new CallbackThreads(name, 1, factory);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.leasehold.client.internal;
 
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +24,16 @@ public final class Callbacks implements Workers {
   private final @Nullable FallbackExecutor givenForLeases;
 
   /** {@code name} is the prefix of the client's thread names. */
-  public Callbacks(@Nullable Executor given, String name, Owner owner, MonotonicClock clock) {
+  public Callbacks(
+      @Nullable Executor given,
+      String name,
+      Owner owner,
+      MonotonicClock clock,
+      ThreadFactory threads) {
     this.given = given;
-    this.waiting = CallbackThreads.unbounded(name + "-waiting");
-    this.own = new CallbackThreads(name + "-callback");
-    this.ownForLeases = new CallbackThreads(name + "-lease-events");
+    this.waiting = CallbackThreads.unbounded(name + "-waiting", threads);
+    this.own = new CallbackThreads(name + "-callback", threads);
+    this.ownForLeases = new CallbackThreads(name + "-lease-events", threads);
     this.givenForLeases =
         given == null ? null : new FallbackExecutor(given, ownForLeases, owner, clock);
   }

@@ -20,16 +20,12 @@ public final class OwnerThread implements Owner, AutoCloseable {
   private final MonotonicClock clock;
   private final ScheduledThreadPoolExecutor executor;
 
-  public OwnerThread(String name, MonotonicClock clock) {
+  public OwnerThread(String name, MonotonicClock clock, ClientThreads threads) {
     this.clock = clock;
     this.executor =
         new ScheduledThreadPoolExecutor(
             1,
-            task -> {
-              Thread thread = new Thread(task, name);
-              thread.setDaemon(true);
-              return thread;
-            },
+            task -> threads.adopt(new Thread(task, name)),
             new ThreadPoolExecutor.DiscardPolicy());
     executor.setRemoveOnCancelPolicy(true);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

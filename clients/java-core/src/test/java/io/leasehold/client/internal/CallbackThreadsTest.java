@@ -18,7 +18,7 @@ final class CallbackThreadsTest {
     int count = CallbackThreads.THREADS_MAX + 1;
     CompletableFuture<Boolean> last = new CompletableFuture<>();
     CountDownLatch ended = new CountDownLatch(count);
-    try (CallbackThreads threads = CallbackThreads.unbounded("test")) {
+    try (CallbackThreads threads = CallbackThreads.unbounded("test", Thread::new)) {
       for (int i = 0; i < count; i++) {
         threads.execute(
             () -> {

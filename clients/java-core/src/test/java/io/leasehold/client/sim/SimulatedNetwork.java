@@ -12,6 +12,7 @@ import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.client.internal.ClientThreads;
 import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.Workers;
 import io.leasehold.client.internal.cluster.ClientContext;
@@ -98,7 +99,10 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
             null,
             false);
     return new ClientContext(
-        settings, new Platform(time, jitter, new Timers(threads.owner), this), threads, leaseIds);
+        settings,
+        new Platform(time, jitter, new Timers(threads.owner), this, new ClientThreads()),
+        threads,
+        leaseIds);
   }
 
   private final class Timers implements Owner {
@@ -206,6 +210,11 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   public ManagedChannel connect(
       String address, HostResolver resolver, List<ClientInterceptor> interceptors) {
     return this;
+  }
+
+  @Override
+  public void begin(ManagedChannel channel, Runnable request) {
+    request.run();
   }
 
   @Override

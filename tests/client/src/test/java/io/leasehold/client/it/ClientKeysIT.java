@@ -23,8 +23,12 @@ import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.Watcher;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.sockets.HostPort;
+import io.leasehold.sockets.TcpRelay;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -175,5 +179,46 @@ final class ClientKeysIT extends WithClient {
     assertThatThrownBy(
             () -> client.keys().read(Read.of(KeyRange.of(key("c/1"))).atRevision(second)))
         .isInstanceOf(CompactedException.class);
+  }
+
+  /** A client with one endpoint would connect again after a probe without a response. */
+  @Test
+  void theProbesOfIdleStreamsAreAnswered() throws Exception {
+    AtomicInteger connections = new AtomicInteger();
+    TcpRelay.Filter toMember =
+        new TcpRelay.Filter() {
+          @Override
+          public HostPort target() {
+            return cluster.member(0).machine().client();
+          }
+
+          @Override
+          public boolean passes(boolean isFromCaller, byte[] bytes, int length) {
+            return true;
+          }
+        };
+    List<WatchEvent> events = new CopyOnWriteArrayList<>();
+    long revision = put("idle", "");
+    try (TcpRelay relay =
+            new TcpRelay(
+                new HostPort("127.0.0.1", 0),
+                () -> {
+                  connections.incrementAndGet();
+                  return toMember;
+                });
+        LeaseClient idle =
+            LeaseClient.builder("127.0.0.1:" + relay.port()).discoverMembers(false).build();
+        Hold hold = idle.tryHold("idle", SOON, SOON).orElseThrow()) {
+      for (long from : List.of(revision + 1000, 0L)) {
+        Watcher unused = idle.watches().watch(KeyRange.of(key("idle")), from, events::add);
+      }
+      int before = connections.get();
+
+      Conditions.letPass(Duration.ofSeconds(7));
+
+      assertThat(connections).hasValue(before);
+      assertThat(events).isEmpty();
+      assertThat(hold.isHeld()).isTrue();
+    }
   }
 }

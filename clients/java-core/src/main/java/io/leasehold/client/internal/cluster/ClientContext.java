@@ -5,6 +5,7 @@ import io.leasehold.client.ClientStatistics;
 import io.leasehold.client.LossReason;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.Callbacks;
+import io.leasehold.client.internal.ClientThreads;
 import io.leasehold.client.internal.LeaseAlarm;
 import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.Namespace;
@@ -153,7 +154,8 @@ public final class ClientContext implements AutoCloseable {
     String threads = "leasehold-client" + (settings.name().isEmpty() ? "" : "-" + settings.name());
     Platform platform = Platform.system(threads, tlsOf(settings), settings.connectTimeout());
     Callbacks callbacks =
-        new Callbacks(settings.callbacks(), threads, platform.owner(), platform.clock());
+        new Callbacks(
+            settings.callbacks(), threads, platform.owner(), platform.clock(), platform.threads());
     return new ClientContext(settings, platform, callbacks, new SecureLeaseIds());
   }
 
@@ -251,6 +253,10 @@ public final class ClientContext implements AutoCloseable {
   /** Returns the executor that completes the futures of locks, whose callbacks may block. */
   public Executor lockResults() {
     return lockResults;
+  }
+
+  public ClientThreads threads() {
+    return platform.threads();
   }
 
   public KeptLeases kept() {
@@ -388,5 +394,6 @@ public final class ClientContext implements AutoCloseable {
     transport.close();
     lockResults.close();
     callbacks.close();
+    threads().awaitEnd(clock);
   }
 }

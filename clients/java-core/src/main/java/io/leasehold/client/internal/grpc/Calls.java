@@ -52,6 +52,8 @@ public final class Calls {
   /** After this time an attempt is slow, and the next member is asked as well. */
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
 
+  private static final Duration USUAL_TIMEOUT_MAX = Duration.ofSeconds(10);
+
   private final Platform platform;
   private final MonotonicClock clock;
   private final Transport.Settings settings;
@@ -109,6 +111,15 @@ public final class Calls {
     return new Attempts<>(method, request, repeat, whenGone, Failures::exception).start();
   }
 
+  /**
+   * Returns whether an operator expects a lone member to work long, which a repeat would add to.
+   */
+  private boolean mayBeCostly() {
+    return settings.isCommand()
+        && endpoints.size() == 1
+        && settings.requestTimeout().compareTo(USUAL_TIMEOUT_MAX) > 0;
+  }
+
   private void endWithClient(CompletableFuture<?> result, boolean isRevoke, Runnable end) {
     unanswered.put(end, isRevoke);
     var unused = result.whenComplete((answer, failure) -> unanswered.remove(end));
@@ -133,6 +144,21 @@ public final class Calls {
       return result;
     }
     endWithClient(result, false, () -> result.completeExceptionally(closed()));
+    platform
+        .network()
+        .begin(
+            endpoint.channel(),
+            () -> sendOnce(endpoint, method, request, mostNanos, exception, result));
+    return result;
+  }
+
+  private <Q, A> void sendOnce(
+      Endpoint endpoint,
+      MethodDescriptor<Q, A> method,
+      Q request,
+      long mostNanos,
+      Function<Status, RuntimeException> exception,
+      CompletableFuture<A> result) {
     endpoint.channel().resetConnectBackoff();
 
     ClientCall<Q, A> call =
@@ -157,7 +183,6 @@ public final class Calls {
     call.request(2);
     call.sendMessage(request);
     call.halfClose();
-    return result;
   }
 
   private static UnavailableException closed() {
@@ -199,8 +224,9 @@ public final class Calls {
     private final Q request;
     private final Repeat repeat;
     private final @Nullable A whenGone;
-    private final long deadlineNanos = clock.nanoTime() + settings.requestTimeout().toNanos();
+
     private final Function<CallFailure, RuntimeException> exception;
+    private long deadlineNanos;
     private int failures;
     private volatile boolean mayHaveTakenEffect;
 
@@ -229,7 +255,18 @@ public final class Calls {
     CompletableFuture<Answered<A>> start() {
       endWithClient(result, isRevoke(), this::endAsClosed);
       var unused = result.whenComplete((answer, failure) -> open.forEach(Answer::cancel));
-      next();
+      platform
+          .network()
+          .begin(
+              endpoints.current().channel(),
+              () -> {
+                deadlineNanos = clock.nanoTime() + settings.requestTimeout().toNanos();
+                try {
+                  next();
+                } catch (RuntimeException | Error e) {
+                  result.completeExceptionally(e);
+                }
+              });
       return result;
     }
 
@@ -244,8 +281,7 @@ public final class Calls {
       isUnderWay = true;
       long now = clock.nanoTime();
       long leftNanos = deadlineNanos - now;
-      boolean hasWholeTimeout =
-          repeat == Repeat.NEVER || (settings.isCommand() && endpoints.size() == 1);
+      boolean hasWholeTimeout = repeat == Repeat.NEVER || (isUnary() && mayBeCostly());
       boolean staysOpen = hasWholeTimeout || open.size() < SLOW_ATTEMPTS_MAX;
       long attemptNanos = staysOpen ? leftNanos : Math.min(leftNanos, ATTEMPT_MAX.toNanos());
       Endpoint endpoint = endpoints.current();

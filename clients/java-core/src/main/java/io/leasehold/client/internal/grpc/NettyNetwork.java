@@ -2,11 +2,12 @@ package io.leasehold.client.internal.grpc;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -16,11 +17,17 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig.Selec
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.concurrent.FastThreadLocalThread;
+import io.leasehold.client.internal.CallbackThreads;
+import io.leasehold.client.internal.ClientThreads;
 import io.leasehold.net.HostResolver;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +40,26 @@ final class NettyNetwork implements Network {
 
   private static final Duration PING_ANSWER_MAX = Duration.ofSeconds(3);
 
+  /**
+   * The first connection loads most classes. It is awaited in steps of the network thread, which
+   * last longer while that thread is busy, so a silent member costs little.
+   */
+  private static final int START_STEPS_MAX = 50;
+
+  private static final long START_STEP_MILLIS = 2;
+
+  private final AtomicBoolean isUsed = new AtomicBoolean();
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+  /** Resolves names, in place of gRPC's shared threads, which outlive the client. */
+  private final CallbackThreads lookups;
+
   private final EventLoopGroup eventLoop;
   private final @Nullable SSLContext tls;
   private final Duration connectTimeout;
 
-  NettyNetwork(String threadName, @Nullable SSLContext tls, Duration connectTimeout) {
+  NettyNetwork(
+      String name, ClientThreads threads, @Nullable SSLContext tls, Duration connectTimeout) {
     this.tls = tls;
     this.connectTimeout = connectTimeout;
     if (NettyNetwork.class.getPackageName().contains(".shaded.")) {
@@ -45,9 +67,11 @@ final class NettyNetwork implements Network {
       // the application's Netty.
       System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
     }
-    eventLoop =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory(threadName, true), NioIoHandler.newFactory());
+    lookups = CallbackThreads.unbounded(name + "-lookup", threads);
+    ThreadFactory factory =
+        task -> threads.adopt(new FastThreadLocalThread(task, name + "-network"));
+    // The end of a group would start Netty's global thread, which outlives the client.
+    eventLoop = new SingleThreadIoEventLoop(null, factory, NioIoHandler.newFactory());
   }
 
   @Override
@@ -64,6 +88,7 @@ final class NettyNetwork implements Network {
                 (int) Math.min(Integer.MAX_VALUE, connectTimeout.toMillis()))
             // Callbacks only forward their events.
             .directExecutor()
+            .offloadExecutor(lookups)
             .keepAliveTime(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveTimeout(PING_ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
             .maxInboundMessageSize(Integer.MAX_VALUE)
@@ -94,6 +119,41 @@ final class NettyNetwork implements Network {
   }
 
   @Override
+  public void begin(ManagedChannel channel, Runnable request) {
+    // On the caller's thread, Netty would leave thread-local values that keep its class loader.
+    var unused = started.thenRun(() -> executeOrRun(request));
+    if (!isUsed.get() && isUsed.compareAndSet(false, true)) {
+      planStartStep(channel, START_STEPS_MAX);
+    }
+  }
+
+  private void executeOrRun(Runnable task) {
+    try {
+      eventLoop.execute(task);
+    } catch (RejectedExecutionException e) {
+      task.run();
+    }
+  }
+
+  private void planStartStep(ManagedChannel channel, int stepsLeft) {
+    Runnable step =
+        () -> {
+          ConnectivityState state = channel.getState(true);
+          if (stepsLeft > 0
+              && (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING)) {
+            planStartStep(channel, stepsLeft - 1);
+          } else {
+            started.complete(null);
+          }
+        };
+    try {
+      var unused = eventLoop.schedule(step, START_STEP_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      started.complete(null);
+    }
+  }
+
+  @Override
   public CallOptions within(long nanos) {
     return CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
   }
@@ -105,6 +165,8 @@ final class NettyNetwork implements Network {
 
   @Override
   public void close() {
+    started.complete(null);
+    lookups.close();
     var unused = eventLoop.shutdownGracefully(0, SHUT_DOWN_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

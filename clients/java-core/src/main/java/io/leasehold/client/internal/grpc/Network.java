@@ -13,6 +13,12 @@ public interface Network extends Executor {
   ManagedChannel connect(
       String address, HostResolver resolver, List<ClientInterceptor> interceptors);
 
+  /**
+   * Runs the task that starts a request and its timeout, once the start-up of this network is over.
+   * It runs even after {@link #close}.
+   */
+  void begin(ManagedChannel channel, Runnable request);
+
   /** Returns the options of a call that fails after a time. */
   CallOptions within(long nanos);
 

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import io.leasehold.client.internal.ClientThreads;
 import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.OwnerThread;
 import io.leasehold.client.internal.time.JitterSource;
@@ -12,21 +13,28 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the sources of time, chance and I/O of a client, which a simulation replaces. */
-public record Platform(MonotonicClock clock, JitterSource jitter, Owner owner, Network network) {
+public record Platform(
+    MonotonicClock clock,
+    JitterSource jitter,
+    Owner owner,
+    Network network,
+    ClientThreads threads) {
 
   /**
    * Returns the platform of this process.
    *
-   * @param threads the prefix of thread names
+   * @param name the prefix of thread names
    * @param tls null for plaintext
    */
-  public static Platform system(String threads, @Nullable SSLContext tls, Duration connectTimeout) {
+  public static Platform system(String name, @Nullable SSLContext tls, Duration connectTimeout) {
     MonotonicClock clock = SystemMonotonicClock.shared();
+    ClientThreads threads = new ClientThreads();
     return new Platform(
         clock,
         new SystemJitterSource(),
-        new OwnerThread(threads, clock),
-        new NettyNetwork(threads + "-network", tls, connectTimeout));
+        new OwnerThread(name, clock, threads),
+        new NettyNetwork(name, threads, tls, connectTimeout),
+        threads);
   }
 
   /** Runs a task on the owner thread after a time. */

@@ -24,7 +24,7 @@ public final class Transport {
    * Holds what a transport connects to.
    *
    * @param isCommand whether it serves one command of an operator. It then begins at the first
-   *     address, takes that member's incarnation, and gives a lone member the whole timeout
+   *     address, takes that member's incarnation, and gives a lone member all of a long timeout
    */
   public record Settings(
       List<String> addresses, @Nullable User user, Duration requestTimeout, boolean isCommand) {}
