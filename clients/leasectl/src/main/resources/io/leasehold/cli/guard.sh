@@ -12,7 +12,7 @@
 # signal NAME        send this signal now
 # list               print the IDs of the command's processes
 # done               exit
-# shellcheck disable=SC2154 # processes.sh sets child and found
+# shellcheck disable=SC2154,SC2329 # processes.sh sets child and found; traps call functions
 trap '' HUP INT QUIT TERM PIPE TSTP TTIN TTOU
 export LC_ALL=C
 directory=$1
@@ -20,9 +20,44 @@ marker=$2
 uptime=${3:-/proc/uptime}
 timer=
 scanner=
+status=0
 
+# A timer that has set its traps ends its own sleep, which would otherwise be an orphan.
 cancel() {
-  [ -z "$timer" ] || { kill -KILL "$timer"; wait "$timer"; }
+  [ -n "$timer" ] || return 0
+  if [ -s "$directory/armed" ]; then kill -USR2 "$timer"; else kill -KILL "$timer"; fi
+  wait "$timer"
+  true >"$directory/armed"
+  timer=
+}
+
+# Sleeps in the background, since a trap waits for a program in the foreground.
+nap() {
+  sleep "$1" &
+  wait "$!"
+  spared=$!
+}
+
+end_timer() {
+  trap - EXIT
+  [ "$!" = "$spared" ] || { kill -KILL "$!"; wait "$!"; }
+  exit 0
+}
+
+# Runs if a shell exits by an error, as it does when it cannot fork. The command must not go on unguarded.
+fail() {
+  trap '' USR2
+  true >"$directory/failed"
+  kill_without_fork
+}
+
+finish() {
+  trap - EXIT
+  cancel
+  wait
+  [ ! -e "$directory/failed" ] || status=1
+  rm -rf "$directory"
+  exit "$status"
 }
 
 # Sets now to hundredths of a second since the machine was started, in which it may have been suspended; fails where the
@@ -40,7 +75,7 @@ look() {
 # the machine is suspended, so none is long.
 pass() {
   if ! look; then
-    sleep "$1"
+    nap "$1"
     return
   fi
   decimals=${1#*.}000
@@ -53,23 +88,29 @@ pass() {
     [ "$step" -le 25 ] || step=25
     left=$((left - step))
     [ "$step" -ge 10 ] || step=0$step
-    sleep "0.$step"
+    nap "0.$step"
   done
 }
 
 arm() {
   cancel
   (
+    spared=$!
+    trap end_timer USR2
+    trap fail EXIT
+    echo >"$directory/armed"
     until=$3
     pass "$1"
     # A second TERM could interrupt the command's clean-up.
     if [ -e "$directory/orphaned" ]; then signal=0; else signal=TERM; fi
     send "$signal" && track &
+    spared=$!
     pass "$2"
     # Stops the work even if no scan has finished. The scan still needs the parents.
     [ -n "$marker" ] || kill -STOP "-$child"
     (kill_tracked)
-    while send KILL; do sleep 0.01; done
+    while send KILL; do nap 0.01; done
+    trap - EXIT
   ) </dev/null >/dev/null &
   timer=$!
 }
@@ -77,13 +118,13 @@ arm() {
 mkfifo -m 600 "$directory/gate" || exit 1
 # Open in both directions, so that neither side waits for the other; closed when this process ends.
 exec 3<>"$directory/gate"
-trap 'cancel; wait; rm -rf "$directory"' EXIT
 echo ready
-read -r child || exit 0
+read -r child || finish
+trap 'fail; finish' EXIT
 adopt "$child"
 while read -r word argument since; do
   case $word in
-    done) exit 0 ;;
+    done) finish ;;
     signal) ask "$argument" ;;
     list) any_left; echo "$found" ;;
     *)
@@ -101,3 +142,4 @@ done
 mkdir "$directory/orphaned"
 send TERM
 while any_left; do sleep 0.1; done
+finish

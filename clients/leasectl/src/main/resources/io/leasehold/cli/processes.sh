@@ -3,11 +3,12 @@
 # because it was seen before. From the first signal on, they include the sessions that su and its like have opened.
 # shellcheck disable=SC2154 # guard.sh sets directory and marker
 
-# Sets the group, sid (session) and start (time) of the process $1. Fails if it is gone, or without /proc.
+# Sets the parent, group, sid (session) and start (time) of the process $1. Fails if it is gone, or without /proc.
 inspect() {
   IFS= read -r stat <"/proc/$1/stat" || return 1
   # shellcheck disable=SC2086 # fields
   set -- ${stat##*) }
+  parent=$2
   group=$3
   sid=$4
   start=${20}
@@ -19,6 +20,7 @@ adopt() {
   session=$1
   start=
   if inspect "$1" && [ -n "$marker" ]; then session=$sid; fi
+  [ -r /proc/self/stat ] || start=$(listed | while read -r pid _ _ _ time; do [ "$pid" != "$1" ] || echo "$time"; done)
   echo "${child}_$start" >"$directory/seen"
 }
 
@@ -29,9 +31,19 @@ stats() {
     sed -nE 's|^/proc/([0-9]+)/.*\) . ([0-9]+ [0-9]+) ([0-9]+) [^ ]+ ([^ ]+)( [^ ]+){13} ([0-9]+) .*|\1 \2 \4 \6 \3|p'
 }
 
+# Prints such a line, without the session, for each process. For systems without /proc.
+listed() {
+  rows=$(TZ=UTC ps -A -o pid= -o ppid= -o pgid= -o tpgid= -o lstart=) || return
+  while IFS=' :' read -r pid parent group foreground _ month day hour minute second year; do
+    echo "$pid $parent $group $foreground $year$month$day$hour$minute$second"
+  done <<ROWS
+$rows
+ROWS
+}
+
 # Prints such a line for each living process that may belong to the command.
 candidates() {
-  [ -r /proc/self/stat ] || { ps -A -o pid= -o ppid= -o pgid= -o tpgid=; return; }
+  [ -r /proc/self/stat ] || { listed; return; }
   stats "^$child .*\) [^ZX] [^)]*$|\) [^ZX] [0-9]+ [0-9]+ ($session$opened) [^)]*$"
 }
 
@@ -44,7 +56,7 @@ is_in_session() { [ "$sid" = "$session" ] || is_opened "$sid"; }
 
 belongs() {
   ! has "_seen_${pid}_$start" || return 0
-  [ -n "$marker" ] || { [ -n "$start" ] || [ "$group" = "$child" ]; return; }
+  [ -n "$marker" ] || { [ -n "$sid" ] || [ "$group" = "$child" ]; return; }
   is_opened "$sid" || has "_found_$parent" || grep -qs "$marker=" "/proc/$pid/environ" || return 1
   echo "${pid}_$start" >>"$directory/seen" || :
 }
@@ -61,7 +73,7 @@ add_target() {
 
 # Prints the three results of scan, with colons between them. Needs a subshell, for its sets.
 choose() {
-  table=$(candidates)
+  table=$(candidates) || exit
   while read -r process; do add "_seen_$process"; done <"$directory/seen"
   found='' identities='' targets='' before=none
   # A child may be listed before its parent.
@@ -83,11 +95,11 @@ TABLE
 }
 
 # Sets found to the command's processes, identities to the same with their start times, and targets to what gets the
-# signal $1. Fails if there are none.
+# signal $1. Fails if there are none, and exits if it cannot find out.
 scan() {
   opened=
   read -r opened <"$directory/opened"
-  results=$(choose "${1:-}")
+  results=$(choose "${1:-}") || exit
   IFS=: read -r found identities targets <<RESULTS
 $results
 RESULTS
@@ -192,5 +204,44 @@ kill_tracked() {
   # Where the kernel lists no children, the parents stay stopped: the next scan needs them to find the children.
   [ -e "/proc/$$/task/$$/children" ] || return
   for pid in $found; do kill_new_children "$pid"; done
+  signal_targets KILL
+}
+
+# As grep would tell. The shell drops the zero bytes between the variables.
+has_marker() {
+  while IFS= read -r line || [ -n "$line" ]; do
+    case $line in *"$marker="*) return 0 ;; esac
+  done <"/proc/$pid/environ"
+  return 1
+}
+
+# As belongs, for the process $pid that was just inspected.
+belongs_without_fork() {
+  if [ "$pid" = "$sid" ] && has "_found_$parent" && opens_sessions "$parent"; then opened="$opened|$sid"; fi
+  if [ "$pid" = "$child" ]; then
+    has "_seen_${pid}_$start"
+  elif [ "$sid" = "$session" ]; then
+    [ -z "$marker" ] || has "_seen_${pid}_$start" || has "_found_$parent" || has_marker
+  else
+    is_opened "$sid"
+  fi
+}
+
+# Finds and kills the command's processes with built-ins alone. It fills sets, so the shell must exit afterwards.
+kill_without_fork() {
+  [ -r /proc/self/stat ] || { kill -KILL "-$child" || kill -KILL "$child"; return; }
+  while read -r process; do add "_seen_$process"; done <"$directory/seen"
+  targets='' opened='' before=none
+  read -r opened <"$directory/opened"
+  while [ "$targets" != "$before" ]; do
+    before=$targets
+    for entry in /proc/[0-9]*; do
+      pid=${entry#/proc/}
+      if has "_found_$pid" || ! inspect "$pid" || ! belongs_without_fork; then continue; fi
+      kill -STOP "$pid"
+      add "_found_$pid"
+      targets="$targets $pid"
+    done
+  done
   signal_targets KILL
 }

@@ -112,6 +112,7 @@ final class LeaseCommands {
     boolean isOnce = call.flags().isSet("once");
     long believedNanos = call.clocks().nanoTime();
     while (true) {
+      long sentNanos = call.clocks().nanoTime();
       LeaseKeepAliveResponse answer;
       try {
         answer =
@@ -138,7 +139,8 @@ final class LeaseCommands {
       }
       Duration ttl = Duration.ofSeconds(answer.getTTL());
       believedNanos = call.clocks().nanoTime() + ttl.toNanos();
-      call.clocks().pause(ttl.dividedBy(RENEWALS_PER_TTL));
+      call.clocks()
+          .pause(ttl.dividedBy(RENEWALS_PER_TTL).minusNanos(call.clocks().nanoTime() - sentNanos));
     }
   }
 }

@@ -94,9 +94,13 @@ final class LockCommand {
             arguments.subList(1, arguments.size()));
     Duration wait = waitMax(flags.text("wait"));
     Signals.hear(command::onSignal);
-    try (LeaseClient client = call.client();
-        Session session = client.openSession(ttl)) {
-      return command.held(session, wait);
+    Duration period = flags.has("once-per") ? period(flags).getDuration() : null;
+    try (LeaseClient client = call.client()) {
+      LockWait.Taken taken =
+          new LockWait(client, call.clocks(), wait, period)
+              .take(command.name, ttl)
+              .orElseThrow(command::notAcquired);
+      return command.held(taken.session(), taken.lock());
     } catch (LeaseLostException e) {
       throw new CommandException(
           ExitCode.LOST, "the lease was lost while waiting for the lock: " + e.reason());
@@ -122,15 +126,18 @@ final class LockCommand {
         throw CommandException.badArguments("invalid --once: " + e.getMessage());
       }
     }
-    ChronoUnit period =
-        switch (flags.text("once-per").toLowerCase(Locale.ROOT)) {
-          case "minute" -> ChronoUnit.MINUTES;
-          case "hour" -> ChronoUnit.HOURS;
-          case "day" -> ChronoUnit.DAYS;
-          default -> throw CommandException.badArguments("--once-per must be minute, hour or day");
-        };
     return NamedRun.nameOf(
-        period, Instant.ofEpochMilli(call.clocks().wallMillis()).atZone(ZoneId.systemDefault()));
+        period(flags),
+        Instant.ofEpochMilli(call.clocks().wallMillis()).atZone(ZoneId.systemDefault()));
+  }
+
+  private static ChronoUnit period(Flags flags) {
+    return switch (flags.text("once-per").toLowerCase(Locale.ROOT)) {
+      case "minute" -> ChronoUnit.MINUTES;
+      case "hour" -> ChronoUnit.HOURS;
+      case "day" -> ChronoUnit.DAYS;
+      default -> throw CommandException.badArguments("--once-per must be minute, hour or day");
+    };
   }
 
   private static @Nullable Duration waitMax(String wait) {
@@ -155,15 +162,13 @@ final class LockCommand {
     }
   }
 
-  private int held(Session session, @Nullable Duration wait) throws InterruptedException {
-    DistributedLock lock = session.lock(name);
-    if (wait == null) {
-      lock.lockInterruptibly();
-    } else if (!(wait.isZero() ? lock.tryLock() : lock.tryLock(wait))) {
-      throw new CommandException(
-          ExitCode.NOT_ACQUIRED,
-          "could not acquire lock " + name + " within " + call.flags().text("wait"));
-    }
+  private CommandException notAcquired() {
+    return new CommandException(
+        ExitCode.NOT_ACQUIRED,
+        "could not acquire lock " + name + " within " + call.flags().text("wait"));
+  }
+
+  private int held(Session session, DistributedLock lock) throws InterruptedException {
     try {
       if (runName != null) {
         return runOnce(session, lock, runName);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.leasehold.cli.lock.Signals.Signal;
 import io.leasehold.cli.process.Child;
 import io.leasehold.cli.process.CommandLines;
+import io.leasehold.cli.process.OrphanReaper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -72,6 +74,7 @@ final class Guard {
     Guard guard =
         new Guard(shell, Child.start(CommandLines.shell(script("gate.sh"), gated), warnings));
     guard.tell(Long.toString(guard.command.pid()));
+    OrphanReaper.startIfFirstProcess(Set.of(shell.pid(), guard.command.pid()), warnings);
     return guard;
   }
 
@@ -127,10 +130,10 @@ final class Guard {
     return Objects.requireNonNullElse(shell.inputReader(US_ASCII).readLine(), "").strip();
   }
 
-  /** Ends the guard, and leaves the processes alone. */
-  void close() throws InterruptedException {
+  /** Ends the guard, and leaves the processes alone. Returns false if the guard had failed. */
+  boolean close() throws InterruptedException {
     tell("done");
-    int unused = shell.waitFor();
+    return shell.waitFor() == 0;
   }
 
   private synchronized void tell(String line) {
@@ -138,9 +141,14 @@ final class Guard {
       shell.outputWriter(US_ASCII).append(line).append('\n').flush();
     } catch (IOException e) {
       // Without its guard the command must not go on.
-      ProcessHandle.of(command.pid()).filter(first -> !exit().isDone()).stream()
-          .flatMap(first -> Stream.concat(Stream.of(first), first.descendants()))
-          .forEach(ProcessHandle::destroyForcibly);
+      killDirectly();
     }
+  }
+
+  /** Kills the command's first process, if it still runs, and its descendants. Needs no fork. */
+  void killDirectly() {
+    ProcessHandle.of(command.pid()).filter(first -> !exit().isDone()).stream()
+        .flatMap(first -> Stream.concat(Stream.of(first), first.descendants()))
+        .forEach(ProcessHandle::destroyForcibly);
   }
 }

@@ -39,6 +39,8 @@ public final class GuardedCommand {
    */
   private static final Set<Integer> CODES_OF_STOP_SIGNALS = Set.of(129, 130, 131, 137, 143);
 
+  private static final int KILLED = 137;
+
   private static final Duration CHECK_MOST = Duration.ofMillis(250);
   private static final int CHECKS_PER_TTL = 40;
 
@@ -52,6 +54,9 @@ public final class GuardedCommand {
 
   /** The time of TERM that the guard has. */
   private long termNanos;
+
+  /** When the lock ends without renewals, as of the last deadline before a loss. */
+  private long expiryNanos;
 
   private boolean wasEnded;
 
@@ -95,6 +100,9 @@ public final class GuardedCommand {
       Duration remaining = hold.remaining();
       Duration untilTerm = rule.untilTerm(remaining);
       termNanos = begunNanos + untilTerm.toNanos();
+      if (!wasEnded) {
+        expiryNanos = begunNanos + remaining.toNanos();
+      }
       guard.endAfter(untilTerm, rule.fromTermToKill(remaining));
       // If this process was paused in between, it sent a stale value.
     } while (clocks.nanoTime() - begunNanos > STALE.toNanos());
@@ -106,8 +114,12 @@ public final class GuardedCommand {
   public Ending await() throws IOException, InterruptedException {
     CountDownLatch exited = new CountDownLatch(1);
     var unused = guard.exit().whenComplete((code, failure) -> exited.countDown());
-    while (!exited.await(checkEvery.toMillis(), TimeUnit.MILLISECONDS)) {
+    while (!exited.await(untilCheckNanos(), TimeUnit.NANOSECONDS)) {
       updateGuard();
+      if (clocks.nanoTime() - expiryNanos >= 0) {
+        // The guard is late. bash, for one, retries a failed fork for 15 s.
+        guard.killDirectly();
+      }
     }
     wasEnded |= clocks.nanoTime() + GUARD_EARLY_MAX.toNanos() - termNanos >= 0;
     int code = guard.exit().join();
@@ -119,8 +131,16 @@ public final class GuardedCommand {
     } else if (!left.isEmpty()) {
       notes.accept("Warning: the command has left processes that go on without the lock: " + left);
     }
-    guard.close();
+    if (!guard.close() && code == KILLED) {
+      notes.accept(
+          "Warning: the command was killed because its guard failed, as at a limit of processes");
+    }
     return new Ending(code, wasEnded);
+  }
+
+  private long untilCheckNanos() {
+    long leftNanos = expiryNanos - clocks.nanoTime();
+    return leftNanos > 0 ? Math.min(leftNanos, checkEvery.toNanos()) : checkEvery.toNanos();
   }
 
   private void awaitRest() throws IOException, InterruptedException {

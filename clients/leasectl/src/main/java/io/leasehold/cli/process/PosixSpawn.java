@@ -73,7 +73,7 @@ final class PosixSpawn {
     return signal == 0 ? (status[0] >> 8) & 0xff : 128 + signal;
   }
 
-  private static int call(String function, @Nullable Object... arguments) {
+  static int call(String function, @Nullable Object... arguments) {
     return LIBC.getFunction(function).invokeInt(arguments);
   }
 }

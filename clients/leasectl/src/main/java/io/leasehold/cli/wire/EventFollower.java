@@ -1,5 +1,6 @@
 package io.leasehold.cli.wire;
 
+import io.grpc.ConnectivityState;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
@@ -21,10 +22,15 @@ import java.util.function.Consumer;
  * stream breaks. One thread.
  */
 public final class EventFollower {
+  private static final int TIMEOUTS_PER_STREAM = 2;
+
   private final FailoverClient wire;
   private final Consumer<EventsResponse> listener;
   private EventsRequest request;
   private boolean hasBegun;
+
+  /** Whether a gap after the current position was reported, as each new stream does again. */
+  private boolean isGapKnown;
 
   public EventFollower(
       FailoverClient wire, EventsRequest request, Consumer<EventsResponse> listener) {
@@ -47,6 +53,14 @@ public final class EventFollower {
       if (end.isOk() && request.getUntilNow()) {
         return;
       }
+      boolean isDue =
+          end.getCode() == Status.Code.DEADLINE_EXCEEDED
+              && endpoint.channel().getState(false) == ConnectivityState.READY;
+      if (isDue
+          && incarnation == wire.transport.incarnations().moves()
+          && (hasBegun || !request.getUntilNow() || attempts == 1)) {
+        continue;
+      }
       boolean isRefused =
           switch (end.getCode()) {
             case UNIMPLEMENTED, PERMISSION_DENIED, INVALID_ARGUMENT, UNAUTHENTICATED -> true;
@@ -68,6 +82,10 @@ public final class EventFollower {
     try {
       InsightGrpc.newBlockingStub(endpoint.channel())
           .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(Headers.requireLeader()))
+
+          // This stream takes no probes, and a proxy answers pings, so it is opened again
+          // regularly.
+          .withDeadlineAfter(wire.settings().commandTimeout().multipliedBy(TIMEOUTS_PER_STREAM))
           .events(request)
           .forEachRemaining(this::received);
       return Status.OK;
@@ -78,6 +96,11 @@ public final class EventFollower {
 
   private void received(EventsResponse response) {
     hasBegun = true;
+    boolean isOnlyGap = response.getEventsCount() == 0 && response.getMissed();
+    if (isOnlyGap && isGapKnown) {
+      return;
+    }
+    isGapKnown = isOnlyGap;
     if (response.getEventsCount() > 0) {
       request =
           request.toBuilder()

@@ -7,10 +7,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,6 +23,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a command's guard script in isolation, with an uptime that the test controls. */
@@ -36,6 +42,8 @@ final class GuardScriptTest {
   @TempDir Path home;
   private final List<ProcessHandle> started = new ArrayList<>();
 
+  private List<String> asUser = List.of();
+
   @AfterEach
   void stop() {
     for (ProcessHandle process : started) {
@@ -47,7 +55,7 @@ final class GuardScriptTest {
 
   private Process start(String... words) throws IOException {
     Process process =
-        new ProcessBuilder(words)
+        new ProcessBuilder(Stream.concat(asUser.stream(), Stream.of(words)).toList())
             .directory(home.toFile())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
@@ -56,9 +64,17 @@ final class GuardScriptTest {
   }
 
   /** Returns once the guard has the deadline, and has seen the command's processes. */
-  private Process guard(Process command, String marker) throws IOException {
-    Files.createDirectory(home.resolve("guard"));
-    String script = SLOW_SCANS + Guard.script("processes.sh") + Guard.script("guard.sh");
+  private Process guard(Process command, String marker) throws IOException, InterruptedException {
+    return guard(command, marker, script());
+  }
+
+  private static String script() throws IOException {
+    return SLOW_SCANS + Guard.script("processes.sh") + Guard.script("guard.sh");
+  }
+
+  private Process guard(Process command, String marker, String script)
+      throws IOException, InterruptedException {
+    assertThat(start("mkdir", "guard").waitFor()).isZero();
     Process guard = start("sh", "-c", script, "leasectl-guard", "guard", marker, "uptime");
     assertThat(nextLine(guard)).isEqualTo("ready");
     tell(guard, command.pid() + "\n" + DEADLINE + "\nlist");
@@ -206,6 +222,71 @@ final class GuardScriptTest {
 
     // The guard has read its input to the end.
     await(() -> Files.exists(home.resolve("guard/orphaned")));
+  }
+
+  @Test
+  void aNewDeadlineLeavesNoOrphan() throws Exception {
+    // Without an uptime, the timer sleeps in one piece.
+    Process guard = guard(start("sleep", "7200"), "");
+    Supplier<Optional<ProcessHandle>> sleep =
+        () ->
+            guard
+                .descendants()
+                .filter(one -> one.info().commandLine().orElse("").endsWith("sleep 3600.000"))
+                .findAny();
+    await(() -> sleep.get().isPresent());
+    ProcessHandle first = sleep.get().orElseThrow();
+    started.add(first);
+
+    tell(guard, DEADLINE + "\nlist");
+
+    assertThat(nextLine(guard)).isNotBlank();
+    assertThat(first.isAlive()).as("alive, or a zombie").isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MARKER, true", "'', true", "MARKER, false", "'', false"})
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "prlimit")
+  void aGuardThatCannotForkKillsTheCommand(String marker, boolean isTimer) throws Exception {
+    if (System.getProperty("user.name").equals("root")) {
+      // The limit does not apply to root.
+      asUser = List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups");
+      Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxrwxrwx"));
+    }
+    setUptime(100);
+    Process command =
+        start("setsid", "sh", "-c", "read -r _; (MARKER=1 sleep 7200 & echo $!); exec sleep 7200");
+    Process guard = guard(command, marker);
+    tell(command, "");
+    ProcessHandle orphan = nextProcess(command);
+
+    for (ProcessHandle shell : isTimer ? guard.children().toList() : List.of(guard.toHandle())) {
+      start("prlimit", "--nproc=0", "--pid=" + shell.pid()).waitFor();
+    }
+    if (!isTimer) {
+      tell(guard, DEADLINE);
+    }
+
+    // bash retries a fork for 15 s.
+    assertThat(command.onExit()).succeedsWithin(Duration.ofSeconds(20));
+    await(() -> !isAlive(orphan));
+  }
+
+  @Test
+  void withoutProcAReusedIdDoesNotBelongToTheCommand() throws Exception {
+    setUptime(100);
+    Process command = start("sleep", "7200");
+    Files.writeString(home.resolve("start"), "Fri Jan  1 10:00:00 2027\n");
+    String ps =
+        "ps() { printf '%d 1 1 0 '; case $* in *lstart*) cat start ;; *) echo ;; esac; }\n"
+            .formatted(command.pid());
+    Process guard = guard(command, "MARKER", ps + script().replace("/proc/", "/no-proc/"));
+    tell(guard, "list");
+    assertThat(nextLine(guard)).isEqualTo(" " + command.pid());
+
+    Files.writeString(home.resolve("start"), "Fri Jan  1 10:00:07 2027\n");
+    tell(guard, "list");
+    assertThat(nextLine(guard)).isEmpty();
   }
 
   /** Fails by the test's timeout. */

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -150,5 +152,32 @@ final class GuardedCommandTest {
     assertThat(rule.untilTerm(Duration.ofSeconds(2))).isZero();
     assertThat(rule.fromTermToKill(Duration.ofSeconds(2))).isEqualTo(Duration.ofMillis(1550));
     assertThat(rule.fromTermToKill(Duration.ofMillis(100))).isZero();
+  }
+
+  @Test
+  void aCommandWhoseGuardHangsEndsWithItsLock() throws Exception {
+    GuardedCommand command = start("trap '' TERM; echo $$ >$HOME_OF_TEST/out; exec sleep 30");
+    while (home.resolve("out").toFile().length() == 0) {
+      clocks.pause(Duration.ofMillis(20));
+    }
+    ProcessHandle first =
+        ProcessHandle.of(Long.parseLong(Files.readString(home.resolve("out")).strip()))
+            .orElseThrow();
+    String shells =
+        ProcessHandle.current()
+            .descendants()
+            .filter(one -> one.info().commandLine().orElse("").contains("for guard.sh"))
+            .map(one -> " " + one.pid())
+            .collect(Collectors.joining());
+    assertThat(shells).isNotEmpty();
+    new ProcessBuilder("sh", "-c", "kill -STOP" + shells).start().waitFor();
+    FutureTask<Ending> ending = new FutureTask<>(command::await);
+    new Thread(ending).start();
+    try {
+      assertThat(first.onExit()).succeedsWithin(TTL.multipliedBy(2));
+    } finally {
+      new ProcessBuilder("sh", "-c", "kill -CONT" + shells).start().waitFor();
+    }
+    assertThat(ending.get()).isEqualTo(new Ending(137, true));
   }
 }

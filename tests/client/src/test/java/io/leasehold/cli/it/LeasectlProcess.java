@@ -35,7 +35,13 @@ final class LeasectlProcess {
 
   /** Starts it with further environment variables. */
   static ChildProcess start(Map<String, String> environment, String... words) {
-    List<String> command = new ArrayList<>(RESET_SIGNALS);
+    return startUnder(RESET_SIGNALS, environment, words);
+  }
+
+  /** Starts it through a program that prepares its process. */
+  static ChildProcess startUnder(
+      List<String> wrapper, Map<String, String> environment, String... words) {
+    List<String> command = new ArrayList<>(wrapper);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // Without it, JDK 24 and newer print a warning into the output.
     command.add("--enable-native-access=ALL-UNNAMED");

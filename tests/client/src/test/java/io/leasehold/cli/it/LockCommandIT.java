@@ -7,6 +7,7 @@ import io.leasehold.client.KeyEntry;
 import io.leasehold.client.Session;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MetricsPage;
 import io.leasehold.harness.Server;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -273,5 +275,19 @@ final class LockCommandIT extends WithLeasectl {
     assertThat(passed.awaitExit(SOON)).isEqualTo(125);
     Conditions.await(
         "a second term", SOON, () -> chosen.output().matches("(?s).*second.*again.*second.*"));
+  }
+
+  @Test
+  void asTheFirstProcessOfAContainerItReapsOrphans() {
+    assumeTrue(HostPrograms.works("unshare", "-Urpf", "--mount-proc", "true"), "needs namespaces");
+    String script =
+        "orphan=$(sleep 0.2 & echo $!); while [ -e /proc/$orphan ]; do sleep 0.1; done; exit 7";
+    ChildProcess program =
+        LeasectlProcess.startUnder(
+            List.of("unshare", "-Urpf", "--mount-proc", "--kill-child"),
+            Map.of("LEASECTL_ENDPOINTS", cluster.endpoints()),
+            Operator.patient("lock", "first", "--", "sh", "-c", script));
+    started.add(program);
+    assertThat(program.awaitExit(SOON)).as(program::output).isEqualTo(7);
   }
 }

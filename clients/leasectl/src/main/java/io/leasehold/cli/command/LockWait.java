@@ -1,0 +1,149 @@
+package io.leasehold.cli.command;
+
+import io.leasehold.cli.time.Clocks;
+import io.leasehold.client.DistributedLock;
+import io.leasehold.client.LeaseClient;
+import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LeaseState;
+import io.leasehold.client.LeaseholdException;
+import io.leasehold.client.LossReason;
+import io.leasehold.client.OutcomeUnknownException;
+import io.leasehold.client.Session;
+import io.leasehold.client.UnavailableException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the lock of a {@link LockCommand}, through outages if the user allows time for them. One
+ * thread.
+ */
+final class LockWait {
+  /** A shorter wait could be over before a starting process has sent its request. */
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(2);
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /** Holds a lock of the calling thread, and its session, which ends with the client. */
+  record Taken(Session session, DistributedLock lock) {}
+
+  private final LeaseClient client;
+  private final Clocks clocks;
+  private final @Nullable Duration forLock;
+  private final Duration forCluster;
+  private long begunNanos;
+
+  /** The latest sign of an outage; null before the first. */
+  private @Nullable LeaseholdException outage;
+
+  /**
+   * @param forLock the value of {@code --wait}; null for no limit
+   * @param period the value of {@code --once-per}; null if there is none
+   */
+  LockWait(
+      LeaseClient client, Clocks clocks, @Nullable Duration forLock, @Nullable Duration period) {
+    this.client = client;
+    this.clocks = clocks;
+    this.forLock = forLock;
+    forCluster =
+        Stream.of(forLock, period)
+            .filter(Objects::nonNull)
+            .min(Duration::compareTo)
+            .orElse(Duration.ZERO);
+    begunNanos = clocks.nanoTime();
+  }
+
+  /**
+   * Returns the lock; empty if the wait has ended in its queue.
+   *
+   * @throws LeaseholdException for a refusal, or for an outage that outlasts the wait
+   */
+  Optional<Taken> take(String name, Duration ttl) throws InterruptedException {
+    while (true) {
+      try {
+        return takeUnder(openSession(ttl), name);
+      } catch (UnavailableException | OutcomeUnknownException e) {
+        outage = e;
+      } catch (LeaseLostException e) {
+        if (e.reason() == LossReason.REVOKED) {
+          // An operator has removed this waiter.
+          throw e;
+        }
+        outage = e;
+      }
+      if (left(forCluster).isZero()) {
+        throw outage;
+      }
+      clocks.pause(PAUSE);
+    }
+  }
+
+  /** Gives the first request its whole timeout, and later ones what is left of the wait. */
+  private Session openSession(Duration ttl) throws InterruptedException {
+    LeaseholdException last = outage;
+    FutureTask<Session> opening = new FutureTask<>(() -> client.openSession(ttl));
+    new Thread(opening, "leasectl-session").start();
+    try {
+      if (last != null) {
+        return opening.get(left(forCluster).toMillis() + 1, TimeUnit.MILLISECONDS);
+      }
+      Session first = opening.get();
+      // The time until now was start-up.
+      begunNanos = clocks.nanoTime();
+      return first;
+    } catch (TimeoutException e) {
+      throw Objects.requireNonNull(last);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException failure
+          ? failure
+          : new IllegalStateException(e);
+    }
+  }
+
+  private Optional<Taken> takeUnder(Session session, String name) throws InterruptedException {
+    DistributedLock lock = session.lock(name);
+    try {
+      if (!acquire(lock)) {
+        return Optional.empty();
+      }
+      awaitRenewal(session);
+      return Optional.of(new Taken(session, lock));
+    } catch (LeaseholdException e) {
+      session.close();
+      throw e;
+    }
+  }
+
+  private boolean acquire(DistributedLock lock) throws InterruptedException {
+    if (forLock == null) {
+      lock.lockInterruptibly();
+      return true;
+    }
+    if (forLock.compareTo(SHORT_WAIT) >= 0) {
+      return lock.tryLock(left(forLock));
+    }
+    return lock.tryLock() || (!left(forLock).isZero() && lock.tryLock(left(forLock)));
+  }
+
+  /** After an outage the grant may precede the renewal, and the command would get TERM at once. */
+  private void awaitRenewal(Session session) throws InterruptedException {
+    while (session.state() == LeaseState.AT_RISK) {
+      clocks.pause(PAUSE);
+    }
+    Optional<LossReason> loss = session.lossReason();
+    if (loss.isPresent()) {
+      throw new LeaseLostException("the lease ended as the lock was granted", loss.get());
+    }
+  }
+
+  private Duration left(Duration most) {
+    Duration left = most.minusNanos(clocks.nanoTime() - begunNanos);
+    return left.isNegative() ? Duration.ZERO : left;
+  }
+}
