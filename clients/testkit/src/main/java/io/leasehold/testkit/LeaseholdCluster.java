@@ -124,6 +124,11 @@ public final class LeaseholdCluster
     if (assembly != null) {
       throw new IllegalStateException("the cluster is open");
     }
+    if (System.getProperty("os.name", "").startsWith("Windows")) {
+      throw new ClusterException(
+          "the test kit cannot start a member on Windows; run the members with Testcontainers"
+              + " (docs/use/testcontainers.md), or run the tests in WSL");
+    }
     // Otherwise protobuf warns about each Raft library message, which an older protobuf generated.
     if (System.getProperty(QUIET_PROTOBUF) == null) {
       System.setProperty(QUIET_PROTOBUF, "true");

@@ -1,6 +1,7 @@
 package io.leasehold.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.raft.FatalError;
 import java.time.Duration;
@@ -30,5 +31,15 @@ final class LocalMemberTest {
   void startFailureWithoutAMessageIsNamed() {
     assertThat(ClusterException.of(new CompletionException(new StackOverflowError())))
         .hasMessage("java.lang.StackOverflowError");
+  }
+
+  @Test
+  void onWindowsTheErrorPointsToContainers() {
+    String system = System.setProperty("os.name", "Windows 11");
+    try (LeaseholdCluster cluster = LeaseholdCluster.of(1)) {
+      assertThatThrownBy(cluster::open).hasMessageContainingAll("Windows", "Testcontainers");
+    } finally {
+      System.setProperty("os.name", system);
+    }
   }
 }
