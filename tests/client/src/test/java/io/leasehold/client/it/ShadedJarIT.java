@@ -47,7 +47,7 @@ final class ShadedJarIT {
             .map(JarEntry::getName)
             .filter(name -> !name.startsWith(OURS) && !name.startsWith("META-INF/"))
             .toList();
-    assertThat(foreign).isEmpty();
+    assertThat(foreign).containsExactly("module-info.class");
     List<String> versioned =
         entries().stream()
             .map(JarEntry::getName)
