@@ -217,7 +217,7 @@
               <overwriteExistingFiles>true</overwriteExistingFiles>
               <jvmVersion>base</jvmVersion>
               <module>
-                <moduleInfoFile>src/module/module-info.java</moduleInfoFile>
+                <moduleInfoFile>${maven.multiModuleProjectDirectory}/clients/java/src/module/module-info.java</moduleInfoFile>
               </module>
             </configuration>
           </execution>

@@ -7,9 +7,11 @@ import io.grpc.ClientStreamTracer.StreamInfo;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.client.OutcomeUnknownException;
 import io.leasehold.client.UnavailableException;
+import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.time.Backoff;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
@@ -305,7 +307,7 @@ public final class Calls {
 
     /** Returns whether an attempt without a response may have changed something. */
     private boolean isInDoubt() {
-      return (repeat != Repeat.READ && open.stream().anyMatch(one -> one.departure.hasLeft))
+      return (repeat != Repeat.READ && open.stream().anyMatch(Answer::isUnanswered))
           || mayHaveTakenEffect;
     }
 
@@ -451,6 +453,16 @@ public final class Calls {
         }
       }
 
+      boolean isUnanswered() {
+        return departure.hasLeft && !closed.isDone();
+      }
+
+      /** Returns whether a response grants a lease of which half the time is over. */
+      private boolean isStaleGrant(A message) {
+        return message instanceof LeaseGrantResponse grant
+            && clock.nanoTime() - departure.sentNanos > DeadlineRule.ttlNanos(grant.getTTL()) / 2;
+      }
+
       void cancel() {
         call.cancel("no longer needed", null);
       }
@@ -458,10 +470,14 @@ public final class Calls {
       @Override
       public void onMessage(A message) {
         outage.answered(endpoint.address());
-        answer = message;
         if (!isLatest.get()) {
           endpoints.respondedLate();
+          if (isStaleGrant(message)) {
+            // A later attempt brings a younger lease.
+            return;
+          }
         }
+        answer = message;
         if (!isUnary()) {
           // Only one response is needed. Closing the stream earlier could prevent it.
           boolean unused = result.complete(new Answered<>(message, departure.sentNanos));
@@ -482,7 +498,9 @@ public final class Calls {
           // It is the answer, however the stream ended.
           boolean unused = result.complete(new Answered<>(answer, departure.sentNanos));
         } else if (isSlow) {
-          problems.merge(endpoint.address(), status, Failures::lastCause);
+          if (!status.isOk()) {
+            problems.merge(endpoint.address(), status, Failures::lastCause);
+          }
           if (Failures.isRefusal(status)) {
             refused(status, endpoint);
           }
