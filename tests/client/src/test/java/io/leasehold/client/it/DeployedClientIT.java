@@ -81,6 +81,7 @@ final class DeployedClientIT extends WithClient {
   @Test
   void aClosedClientKeepsNeitherThreadsNorItsClassLoader() throws Exception {
     WeakReference<ClassLoader> loader = deployAndUndeploy();
+    useAnotherRecord();
     Conditions.await(
         "the class loader is collected",
         SOON,
@@ -111,5 +112,14 @@ final class DeployedClientIT extends WithClient {
     } finally {
       server.setContextClassLoader(before);
     }
+  }
+
+  /** JDK 17 keeps the record class whose generated methods it has linked last. */
+  private static void useAnotherRecord() {
+    record Other(String name) {}
+    assertThat(new Other("a"))
+        .isEqualTo(new Other("a"))
+        .hasSameHashCodeAs(new Other("a"))
+        .hasToString("Other[name=a]");
   }
 }
