@@ -62,7 +62,7 @@ final class OutageTest {
   void lockWaitsForTheCluster(String flag) throws Exception {
     member.on(KVGrpc.getRangeMethod(), request -> RangeResponse.getDefaultInstance());
     failGrants(LONG_OUTAGE, PROXY_ERROR);
-    assertThat(lock(flag)).isEqualTo(new CommandResult(7, "", ""));
+    assertRanAfterOneNote(lock(flag));
   }
 
   @Test
@@ -101,7 +101,7 @@ final class OutageTest {
               .setTTL(isFirst ? 1 : 60)
               .build();
         });
-    assertThat(lock("--wait=40s")).isEqualTo(new CommandResult(7, "", ""));
+    assertRanAfterOneNote(lock("--wait=40s"));
   }
 
   @Test
@@ -154,5 +154,37 @@ final class OutageTest {
     } finally {
       transport.close();
     }
+  }
+
+  @Test
+  void requestsThatAwaitTheStartUpKeepTheirOrder() {
+    Duration timeout = Duration.ofSeconds(30);
+    Platform platform = Platform.system("ordered", null, timeout);
+    Transport transport =
+        new Transport(
+            platform,
+            new Transport.Settings(List.of(member.endpoint()), null, timeout, true),
+            HolderHeaders.NONE);
+    try {
+      CompletableFuture<String> first = new CompletableFuture<>();
+      var channel = transport.endpoints().current().channel();
+      platform
+          .network()
+          .execute(
+              () ->
+                  List.of("a", "b")
+                      .forEach(
+                          name -> platform.network().begin(channel, () -> first.complete(name))));
+
+      assertThat(first).succeedsWithin(timeout).isEqualTo("a");
+    } finally {
+      transport.close();
+    }
+  }
+
+  private static void assertRanAfterOneNote(CommandResult result) {
+    assertThat(result.code()).isEqualTo(7);
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).startsWith("Note: waiting for the cluster: ").hasLineCount(1);
   }
 }

@@ -97,7 +97,7 @@ final class LockCommand {
     Duration period = flags.has("once-per") ? period(flags).getDuration() : null;
     try (LeaseClient client = call.client()) {
       LockWait.Taken taken =
-          new LockWait(client, call.clocks(), wait, period)
+          new LockWait(client, call.clocks(), wait, period, call::note)
               .take(command.name, ttl)
               .orElseThrow(command::notAcquired);
       return command.held(taken.session(), taken.lock());

@@ -10,6 +10,7 @@ import io.leasehold.client.LossReason;
 import io.leasehold.client.OutcomeUnknownException;
 import io.leasehold.client.Session;
 import io.leasehold.client.UnavailableException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ final class LockWait {
 
   private final LeaseClient client;
   private final Clocks clocks;
+  private final Consumer<String> notes;
   private final @Nullable Duration forLock;
   private final Duration forCluster;
   private long begunNanos;
@@ -47,7 +50,12 @@ final class LockWait {
    * @param period the value of {@code --once-per}; null if there is none
    */
   LockWait(
-      LeaseClient client, Clocks clocks, @Nullable Duration forLock, @Nullable Duration period) {
+      LeaseClient client,
+      Clocks clocks,
+      @Nullable Duration forLock,
+      @Nullable Duration period,
+      Consumer<String> notes) {
+    this.notes = notes;
     this.client = client;
     this.clocks = clocks;
     this.forLock = forLock;
@@ -65,7 +73,7 @@ final class LockWait {
    * @throws LeaseholdException for a refusal, or for an outage that outlasts the wait
    */
   Optional<Taken> take(String name, Duration ttl) throws InterruptedException {
-    while (true) {
+    for (boolean isFirst = true; ; isFirst = false) {
       try {
         return takeUnder(openSession(ttl), name);
       } catch (UnavailableException | OutcomeUnknownException e) {
@@ -77,8 +85,11 @@ final class LockWait {
         }
         outage = e;
       }
-      if (left(forCluster).isZero()) {
+      if (left(forCluster).isZero() || isBadCertificate(outage)) {
         throw outage;
+      }
+      if (isFirst) {
+        notes.accept("Note: waiting for the cluster: " + outage.getMessage());
       }
       clocks.pause(PAUSE);
     }
@@ -145,5 +156,10 @@ final class LockWait {
   private Duration left(Duration most) {
     Duration left = most.minusNanos(clocks.nanoTime() - begunNanos);
     return left.isNegative() ? Duration.ZERO : left;
+  }
+
+  private static boolean isBadCertificate(@Nullable Throwable failure) {
+    return failure != null
+        && (failure instanceof CertificateException || isBadCertificate(failure.getCause()));
   }
 }

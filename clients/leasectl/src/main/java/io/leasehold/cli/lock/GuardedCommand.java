@@ -39,6 +39,9 @@ public final class GuardedCommand {
    */
   private static final Set<Integer> CODES_OF_STOP_SIGNALS = Set.of(129, 130, 131, 137, 143);
 
+  /** The guard has this long to end the command after an early loss, such as a revoke. */
+  private static final Duration GUARD_LATE_MAX = Duration.ofMillis(500);
+
   private static final int KILLED = 137;
 
   private static final Duration CHECK_MOST = Duration.ofMillis(250);
@@ -55,7 +58,7 @@ public final class GuardedCommand {
   /** The time of TERM that the guard has. */
   private long termNanos;
 
-  /** When the lock ends without renewals, as of the last deadline before a loss. */
+  /** When this process kills the command itself, because the lock has ended. */
   private long expiryNanos;
 
   private boolean wasEnded;
@@ -100,9 +103,9 @@ public final class GuardedCommand {
       Duration remaining = hold.remaining();
       Duration untilTerm = rule.untilTerm(remaining);
       termNanos = begunNanos + untilTerm.toNanos();
-      if (!wasEnded) {
-        expiryNanos = begunNanos + remaining.toNanos();
-      }
+      long endNanos = begunNanos + remaining.toNanos();
+      expiryNanos =
+          wasEnded ? Math.min(expiryNanos, endNanos + GUARD_LATE_MAX.toNanos()) : endNanos;
       guard.endAfter(untilTerm, rule.fromTermToKill(remaining));
       // If this process was paused in between, it sent a stale value.
     } while (clocks.nanoTime() - begunNanos > STALE.toNanos());

@@ -59,6 +59,12 @@ public final class EventFollower {
       if (isDue
           && incarnation == wire.transport.incarnations().moves()
           && (hasBegun || !request.getUntilNow() || attempts == 1)) {
+        if (!request.getUntilNow()) {
+          // Reopening is no failure. The silence may be that of a frozen member behind its own
+          // proxy.
+          attempts = 0;
+          endpoints.leave(endpoint);
+        }
         continue;
       }
       boolean isRefused =

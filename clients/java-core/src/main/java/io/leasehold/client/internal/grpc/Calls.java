@@ -423,6 +423,7 @@ public final class Calls {
       /** Cleared by the end of the call or by its timer, whichever continues the request. */
       private final AtomicBoolean isLatest = new AtomicBoolean(true);
 
+      private volatile boolean hasHeaders;
       private @Nullable A answer;
 
       Answer(ClientCall<Q, A> call, Endpoint endpoint, Departure departure) {
@@ -444,7 +445,10 @@ public final class Calls {
       }
 
       private void becomeSlow() {
-        if (!result.isDone() && isLatest.getAndSet(false)) {
+        // A copy of an operator's large read would share the link with it.
+        boolean isArriving =
+            hasHeaders && isUnary() && settings.isCommand() && endpoints.size() == 1;
+        if (!isArriving && !result.isDone() && isLatest.getAndSet(false)) {
           if (repeat != Repeat.READ) {
             writesInDoubt.incrementAndGet();
           }
@@ -468,11 +472,16 @@ public final class Calls {
       }
 
       @Override
+      public void onHeaders(Metadata headers) {
+        hasHeaders = true;
+      }
+
+      @Override
       public void onMessage(A message) {
         outage.answered(endpoint.address());
         if (!isLatest.get()) {
           endpoints.respondedLate();
-          if (isStaleGrant(message)) {
+          if (!settings.isCommand() && isStaleGrant(message)) {
             // A later attempt brings a younger lease.
             return;
           }

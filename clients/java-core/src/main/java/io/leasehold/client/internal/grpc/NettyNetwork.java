@@ -22,8 +22,8 @@ import io.leasehold.client.internal.CallbackThreads;
 import io.leasehold.client.internal.ClientThreads;
 import io.leasehold.net.HostResolver;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +49,9 @@ final class NettyNetwork implements Network {
   private static final long START_STEP_MILLIS = 2;
 
   private final AtomicBoolean isUsed = new AtomicBoolean();
-  private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+  /** The requests that await the first connection, in order; null afterwards. Guarded by this. */
+  private @Nullable List<Runnable> early = new ArrayList<>();
 
   /** Resolves names, in place of gRPC's shared threads, which outlive the client. */
   private final CallbackThreads lookups;
@@ -121,9 +123,23 @@ final class NettyNetwork implements Network {
   @Override
   public void begin(ManagedChannel channel, Runnable request) {
     // On the caller's thread, Netty would leave thread-local values that keep its class loader.
-    var unused = started.thenRun(() -> executeOrRun(request));
+    if (!postpone(request)) {
+      executeOrRun(request);
+    }
     if (!isUsed.get() && isUsed.compareAndSet(false, true)) {
       planStartStep(channel, START_STEPS_MAX);
+    }
+  }
+
+  private synchronized boolean postpone(Runnable request) {
+    return early != null && early.add(request);
+  }
+
+  private synchronized void endStart() {
+    List<Runnable> requests = early;
+    early = null;
+    if (requests != null) {
+      requests.forEach(this::executeOrRun);
     }
   }
 
@@ -143,13 +159,13 @@ final class NettyNetwork implements Network {
               && (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING)) {
             planStartStep(channel, stepsLeft - 1);
           } else {
-            started.complete(null);
+            endStart();
           }
         };
     try {
       var unused = eventLoop.schedule(step, START_STEP_MILLIS, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      started.complete(null);
+      endStart();
     }
   }
 
@@ -165,7 +181,7 @@ final class NettyNetwork implements Network {
 
   @Override
   public void close() {
-    started.complete(null);
+    endStart();
     lookups.close();
     var unused = eventLoop.shutdownGracefully(0, SHUT_DOWN_MILLIS, TimeUnit.MILLISECONDS);
   }

@@ -1,6 +1,5 @@
 package io.leasehold.client.internal.grpc;
 
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -13,6 +12,7 @@ import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.client.internal.time.Backoff;
 import java.time.Duration;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,19 +122,29 @@ public final class ResumedWatch {
     if (from.isDelivering) {
       return;
     }
+    if (from.isArriving.getAndSet(false)) {
+      from.quietTicks = 0;
+      return;
+    }
     from.quietTicks++;
     if (from.isCreated && !from.isProbed) {
       if (from.quietTicks > Math.max(1, transport.watches.size() / PROBES_PER_TICK_MAX)) {
         from.isProbed = true;
         from.quietTicks = 0;
-        from.call.sendMessage(WatchProbes.PROGRESS);
+        from.call.sendMessage(
+            isLeasehold() ? WatchProbes.PROGRESS : WatchProbes.emptyWatch(request.getKey()));
       }
     } else if (from.quietTicks * TICK_NANOS >= silence.nanos()) {
       silence.exceeded();
       ended(from, Status.DEADLINE_EXCEEDED);
-    } else if (from.isProbed && from.quietTicks == 1 && !from.reportsProgress) {
+    } else if (from.isProbed && from.quietTicks == 1 && !from.reportsProgress && isLeasehold()) {
       from.call.sendMessage(WatchProbes.emptyWatch(request.getKey()));
     }
+  }
+
+  /** A progress request crashes older releases of etcd's grpc-proxy, which names no incarnation. */
+  private boolean isLeasehold() {
+    return transport.incarnations().pin().own().isPresent();
   }
 
   private void heard(Incoming from, WatchResponse message) {
@@ -309,6 +319,9 @@ public final class ResumedWatch {
     /** Whether the sink has a message, so that the stream is not read. */
     boolean isDelivering;
 
+    /** Whether bytes of an incomplete message have arrived since the last tick. */
+    final AtomicBoolean isArriving = new AtomicBoolean();
+
     boolean isProbed;
     boolean reportsProgress;
     boolean isCreated;
@@ -316,7 +329,10 @@ public final class ResumedWatch {
 
     Incoming(Endpoint endpoint) {
       this.endpoint = endpoint;
-      call = endpoint.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+      call =
+          endpoint
+              .channel()
+              .newCall(WatchGrpc.getWatchMethod(), WatchProbes.notingArrivals(isArriving));
       timer = platform.after(TICK_NANOS, () -> tick(this));
     }
 
@@ -338,6 +354,7 @@ public final class ResumedWatch {
 
     @Override
     public void onMessage(WatchResponse message) {
+      isArriving.set(false);
       ifOpen(() -> heard(this, message));
     }
 

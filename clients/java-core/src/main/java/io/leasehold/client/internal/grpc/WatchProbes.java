@@ -1,10 +1,14 @@
 package io.leasehold.client.internal.grpc;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.etcdserverpb.WatchProgressRequest;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Builds the requests that prove a watch stream alive, and recognizes their responses. A ping would
@@ -21,8 +25,8 @@ final class WatchProbes {
   private WatchProbes() {}
 
   /**
-   * Returns a request to watch an empty range, which every server rejects. etcd may ignore {@link
-   * #PROGRESS} until the watch has reached its start revision.
+   * Returns a request to watch an empty range, which every server rejects. A member may delay
+   * {@link #PROGRESS} until the watch has reached its start revision.
    */
   static WatchRequest emptyWatch(ByteString watchedKey) {
     ByteString key = watchedKey.concat(ByteString.copyFromUtf8("-probe"));
@@ -34,5 +38,26 @@ final class WatchProbes {
   /** Returns whether a message on the stream of a created watch answers a probe. */
   static boolean isResponse(WatchResponse message) {
     return message.getWatchId() == NO_WATCHER || (message.getCreated() && message.getCanceled());
+  }
+
+  /** Returns options that set a flag when bytes arrive. A probe's response waits behind them. */
+  static CallOptions notingArrivals(AtomicBoolean isArriving) {
+    ClientStreamTracer tracer =
+        new ClientStreamTracer() {
+          @Override
+          public void inboundWireSize(long bytes) {
+            if (bytes > 0) {
+              isArriving.set(true);
+            }
+          }
+        };
+    return CallOptions.DEFAULT.withStreamTracerFactory(
+        new ClientStreamTracer.Factory() {
+          @Override
+          public ClientStreamTracer newClientStreamTracer(
+              ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return tracer;
+          }
+        });
   }
 }

@@ -28,6 +28,14 @@ final class FakeWatches extends WatchGrpc.WatchImplBase {
     return new StreamObserver<>() {
       @Override
       public void onNext(WatchRequest request) {
+        if (!request.hasCreateRequest()
+            || request
+                .getCreateRequest()
+                .getKey()
+                .equals(request.getCreateRequest().getRangeEnd())) {
+          answers.onNext(WatchResponse.newBuilder().setWatchId(-1).build());
+          return;
+        }
         requests.incrementAndGet();
         answers.onNext(
             WatchResponse.newBuilder()
