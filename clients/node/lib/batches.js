@@ -16,6 +16,9 @@ const REQUESTS_MAX = 128;
 const SINGLE_SECONDS = 60;
 
 class Batches {
+  /** When a request of a refused batch was last sent alone. The others have waited behind it. */
+  resentAt = 0;
+  #toResend = 0;
   #cluster;
   /** @type {Waiting[]} */
   #queue = [];
@@ -43,6 +46,10 @@ class Batches {
     for (await afterInput(); this.#queue.length;) {
       await slots.take();
       const size = clock() < this.#singleUntil ? 1 : REQUESTS_MAX;
+      if (this.#toResend) {
+        this.#toResend = Math.max(0, this.#toResend - size);
+        this.resentAt = clock();
+      }
       void this.#answer(this.#queue.splice(0, size)).finally(() => slots.free());
     }
     this.#isDraining = false;
@@ -54,6 +61,7 @@ class Batches {
     try {
       if (await this.#cluster.ask((target) => this.#attempt(target, batch), { member })) return;
       this.#singleUntil = clock() + SINGLE_SECONDS;
+      this.#toResend += batch.length;
       this.#queue.unshift(...batch);
       if (!this.#isDraining) void this.#drain();
     } catch (error) {

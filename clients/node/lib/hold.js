@@ -69,7 +69,7 @@ class Hold {
     try {
       for (let entry = this.#entry; entry.state !== "HELD" || this.state !== "alive"; entry = this.#entry) {
         burst = Math.max(burst, this.#queues.unanswered.size);
-        const turn = entry.sentAt || Math.max(joined, this.#queues.lastSentAt);
+        const turn = Math.max(entry.sentAt || Math.max(joined, this.#queues.lastSentAt), this.#queues.batches.resentAt);
         const busyUntil =
           entry === first && !entry.state ? turn + Math.min(burst * BURST_SECONDS_EACH, SILENCE_SECONDS) : 0;
         const remaining = Math.max(begun + (entry.state === "QUEUED" ? wait : waitUnanswered), busyUntil) - clock();

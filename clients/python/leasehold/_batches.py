@@ -31,6 +31,9 @@ class _Request(NamedTuple):
 
 class Batches:
     def __init__(self, cluster: Cluster) -> None:
+        # When a request of a refused batch was last sent alone. The others have waited behind it.
+        self.resent_at = 0.0
+        self._to_resend = 0
         self._cluster = cluster
         self._queue: deque[_Request] = deque()
         self._draining: asyncio.Task[None] | None = None
@@ -55,6 +58,8 @@ class Batches:
             await slots.acquire()
             size = 1 if clock() < self._single_until else _REQUESTS_MAX
             batch = [queue.popleft() for _ in range(min(size, len(queue)))]
+            if self._to_resend:
+                self._to_resend, self.resent_at = max(0, self._to_resend - len(batch)), clock()
             spawn(self._answer(batch)).add_done_callback(lambda _: slots.release())
 
     async def _answer(self, batch: list[_Request]) -> None:
@@ -62,6 +67,7 @@ class Batches:
         try:
             if not await self._cluster.ask(lambda member: self._attempt(member, batch), first):
                 self._single_until = clock() + _SINGLE_SECONDS
+                self._to_resend += len(batch)
                 self._queue.extendleft(reversed(batch))
                 self._drain_soon()
         except Error as error:

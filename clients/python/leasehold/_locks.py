@@ -313,7 +313,7 @@ class Claim:
             remaining = (begun + limit if entry.state == "QUEUED" else answer_due) - clock()
             if entry is first and not entry.state:
                 burst = max(burst, len(self._locks.unanswered))
-                turn = entry.sent_at or max(joined, self._locks.last_sent_at)
+                turn = max(entry.sent_at or max(joined, self._locks.last_sent_at), self._locks.batches.resent_at)
                 remaining = max(remaining, turn + min(burst * _BURST_SECONDS_EACH, SILENCE_SECONDS) - clock())
             if self._locks.is_closed or self.is_released:
                 raise Error("the client is closed")
