@@ -153,15 +153,16 @@ final class LoadBalancerConformanceIT {
 
   /** Returns a check that the client learns of a loss, a grant, a leader and an instance. */
   private static Runnable openStreams(Adapter client, String name) throws InterruptedException {
+    String office = client.name + "-election";
     long kept = client.hold("lock", name + "-kept", TTL);
     client.hold("lock", name + "-broken", LONG_TTL);
     Hold taken = queueBehindRival(client, name + "-awaited");
-    client.await("leader " + client.name, "");
+    client.await("leader " + office, "");
     client.await("instances " + client.name, "");
     return () -> {
       assertThat(rival.breakLock(name + "-broken")).isTrue();
       taken.close();
-      var election = rival.campaign(client.name, name, LONG_TTL, event -> {});
+      var election = rival.campaign(office, name, LONG_TTL, event -> {});
       var instance =
           rival
               .registry("services/")
@@ -169,7 +170,7 @@ final class LoadBalancerConformanceIT {
 
       client.await("state " + name + "-broken", "lost .*");
       client.awaitHeld(name + "-awaited");
-      client.await("leader " + client.name, name);
+      client.await("leader " + office, name);
       client.await("instances " + client.name, name + " up");
       assertThat(client.awaitHeld(name + "-kept")).isEqualTo(kept);
       election.close();
