@@ -464,7 +464,7 @@ final class LockRequestsTest {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     network.setReady(false);
     var closed =
-        IntStream.range(0, 500)
+        IntStream.range(0, 3000)
             .mapToObj(
                 i ->
                     LeasedLocks.takeAsync(cluster.core, "l" + i, LONG, TTL)

@@ -93,6 +93,20 @@ final class SlowAndSilentCallsTest {
   }
 
   @Test
+  void aWatchWaitsForALargeMessageOnANarrowLink() {
+    watch();
+    var stream = network.streams("Watch").get(0);
+    stream.stall(TTL.toNanos());
+    cluster.member.put("k", "");
+    for (int second = 0; second <= TTL.toSeconds(); second++) {
+      stream.trickle();
+      cluster.pass(Duration.ofSeconds(1));
+    }
+    assertThat(stream.isOpen()).isTrue();
+    assertThat(events).hasSize(1);
+  }
+
+  @Test
   void aSessionLocksAndWatchesWorkWhenEachResponseIsLate() throws Exception {
     Session session = Session.open(cluster.core, Duration.ofSeconds(10), OnLoss.STAY_LOST);
     watch();

@@ -4,12 +4,14 @@ import com.google.protobuf.Message;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.leasehold.client.internal.protocol.LockProtocol.Listener;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 
 /**
@@ -21,6 +23,7 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
   private final CallOptions options;
   private final Queue<A> unread = new ArrayDeque<>();
   Listener<A> listener;
+  private List<ClientStreamTracer> tracers;
   private long wanted;
   private volatile boolean isOpen;
 
@@ -41,13 +44,11 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
   public void start(Listener<A> responses, Metadata headers) {
     listener = responses;
     isOpen = true;
-    options
-        .getStreamTracerFactories()
-        .forEach(
-            factory ->
-                factory
-                    .newClientStreamTracer(null, headers)
-                    .streamCreated(Attributes.EMPTY, headers));
+    tracers =
+        options.getStreamTracerFactories().stream()
+            .map(factory -> factory.newClientStreamTracer(null, headers))
+            .toList();
+    tracers.forEach(tracer -> tracer.streamCreated(Attributes.EMPTY, headers));
     Long timeout = options.getOption(SimulatedNetwork.TIMEOUT);
     if (timeout != null) {
       network.time.after(timeout, () -> end(Status.DEADLINE_EXCEEDED));
@@ -90,6 +91,11 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
   /** Keeps the call open without responses, as a proxy in front of a frozen member does. */
   public void silence() {
     stall(Duration.ofHours(1).toNanos());
+  }
+
+  /** Delivers some bytes of a response that is not complete yet. */
+  public void trickle() {
+    tracers.forEach(tracer -> tracer.inboundWireSize(1));
   }
 
   /** Delays the responses. */
