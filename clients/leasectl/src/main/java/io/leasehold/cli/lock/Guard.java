@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Controls the shell that signals a command's processes, on request and at a deadline; see
@@ -33,10 +32,12 @@ final class Guard {
 
   private final Process shell;
   private final Child command;
+  private final CommandProcesses processes;
 
-  private Guard(Process shell, Child command) {
+  private Guard(Process shell, Child command, String marker) {
     this.shell = shell;
     this.command = command;
+    this.processes = new CommandProcesses(command, marker);
   }
 
   /** Starts the guard, and the command's first process, which waits for the first deadline. */
@@ -72,7 +73,8 @@ final class Guard {
     }
     gated.addAll(CommandLines.withEnvironment(words, variables));
     Guard guard =
-        new Guard(shell, Child.start(CommandLines.shell(script("gate.sh"), gated), warnings));
+        new Guard(
+            shell, Child.start(CommandLines.shell(script("gate.sh"), gated), warnings), marker);
     guard.tell(Long.toString(guard.command.pid()));
     OrphanReaper.startIfFirstProcess(Set.of(shell.pid(), guard.command.pid()), warnings);
     return guard;
@@ -145,10 +147,8 @@ final class Guard {
     }
   }
 
-  /** Kills the command's first process, if it still runs, and its descendants. Needs no fork. */
+  /** Kills the command without the guard's help. */
   void killDirectly() {
-    ProcessHandle.of(command.pid()).filter(first -> !exit().isDone()).stream()
-        .flatMap(first -> Stream.concat(Stream.of(first), first.descendants()))
-        .forEach(ProcessHandle::destroyForcibly);
+    processes.kill();
   }
 }

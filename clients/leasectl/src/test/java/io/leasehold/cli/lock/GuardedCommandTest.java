@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests real processes under a lock whose expiry the test controls. */
 @Timeout(60)
@@ -154,15 +156,21 @@ final class GuardedCommandTest {
     assertThat(rule.fromTermToKill(Duration.ofMillis(100))).isZero();
   }
 
-  @Test
-  void aCommandWhoseGuardHangsEndsWithItsLock() throws Exception {
-    GuardedCommand command = start("trap '' TERM; echo $$ >$HOME_OF_TEST/out; exec sleep 30");
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCommandWhoseGuardHangsEndsWithItsLock(boolean isRevoked) throws Exception {
+    if (isRevoked) {
+      deadlineNanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    }
+    // The reader of this pipe exits when the command and its orphan have both closed it.
+    Path pipe = home.resolve("pipe");
+    new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor();
+    Process reader = new ProcessBuilder("cat", pipe.toString()).start();
+    GuardedCommand command =
+        start("trap '' TERM; cd $HOME_OF_TEST; exec >pipe; (sleep 30 &); echo >out; exec sleep 30");
     while (home.resolve("out").toFile().length() == 0) {
       clocks.pause(Duration.ofMillis(20));
     }
-    ProcessHandle first =
-        ProcessHandle.of(Long.parseLong(Files.readString(home.resolve("out")).strip()))
-            .orElseThrow();
     String shells =
         ProcessHandle.current()
             .descendants()
@@ -171,10 +179,13 @@ final class GuardedCommandTest {
             .collect(Collectors.joining());
     assertThat(shells).isNotEmpty();
     new ProcessBuilder("sh", "-c", "kill -STOP" + shells).start().waitFor();
+    if (isRevoked) {
+      deadlineNanos.set(clocks.nanoTime());
+    }
     FutureTask<Ending> ending = new FutureTask<>(command::await);
     new Thread(ending).start();
     try {
-      assertThat(first.onExit()).succeedsWithin(TTL.multipliedBy(2));
+      assertThat(reader.onExit()).succeedsWithin(TTL.multipliedBy(2));
     } finally {
       new ProcessBuilder("sh", "-c", "kill -CONT" + shells).start().waitFor();
     }
