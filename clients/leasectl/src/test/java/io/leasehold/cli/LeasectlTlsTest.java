@@ -137,6 +137,11 @@ final class LeasectlTlsTest {
   }
 
   @Test
+  void aLockDoesNotWaitForAServerThatIsNotTrusted() throws Exception {
+    assertRefused(run(open.endpoint(), "lock", "l", "--wait=1h", "--cacert", user.certificate));
+  }
+
+  @Test
   void aTlsOnlyServerRejectsPlaintext() throws Exception {
     assertRefused(run(open.endpoint(), "lease", "list"));
   }

@@ -77,6 +77,18 @@ final class OutageTest {
   }
 
   @Test
+  void aResponseLateInTheTimeoutCounts() throws Exception {
+    member.on(
+        KVGrpc.getRangeMethod(),
+        request ->
+            new CompletableFuture<RangeResponse>()
+                .completeOnTimeout(RangeResponse.getDefaultInstance(), 4, TimeUnit.SECONDS)
+                .join());
+    assertThat(CommandResult.at(member.endpoint(), "get", "k", "--command-timeout=8s"))
+        .isEqualTo(new CommandResult(0, "", ""));
+  }
+
+  @Test
   void aRefusalEndsTheWait() throws Exception {
     failGrants(
         Integer.MAX_VALUE,
@@ -104,8 +116,9 @@ final class OutageTest {
     assertRanAfterOneNote(lock("--wait=40s"));
   }
 
-  @Test
-  void aSilentStreamOfEventsIsResumed() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSilentStreamOfEventsIsResumed(boolean isEventVisible) throws Exception {
     Event first = Event.newBuilder().setPosition(EventPosition.newBuilder().setIndex(5)).build();
     CompletableFuture<Void> resumed =
         new CompletableFuture<Void>().completeOnTimeout(null, 15, TimeUnit.SECONDS);
@@ -117,7 +130,10 @@ final class OutageTest {
                 .withDescription(resumed.complete(null) ? "resumed" : "late")
                 .asRuntimeException();
           }
-          responses.accept(EventsResponse.newBuilder().addEvents(first).build());
+          responses.accept(
+              isEventVisible
+                  ? EventsResponse.newBuilder().addEvents(first).build()
+                  : EventsResponse.newBuilder().setProgress(first.getPosition()).build());
           resumed.join();
         });
     assertThat(

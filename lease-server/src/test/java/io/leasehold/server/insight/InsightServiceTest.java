@@ -360,6 +360,21 @@ final class InsightServiceTest {
     assertThat(parts).noneMatch(EventsResponse::getMissed);
   }
 
+  @Test
+  void progressPassesTheEventsThatAStreamOmits() {
+    grant("n1", 1, "web-1");
+    EventPosition start = EventPosition.getDefaultInstance();
+    EventsRequest request =
+        EventsRequest.newBuilder()
+            .addTypes(Event.Type.LEASE_REVOKED)
+            .setAfter(start)
+            .setProgressNotify(true)
+            .build();
+    EventsResponse response = insight("n1").events(request).next();
+    assertThat(eventsBehind("n1", start)).isNotEmpty();
+    assertThat(eventsBehind("n1", response.getProgress())).isEmpty();
+  }
+
   private List<Event> eventsBehind(String member, EventPosition after) {
     List<Event> events = new ArrayList<>();
     insight(member)

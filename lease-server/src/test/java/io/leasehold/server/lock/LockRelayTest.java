@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -131,5 +132,17 @@ class LockRelayTest {
         .hasMessageContaining("permission denied");
     assertThatThrownBy(() -> bob.acquire(acquire(4).build()))
         .hasMessageContaining("no such Follow stream");
+  }
+
+  @Test
+  void answeredAndRefusedCallsReturnTheirShareOfTheRelaysMemory() {
+    follow(cluster.channel("n2"));
+    ByteString megabyte = ByteString.copyFrom(new byte[1 << 20]);
+    for (int lease = 1; lease <= 20; lease++) {
+      AcquireRequest.Builder large = acquire(lease).setValue(megabyte);
+      assertThat(locks.acquire(large.build()).getLease()).isEqualTo(lease);
+      assertThatThrownBy(() -> locks.acquire(large.setStream(8).build()))
+          .hasMessageContaining("no such Follow stream");
+    }
   }
 }

@@ -120,11 +120,13 @@ final class LockWait {
   private Optional<Taken> takeUnder(Session session, String name) throws InterruptedException {
     DistributedLock lock = session.lock(name);
     try {
-      if (!acquire(lock)) {
-        return Optional.empty();
+      if (acquire(lock) && awaitRenewal(session)) {
+        return Optional.of(new Taken(session, lock));
       }
-      awaitRenewal(session);
-      return Optional.of(new Taken(session, lock));
+      if (session.state() != LeaseState.ALIVE) {
+        notes.accept("Note: the cluster has stopped answering, so the lock may be free");
+      }
+      return Optional.empty();
     } catch (LeaseholdException e) {
       session.close();
       throw e;
@@ -142,15 +144,22 @@ final class LockWait {
     return lock.tryLock() || (!left(forLock).isZero() && lock.tryLock(left(forLock)));
   }
 
-  /** After an outage the grant may precede the renewal, and the command would get TERM at once. */
-  private void awaitRenewal(Session session) throws InterruptedException {
+  /**
+   * Returns whether the session is alive within the wait. After an outage the grant may precede the
+   * renewal, and the command would get TERM at once.
+   */
+  private boolean awaitRenewal(Session session) throws InterruptedException {
     while (session.state() == LeaseState.AT_RISK) {
+      if (forLock != null && left(forLock).isZero()) {
+        return false;
+      }
       clocks.pause(PAUSE);
     }
     Optional<LossReason> loss = session.lossReason();
     if (loss.isPresent()) {
       throw new LeaseLostException("the lease ended as the lock was granted", loss.get());
     }
+    return true;
   }
 
   private Duration left(Duration most) {

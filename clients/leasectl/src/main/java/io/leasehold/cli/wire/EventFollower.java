@@ -29,13 +29,16 @@ public final class EventFollower {
   private EventsRequest request;
   private boolean hasBegun;
 
+  /** Whether the current stream has brought a message. */
+  private boolean hasResponded;
+
   /** Whether a gap after the current position was reported, as each new stream does again. */
   private boolean isGapKnown;
 
   public EventFollower(
       FailoverClient wire, EventsRequest request, Consumer<EventsResponse> listener) {
     this.wire = wire;
-    this.request = request;
+    this.request = request.toBuilder().setProgressNotify(true).build();
     this.listener = listener;
   }
 
@@ -60,10 +63,12 @@ public final class EventFollower {
           && incarnation == wire.transport.incarnations().moves()
           && (hasBegun || !request.getUntilNow() || attempts == 1)) {
         if (!request.getUntilNow()) {
-          // Reopening is no failure. The silence may be that of a frozen member behind its own
-          // proxy.
+          // Reopening is no failure.
           attempts = 0;
-          endpoints.leave(endpoint);
+          if (!hasResponded) {
+            // The member may be frozen behind its own proxy.
+            endpoints.leave(endpoint);
+          }
         }
         continue;
       }
@@ -85,6 +90,7 @@ public final class EventFollower {
   }
 
   private Status read(Endpoint endpoint) {
+    hasResponded = false;
     try {
       InsightGrpc.newBlockingStub(endpoint.channel())
           .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(Headers.requireLeader()))
@@ -102,6 +108,13 @@ public final class EventFollower {
 
   private void received(EventsResponse response) {
     hasBegun = true;
+    hasResponded = true;
+    if (response.hasProgress()) {
+      // Events that this user may not see would otherwise count as missed by the next stream.
+      request = request.toBuilder().setAfter(response.getProgress()).build();
+      isGapKnown = false;
+      return;
+    }
     boolean isOnlyGap = response.getEventsCount() == 0 && response.getMissed();
     if (isOnlyGap && isGapKnown) {
       return;

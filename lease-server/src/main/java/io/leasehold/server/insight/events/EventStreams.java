@@ -38,6 +38,8 @@ public final class EventStreams {
   /** How often the leader is asked which leases are at risk. */
   private static final int POLLS_PER_RISK_CHECK = 20;
 
+  private static final int POLLS_PER_PROGRESS = 20;
+
   /** Maximum subscribers per member. */
   private static final int STREAMS_MAX = 200;
 
@@ -149,6 +151,7 @@ public final class EventStreams {
     /** The requested event types; empty for all. */
     private final Set<Event.Type> types;
 
+    private final boolean notifiesProgress;
     private EventPosition position;
 
     /** Number of retained events requested; 0 once they are found, or if all are requested. */
@@ -157,6 +160,7 @@ public final class EventStreams {
     Stream(EventsRequest request, Visibility visibility, EventSink sink) {
       this.types = Set.copyOf(request.getTypesList());
       this.last = request.getLast();
+      this.notifiesProgress = request.getProgressNotify();
       this.position = beginning(request);
       this.visibility = visibility;
       this.sink = sink;
@@ -193,6 +197,9 @@ public final class EventStreams {
           message.addAllEvents(nextEvents());
         }
         if (message.getEventsCount() == 0 && !message.getMissed()) {
+          if (notifiesProgress && looks % POLLS_PER_PROGRESS == 0) {
+            sink.send(message.setProgress(EventFeed.position(position)).build());
+          }
           sink.caughtUp();
           return;
         }
