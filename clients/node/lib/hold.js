@@ -77,7 +77,8 @@ class Hold {
         if (this.#release) throw new Refused("the client is closed");
         if (entry.refusal) throw entry.refusal;
         if (entry.state === "NOT_ACQUIRED" || (remaining <= 0 && entry.state === "QUEUED")) {
-          throw new NotAcquired(`lock ${this.name} was not free within ${wait} s`);
+          const problems = cluster.members.problems();
+          throw new NotAcquired(`lock ${this.name} was not free within ${wait} s${problems && `; ${problems}`}`);
         }
         if (remaining <= 0 && isOverdue) cluster.giveUp();
         if (this.state === "lost") {

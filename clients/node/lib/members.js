@@ -13,6 +13,7 @@ const { clock, Signal, sleep, within } = require("./time.js");
 
 // For this long, errors name a problem. Behind a load balancer, an answer to another request does not disprove it.
 const PROBLEM_SECONDS = 10;
+const SILENT = "no answer";
 
 // Outlasts an election, during which a healthy cluster shows no leader either.
 const LEADERLESS_SECONDS = 2;
@@ -75,7 +76,7 @@ class Members {
 
   problems() {
     const recent = [...this.#problems].filter(([, { time }]) => time > clock() - PROBLEM_SECONDS);
-    return recent.map(([member, { problem }]) => `${member}: ${problem}`).join("; ");
+    return recent.map(([, { problem }]) => problem).join("; ");
   }
 
   /**
@@ -83,7 +84,8 @@ class Members {
    * @param {string} problem
    */
   note({ text }, problem) {
-    this.#problems.set(text, { problem, time: clock() });
+    // Silence has an entry of its own, so that it does not replace an error.
+    this.#problems.set(`${text} ${problem.startsWith(SILENT)}`, { problem: `${text}: ${problem}`, time: clock() });
   }
 
   answered() {

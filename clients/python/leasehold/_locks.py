@@ -320,7 +320,7 @@ class Claim:
             if entry.refusal:
                 raise entry.refusal
             if entry.state == "NOT_ACQUIRED" or (remaining <= 0 and entry.state == "QUEUED"):
-                raise NotAcquired(f"lock {self.name} was not free within {limit:g} s")
+                raise NotAcquired(f"lock {self.name} was not free within {limit:g} s; {cluster.members.problems()}".rstrip("; "))
             if remaining <= 0:
                 raise cluster.unavailable()
             if entry.lease.state == "lost":

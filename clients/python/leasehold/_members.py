@@ -14,6 +14,7 @@ from ._tasks import Signal, clock, spawn, within
 
 # For this long, errors name a problem. Behind a load balancer, an answer to another request does not disprove it.
 _PROBLEM_SECONDS = 10
+_SILENT = "no answer"
 
 # Outlasts an election, during which a healthy cluster shows no leader either.
 _LEADERLESS_SECONDS = 2
@@ -38,7 +39,7 @@ class Members:
         self._addresses: dict[Endpoint, list[Member]] = {}
         self._index = 0
         self._failures = 0
-        self._problems: dict[str, tuple[str, float]] = {}
+        self._problems: dict[tuple[str, bool], tuple[str, float]] = {}
         self._probes = Probes(settings, self.note)
         self._surveying: asyncio.Task[None] | None = None
         self._candidate = ("", 0.0)
@@ -59,10 +60,11 @@ class Members:
 
     def problems(self) -> str:
         since = clock() - _PROBLEM_SECONDS
-        return "; ".join(f"{member}: {problem}" for member, (problem, time) in self._problems.items() if time > since)
+        return "; ".join(problem for problem, time in self._problems.values() if time > since)
 
     def note(self, member: Member | Endpoint, problem: str) -> None:
-        self._problems[str(member)] = (problem, clock())
+        # Silence has an entry of its own, so that it does not replace an error.
+        self._problems[str(member), problem.startswith(_SILENT)] = (f"{member}: {problem}", clock())
 
     def answered(self) -> None:
         self._failures = 0

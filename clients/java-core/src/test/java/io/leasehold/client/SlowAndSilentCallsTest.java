@@ -122,6 +122,33 @@ final class SlowAndSilentCallsTest {
   }
 
   @Test
+  void aSlowStreamGoesOnRenewingWhileOtherConnectionsAreNotReady() {
+    Session session = Session.open(cluster.core, Duration.ofSeconds(10), OnLoss.STAY_LOST);
+    cluster.settle();
+    network.latency = LATE;
+    network.isConnecting = true;
+    cluster.pass(TTL);
+    assertThat(session.state()).isNotEqualTo(LeaseState.LOST);
+    assertThat(network.streams("Renew")).hasSizeLessThan(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Exchange", "Watch"})
+  void silentStreamsStayOpenUntilAnotherResponds(String method) {
+    cluster.member.put("l/other", "");
+    var unused = take("l", LONG);
+    watch();
+    network.latency = LONG;
+    cluster.pass(Duration.ofSeconds(9));
+    assertThat(network.streams(method)).hasSizeGreaterThan(1);
+    cluster.pass(TTL.dividedBy(2));
+    assertThat(network.streams(method)).hasSizeLessThan(6);
+    network.latency = Duration.ZERO;
+    cluster.pass(TTL);
+    assertThat(network.streams(method)).hasSize(1);
+  }
+
+  @Test
   void aLateResponseToACallCountsFromItsOwnRequest() {
     network.latency = LATE;
     long sentNanos = cluster.time.nanoTime();

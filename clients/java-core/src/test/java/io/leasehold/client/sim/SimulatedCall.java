@@ -24,6 +24,7 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
   private final Queue<A> unread = new ArrayDeque<>();
   Listener<A> listener;
   private List<ClientStreamTracer> tracers;
+  private boolean hasConnection;
   private long wanted;
   private volatile boolean isOpen;
 
@@ -43,6 +44,7 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
   @Override
   public void start(Listener<A> responses, Metadata headers) {
     listener = responses;
+    hasConnection = !network.isConnecting;
     isOpen = true;
     tracers =
         options.getStreamTracerFactories().stream()
@@ -136,6 +138,6 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
 
   @Override
   public boolean isReady() {
-    return network.isReady;
+    return network.isReady && hasConnection;
   }
 }

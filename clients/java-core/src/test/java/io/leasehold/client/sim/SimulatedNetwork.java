@@ -54,6 +54,9 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   /** How late each response arrives. */
   public volatile Duration latency = Duration.ZERO;
 
+  /** Whether new calls wait for a connection. */
+  public volatile boolean isConnecting;
+
   public final AtomicInteger probes = new AtomicInteger();
 
   volatile boolean isReady = true;

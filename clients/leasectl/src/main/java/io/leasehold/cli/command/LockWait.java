@@ -39,8 +39,11 @@ final class LockWait {
   private final Clocks clocks;
   private final Consumer<String> notes;
   private final @Nullable Duration forLock;
-  private final Duration forCluster;
+  private final @Nullable Duration period;
   private long begunNanos;
+
+  /** The time in the queue before outages, which does not use up the period. */
+  private long queuedNanos;
 
   /** The latest sign of an outage; null before the first. */
   private @Nullable LeaseholdException outage;
@@ -59,11 +62,7 @@ final class LockWait {
     this.client = client;
     this.clocks = clocks;
     this.forLock = forLock;
-    forCluster =
-        Stream.of(forLock, period)
-            .filter(Objects::nonNull)
-            .min(Duration::compareTo)
-            .orElse(Duration.ZERO);
+    this.period = period;
     begunNanos = clocks.nanoTime();
   }
 
@@ -74,6 +73,7 @@ final class LockWait {
    */
   Optional<Taken> take(String name, Duration ttl) throws InterruptedException {
     for (boolean isFirst = true; ; isFirst = false) {
+      long roundNanos = clocks.nanoTime();
       try {
         return takeUnder(openSession(ttl), name);
       } catch (UnavailableException | OutcomeUnknownException e) {
@@ -83,9 +83,10 @@ final class LockWait {
           // An operator has removed this waiter.
           throw e;
         }
+        queuedNanos += clocks.nanoTime() - roundNanos;
         outage = e;
       }
-      if (left(forCluster).isZero() || isBadCertificate(outage)) {
+      if (leftForCluster().isZero() || isBadCertificate(outage)) {
         throw outage;
       }
       if (isFirst) {
@@ -102,7 +103,7 @@ final class LockWait {
     new Thread(opening, "leasectl-session").start();
     try {
       if (last != null) {
-        return opening.get(left(forCluster).toMillis() + 1, TimeUnit.MILLISECONDS);
+        return opening.get(leftForCluster().toMillis() + 1, TimeUnit.MILLISECONDS);
       }
       Session first = opening.get();
       // The time until now was start-up.
@@ -160,6 +161,14 @@ final class LockWait {
       throw new LeaseLostException("the lease ended as the lock was granted", loss.get());
     }
     return true;
+  }
+
+  private Duration leftForCluster() {
+    return Stream.of(forLock, period == null ? null : period.plusNanos(queuedNanos))
+        .filter(Objects::nonNull)
+        .min(Duration::compareTo)
+        .map(this::left)
+        .orElse(Duration.ZERO);
   }
 
   private Duration left(Duration most) {

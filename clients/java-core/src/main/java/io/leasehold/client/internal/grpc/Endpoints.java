@@ -222,10 +222,11 @@ public final class Endpoints implements AutoCloseable {
 
   /**
    * Switches away from a failed member, unless another caller already did. A single endpoint may
-   * front several members, so the next connection may reach a different one.
+   * front several members, so the next connection may reach a different one, and each stream finds
+   * out for itself whether its member has failed.
    */
   public void leave(Endpoint endpoint) {
-    if (switchFrom(endpoint) && clock.nanoTime() - slowUntilNanos >= 0) {
+    if (switchFrom(endpoint) && !isLone(endpoint) && clock.nanoTime() - slowUntilNanos >= 0) {
       streams.forEach(listener -> listener.accept(endpoint));
     }
   }
@@ -239,8 +240,8 @@ public final class Endpoints implements AutoCloseable {
   }
 
   private boolean switchFrom(Endpoint endpoint) {
-    boolean isLone = selector.configured().size() == 1 && selector.configured().contains(endpoint);
-    boolean isToReconnect = isLone && selector.current().equals(endpoint) && mayReconnect();
+    boolean isToReconnect =
+        isLone(endpoint) && selector.current().equals(endpoint) && mayReconnect();
     if (isToReconnect) {
       // Calls in flight stay on the old connection until they end.
       endpoint.channel().enterIdle();
@@ -250,6 +251,10 @@ public final class Endpoints implements AutoCloseable {
       hearers.forEach(hearer -> hearer.accept(endpoint));
     }
     return hasSwitched;
+  }
+
+  private boolean isLone(Endpoint endpoint) {
+    return selector.configured().equals(List.of(endpoint));
   }
 
   private boolean mayReconnect() {

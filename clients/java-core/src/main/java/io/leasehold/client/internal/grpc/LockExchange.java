@@ -74,6 +74,7 @@ public final class LockExchange implements LockProtocol.Service {
   private final DeadlineRule rule;
   private final LongSupplier leaseIds;
   private final SilenceLimit silence;
+  private final SilentStreams silentStreams = new SilentStreams();
   private final AtomicLong acquires = new AtomicLong();
 
   private final Set<LockCall> unsent = new LinkedHashSet<>();
@@ -368,8 +369,8 @@ public final class LockExchange implements LockProtocol.Service {
     if (code == Status.Code.UNIMPLEMENTED && !from.hasAnswered) {
       sent.values().forEach(call -> acknowledge(from, call));
     }
-    // A proxy also closes idle streams, and a lone endpoint has no other member to move them to.
-    boolean hasMemberFailed = from.awaited > 0 && transport.endpoints.size() > 1;
+    // A proxy also closes idle streams.
+    boolean hasMemberFailed = from.awaited > 0;
     drop();
     boolean isRefused = !Failures.isBroken(status) && !from.hasAnswered;
     if (isRefused && code == Status.Code.UNAUTHENTICATED && Failures.isInOwnWords(status)) {
@@ -419,7 +420,7 @@ public final class LockExchange implements LockProtocol.Service {
     unsent.clear();
     again.forEach(this::enqueue);
     if (stream != null) {
-      stream.call.cancel("no longer needed", null);
+      silentStreams.drop(stream.call, stream.isSilent);
       stream = null;
     }
   }
@@ -472,6 +473,7 @@ public final class LockExchange implements LockProtocol.Service {
       if (silenceNanos >= silence.nanos()
           || (hasRequests && silenceNanos >= transport.requestTimeout.toNanos())) {
         silence.exceeded();
+        open.isSilent = true;
         ended(open, Status.DEADLINE_EXCEEDED.withDescription("no response in time"));
       }
     }
@@ -523,6 +525,7 @@ public final class LockExchange implements LockProtocol.Service {
     int silentTicks;
     boolean hasAnswered;
     boolean isProbed;
+    boolean isSilent;
 
     Stream() {
       // The stream grants leases, so it describes their holder.
@@ -551,6 +554,7 @@ public final class LockExchange implements LockProtocol.Service {
       ifOpen(
           () -> {
             silence.respondedAfter(silentTicks * TICK.toNanos());
+            silentStreams.cancelAll();
             silentTicks = 0;
             isProbed = false;
             message.getResponsesList().forEach(response -> received(this, response));

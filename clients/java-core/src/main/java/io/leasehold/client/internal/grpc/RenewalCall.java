@@ -28,12 +28,14 @@ abstract class RenewalCall<Q, A> {
     void ended(Status status);
   }
 
+  final Endpoint endpoint;
   private final ClientCall<Q, A> call;
   private final Executor owner;
   private final Hearer hearer;
 
   RenewalCall(Endpoint endpoint, MethodDescriptor<Q, A> method, Executor owner, Hearer hearer) {
     this.call = endpoint.channel().newCall(method, CallOptions.DEFAULT);
+    this.endpoint = endpoint;
     this.owner = owner;
     this.hearer = hearer;
   }

@@ -5,6 +5,7 @@ import io.leasehold.client.internal.keepalive.KeepAliveEngine;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,14 @@ public final class RenewalStream implements KeepAliveEngine.Stream {
   @Override
   public void retire() {
     isRetired = true;
+  }
+
+  @Override
+  public void resume(long number) {
+    call = Objects.requireNonNull(open.get(number));
+    endpoint = call.endpoint;
+    lastNumber = number;
+    isRetired = false;
   }
 
   @Override

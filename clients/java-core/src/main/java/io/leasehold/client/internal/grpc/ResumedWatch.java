@@ -59,6 +59,7 @@ public final class ResumedWatch {
   private final WatchCreateRequest request;
   private final Sink sink;
   private final SilenceLimit silence;
+  private final SilentStreams silentStreams = new SilentStreams();
 
   /** The incarnation that {@link #nextRevision} belongs to. */
   private long incarnation;
@@ -136,6 +137,7 @@ public final class ResumedWatch {
       }
     } else if (from.quietTicks * TICK_NANOS >= silence.nanos()) {
       silence.exceeded();
+      from.isSilent = true;
       ended(from, Status.DEADLINE_EXCEEDED);
     } else if (from.isProbed && from.quietTicks == 1 && !from.reportsProgress && isLeasehold()) {
       from.call.sendMessage(WatchProbes.emptyWatch(request.getKey()));
@@ -152,6 +154,7 @@ public final class ResumedWatch {
     if (from.isProbed || !from.isCreated) {
       silence.respondedAfter(from.quietTicks * TICK_NANOS);
     }
+    silentStreams.cancelAll();
     from.isProbed = false;
     from.quietTicks = 0;
     if (from.isCreated && WatchProbes.isResponse(message)) {
@@ -284,13 +287,14 @@ public final class ResumedWatch {
         failures = failingSinceNanos - before.createdNanos < Backoff.STEADY_NANOS ? failures : 0;
       }
       before.timer.cancel(false);
-      before.call.cancel("no longer needed", null);
+      silentStreams.drop(before.call, before.isSilent);
     }
   }
 
   private void end() {
     isClosed = true;
     drop();
+    silentStreams.cancelAll();
     transport.watches.remove(this);
   }
 
@@ -323,6 +327,7 @@ public final class ResumedWatch {
     final AtomicBoolean isArriving = new AtomicBoolean();
 
     boolean isProbed;
+    boolean isSilent;
     boolean reportsProgress;
     boolean isCreated;
     long createdNanos;

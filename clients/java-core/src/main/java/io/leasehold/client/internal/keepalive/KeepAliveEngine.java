@@ -53,6 +53,9 @@ public final class KeepAliveEngine {
     /** Sends no more on the stream, which is silent. It still reports responses. */
     void retire();
 
+    /** Sends on a retired stream again, which has answered all its renewals. */
+    void resume(long number);
+
     /** Closes a stream; it reports no further events. */
     void close(long number);
   }
@@ -115,6 +118,7 @@ public final class KeepAliveEngine {
    */
   private final Set<Long> answersAwaited = new HashSet<>();
 
+  private long streamsOpened;
   private long streamNumber;
   private boolean isOpen;
   private boolean isReopening;
@@ -230,6 +234,7 @@ public final class KeepAliveEngine {
     kept.isTtlKnown = isExact;
     kept.isOfFormerIncarnation = false;
     counters.answered(now - attempt.sentNanos());
+    boolean isResumed = (number != streamNumber || !isOpen) && resume(number, now);
     slow.closeObsolete();
     shortestTtlNanos = Math.min(shortestTtlNanos, ttl);
     kept.planRenewal(interval(kept), now);
@@ -239,7 +244,31 @@ public final class KeepAliveEngine {
     }
     audience.tell(kept, new LeaseEvent.Renewed(kept.id, Duration.ofNanos(ttl)));
     attend(kept, now);
+    if (isResumed) {
+      pump(now);
+    }
     setAlarm(now);
+  }
+
+  /**
+   * Returns to a slow stream if its successor has sent nothing: a handshake is as slow as a
+   * renewal.
+   */
+  private boolean resume(long number, long now) {
+    if (inFlight > 0 || (isOpen && stream.isReady()) || !slow.takeBack(number)) {
+      return false;
+    }
+    if (isOpen) {
+      stream.close(streamNumber);
+    }
+    answersAwaited.clear();
+    isOpen = true;
+    isReopening = false;
+    failures = 0;
+    streamNumber = number;
+    progressNanos = now;
+    stream.resume(number);
+    return true;
   }
 
   /** Handles a response that the lease does not exist. */
@@ -446,7 +475,7 @@ public final class KeepAliveEngine {
   private void open(long now, boolean isElsewhere) {
     isReopening = false;
     isOpen = true;
-    streamNumber++;
+    streamNumber = ++streamsOpened;
     openedNanos = now;
     progressNanos = now;
     counters.opened();
@@ -455,7 +484,7 @@ public final class KeepAliveEngine {
 
   private void retireStream(long now) {
     stream.retire();
-    slow.add(streamNumber, leases.values());
+    slow.add(streamNumber, leases.values(), answersAwaited);
     streamFailed(now);
   }
 

@@ -1,10 +1,13 @@
 package io.leasehold.client.internal.keepalive;
 
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,9 @@ final class SlowRenewals {
   /** The attempts by stream number, and then by lease ID. */
   private final NavigableMap<Long, Map<Long, Attempt>> streams = new TreeMap<>();
 
+  /** By stream number, all leases for which a response may still come, also useless ones. */
+  private final Map<Long, Set<Long>> owed = new HashMap<>();
+
   private final LongConsumer closeStream;
 
   SlowRenewals(LongConsumer closeStream) {
@@ -34,7 +40,7 @@ final class SlowRenewals {
   }
 
   /** Takes over a stream with the renewals that are in flight on it. */
-  void add(long number, Collection<KeepAliveState> leases) {
+  void add(long number, Collection<KeepAliveState> leases, Set<Long> droppedInFlight) {
     if (streams.size() == STREAMS_MAX) {
       // If all members are slow, the oldest streams respond first.
       close(streams.lastKey());
@@ -46,10 +52,25 @@ final class SlowRenewals {
       }
     }
     streams.put(number, attempts);
+    Set<Long> ids = new HashSet<>(droppedInFlight);
+    leases.stream().filter(kept -> kept.isInFlight).forEach(kept -> ids.add(kept.id));
+    owed.put(number, ids);
+  }
+
+  /**
+   * Stops tracking a stream and leaves it open, if no old response can pass for that of a new
+   * renewal.
+   */
+  boolean takeBack(long number) {
+    return owed.remove(number, Set.of()) && streams.remove(number) != null;
   }
 
   /** Returns the attempt that a response belongs to; null if a later one has been confirmed. */
   @Nullable Attempt answered(long number, long leaseId) {
+    Set<Long> ids = owed.get(number);
+    if (ids != null) {
+      ids.remove(leaseId);
+    }
     Map<Long, Attempt> attempts = streams.get(number);
     Attempt attempt = attempts == null ? null : attempts.remove(leaseId);
     return attempt != null && attempt.canExtend() ? attempt : null;
@@ -78,6 +99,7 @@ final class SlowRenewals {
 
   void close(long number) {
     if (streams.remove(number) != null) {
+      owed.remove(number);
       closeStream.accept(number);
     }
   }

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Server;
@@ -9,6 +10,9 @@ import io.leasehold.client.LeaseClient;
 import io.leasehold.client.RefusedException;
 import io.leasehold.sockets.HostPort;
 import io.leasehold.sockets.TcpRelay;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,6 +42,25 @@ final class LoneAddressTest {
           .isInstanceOf(RefusedException.class);
     } finally {
       member.shutdownNow();
+    }
+  }
+
+  @Test
+  void oneStreamsFailureMovesNoOtherStreamBehindOneAddress() {
+    Duration timeout = Duration.ofSeconds(10);
+    Transport transport =
+        new Transport(
+            Platform.system("lone", null, timeout),
+            new Transport.Settings(List.of("127.0.0.1:1"), null, timeout, false),
+            HolderHeaders.NONE);
+    try {
+      List<String> events = new ArrayList<>();
+      transport.endpoints.whenLeft(endpoint -> events.add("reconnected"));
+      transport.endpoints.whenFailed(endpoint -> events.add("streams moved"));
+      transport.endpoints.leave(transport.endpoints.current());
+      assertThat(events).containsExactly("reconnected");
+    } finally {
+      transport.close();
     }
   }
 }

@@ -227,4 +227,9 @@ final class KeepAliveSimulation implements KeepAliveEngine.Stream, KeepAliveEngi
   public void setAt(long nanos) {
     alarmNanos = nanos;
   }
+
+  @Override
+  public void resume(long number) {
+    stream = number;
+  }
 }
