@@ -9,10 +9,8 @@ import io.leasehold.client.internal.protocol.LockSpec;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Hold implements AutoCloseable {
   private final HeldKey held;
-  private final Set<String> runsInProgress = ConcurrentHashMap.newKeySet();
   private final Release release;
   private final Kind kind;
   private final AtomicBoolean isGivenBack = new AtomicBoolean();
@@ -55,7 +52,13 @@ public final class Hold implements AutoCloseable {
 
   /** Creates a hold whose lease serves nothing else. */
   static Hold withOwnLease(HeldKey held) {
-    return new Hold(held, held::release, Kind.OWN_LEASE);
+    return closedByCaller(held, Kind.OWN_LEASE);
+  }
+
+  private static Hold closedByCaller(HeldKey held, Kind kind) {
+    Hold hold = new Hold(held, held::release, kind);
+    held.core().droppedHolds().track(hold, held.key(), held.ended());
+    return hold;
   }
 
   /** Releases the hold. */
@@ -82,7 +85,7 @@ public final class Hold implements AutoCloseable {
     LockSpec lock = core.lockSpec(queue, session.nextHold());
     return Acquisition.start(core, lock, session.currentLease(), timeout)
         .await()
-        .map(held -> new Hold(held, held::release, Kind.OWN_KEY));
+        .map(held -> closedByCaller(held, Kind.OWN_KEY));
   }
 
   /** Returns whether this is held, as far as this process knows. */
@@ -206,13 +209,32 @@ public final class Hold implements AutoCloseable {
    * Returns the {@link #fencingToken()} if this is held and not at risk. Call it before each step
    * that must not be done twice, and send the token with the step.
    *
-   * @throws LeaseLostException from when the lease is {@link LeaseState#AT_RISK}
+   * @throws LeaseLostException from when the lease is {@link LeaseState#AT_RISK}. Within {@link
+   *     #runOnce}, {@link LeaseClient#withLock} and {@link LeaseClient#lead}, it keeps failing even
+   *     if the lease recovers
    */
   public long requireHeld() {
-    if (held.state() != LeaseState.ALIVE) {
-      throw held.notSafe("nothing must begin now");
-    }
+    held.requireSafe();
     return held.fencingToken();
+  }
+
+  /** Writes a key as {@link #put(Bytes, Bytes)} does, in UTF-8. */
+  public void put(String key, String value) {
+    put(Bytes.of(key), Bytes.of(value));
+  }
+
+  /**
+   * Writes a key that outlasts this hold, such as a checkpoint, if the cluster confirms that this
+   * is still held. A former holder therefore never overwrites what its successor wrote. Waits
+   * through an outage for as long as this is held.
+   *
+   * @throws LeaseLostException if this was lost first. The key may have been written just before
+   *     the loss
+   * @throws IllegalArgumentException if the key begins with the lock's name and a slash, where it
+   *     would block the lock's queue
+   */
+  public void put(Bytes key, Bytes value) {
+    held.writes().put(key, value);
   }
 
   /**
@@ -242,20 +264,20 @@ public final class Hold implements AutoCloseable {
    * records it when the work returns. Work that dies between its last step and the record runs
    * again.
    *
-   * @param run names the run, such as a date; see {@link NamedRun#nameOf}
+   * @param run names the run, such as a date; see {@link RunSchedule}
    * @return the record of the earlier run if the work was skipped
    * @throws LeaseLostException if the work was told to stop, so that the run is not recorded. A
    *     request to hand over counts if the work has looked for one
    * @throws RefusedException before the work starts, if the record cannot be written
    */
   public Optional<RecordedRun> runOnce(String run, HeldWork<?> work) throws Exception {
-    if (!runsInProgress.add(run)) {
+    if (!held.runs().addIfAbsent(run)) {
       throw new IllegalStateException("run " + run + " is already in progress on this hold");
     }
     try {
       NamedRun named = new NamedRun(held, run);
       if (named.earlier().isEmpty()) {
-        Object unused = runWhileHeld(work);
+        Object unused = runUntilRisk(work);
         if (held.handOvers().isHeeded() && isHandOverRequested()) {
           throw new LeaseLostException(
               "the holder was asked to hand over, so run " + run + " is not recorded",
@@ -265,7 +287,34 @@ public final class Hold implements AutoCloseable {
       }
       return named.earlier();
     } finally {
-      runsInProgress.remove(run);
+      held.runs().remove(run);
+    }
+  }
+
+  /** Returns the name of the run that {@link #runOnce} is doing under this lock. */
+  public Optional<String> runName() {
+    return held.runs().stream().reduce((outer, inner) -> inner);
+  }
+
+  /**
+   * As {@link #runWhileHeld(HeldWork)}, and after a risk {@link #requireHeld} fails until the work
+   * ends.
+   */
+  <T> T runUntilRisk(HeldWork<T> work) throws Exception {
+    long mark = held.risks().beginRun();
+    try {
+      T result =
+          runWhileHeld(
+              hold -> {
+                held.requireSafe();
+                return work.run(hold);
+              });
+      if (held.risks().mark() != mark) {
+        throw held.notSafe("the work was told to stop");
+      }
+      return result;
+    } finally {
+      held.risks().endRun(mark);
     }
   }
 

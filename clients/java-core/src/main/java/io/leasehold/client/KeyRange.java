@@ -15,6 +15,16 @@ public record KeyRange(Bytes from, Bytes end) {
     return new KeyRange(key, Bytes.empty());
   }
 
+  /** Returns one key alone. */
+  public static KeyRange of(String key) {
+    return of(Bytes.of(key));
+  }
+
+  /** Returns all keys that begin with a prefix; all keys if it is empty. */
+  public static KeyRange prefix(String prefix) {
+    return prefix(Bytes.of(prefix));
+  }
+
   /** Returns all keys that begin with a prefix; all keys if it is empty. */
   public static KeyRange prefix(Bytes prefix) {
     return prefix.size() == 0

@@ -2,6 +2,9 @@ package io.leasehold.client;
 
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,6 +26,20 @@ public interface KeyValue {
   /** Reads one key. */
   Optional<KeyEntry> get(Bytes key);
 
+  /** Returns the value of a key as text. */
+  default Optional<String> get(String key) {
+    return get(Bytes.of(key)).map(entry -> entry.value().text());
+  }
+
+  /** Returns the keys that begin with a prefix, in their order, with their values as text. */
+  default Map<String, String> getPrefix(String prefix) {
+    Map<String, String> values = new LinkedHashMap<>();
+    read(Read.of(KeyRange.prefix(prefix)))
+        .entries()
+        .forEach(entry -> values.put(entry.key().text(), entry.value().text()));
+    return Collections.unmodifiableMap(values);
+  }
+
   /** Reads keys. */
   CompletableFuture<Found> readAsync(Read read);
 
@@ -40,11 +57,26 @@ public interface KeyValue {
     return put(key, value, 0);
   }
 
+  /** Writes text to a key attached to a lease, or to none if that is 0; returns the revision. */
+  default long put(String key, String value, long leaseId) {
+    return put(Bytes.of(key), Bytes.of(value), leaseId);
+  }
+
+  /** Writes text to a key without a lease; returns the revision. */
+  default long put(String key, String value) {
+    return put(key, value, 0);
+  }
+
   /** Deletes keys; answers how many there were. */
   CompletableFuture<Long> deleteAsync(KeyRange range);
 
   /** Deletes keys; returns how many there were. */
   long delete(KeyRange range);
+
+  /** Deletes one key; returns whether it existed. */
+  default boolean delete(String key) {
+    return delete(KeyRange.of(key)) > 0;
+  }
 
   /** Makes a transaction. */
   CompletableFuture<TxnResult> commitAsync(Txn txn);

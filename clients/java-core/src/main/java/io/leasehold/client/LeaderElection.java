@@ -14,8 +14,6 @@ import io.leasehold.client.internal.lock.OwnedLease;
 import io.leasehold.client.internal.lock.PendingLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.protocol.LockSpec;
-import io.leasehold.client.internal.protocol.WaitQueue;
-import io.leasehold.client.internal.protocol.WaitQueue.Mode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Campaigns for leadership, holds it as long as its lease lives, and campaigns again after losing
- * it. Uses one thread, for the listener.
+ * it. Uses one thread, for the listener. To run work while leading, prefer {@link
+ * LeaseClient#lead}.
  *
  * <p>{@link #isLeader} answers from this process's clock. Like a lock, leadership alone does not
  * keep a paused leader's last write from arriving late: send the fencing token with it.
@@ -54,7 +53,7 @@ public final class LeaderElection implements AutoCloseable {
   /** Ends the current pause, wait or leadership, for a close. */
   private volatile Runnable interruption = () -> {};
 
-  private volatile @Nullable Leadership leading;
+  private volatile @Nullable Term leading;
 
   /** Set while the listener runs. */
   private volatile @Nullable Thread listenerThread;
@@ -62,7 +61,7 @@ public final class LeaderElection implements AutoCloseable {
   private volatile boolean isClosed;
 
   /** Holds one period of leadership; {@code over} completes with the reason for its end. */
-  private record Leadership(HeldKey key, Hold hold, CompletableFuture<String> over) {}
+  private record Term(HeldKey key, Hold hold, CompletableFuture<String> over) {}
 
   /** Starts to campaign; {@code executor} runs the listener. */
   LeaderElection(
@@ -89,13 +88,7 @@ public final class LeaderElection implements AutoCloseable {
       Duration ttl,
       Priority priority,
       ElectionListener listener) {
-    LockSpec candidate =
-        new LockSpec(
-            WaitQueue.of(name, Mode.CANDIDATE, 1),
-            0,
-            value,
-            priority.level(),
-            priority.afterMillis());
+    LockSpec candidate = priority.candidate(name, value);
     ExecutorService executor =
         Executors.newSingleThreadExecutor(
             task -> core.threads().adopt(new Thread(task, "leasehold-election-events-" + name)));
@@ -149,7 +142,7 @@ public final class LeaderElection implements AutoCloseable {
             });
     CompletableFuture<Void> listening = new CompletableFuture<>();
     key.addWork(listening, thread -> thread.equals(listenerThread));
-    leading = new Leadership(key, hold, over);
+    leading = new Term(key, hold, over);
     turns.signal();
     tell(new Elected(key.fencingToken()));
     LeaseListener risks =
@@ -229,7 +222,7 @@ public final class LeaderElection implements AutoCloseable {
 
   /** Returns whether this candidate leads, as far as this process knows. */
   public boolean isLeader() {
-    Leadership term = leading;
+    Term term = leading;
     return term != null && term.key.isHeld();
   }
 
@@ -243,7 +236,7 @@ public final class LeaderElection implements AutoCloseable {
    * @throws LeaseholdException if the cluster is unreachable
    */
   public boolean confirmLeader() {
-    Leadership term = leading;
+    Term term = leading;
     return term != null && term.key.confirm();
   }
 
@@ -253,7 +246,7 @@ public final class LeaderElection implements AutoCloseable {
    * @throws IllegalStateException if this candidate does not lead
    */
   public long fencingToken() {
-    Leadership term = leading;
+    Term term = leading;
     if (term == null) {
       throw new IllegalStateException("this candidate does not lead");
     }
@@ -267,7 +260,7 @@ public final class LeaderElection implements AutoCloseable {
    * ended. Closing it is equivalent to {@link #resign}.
    */
   public Optional<Hold> leadership() {
-    return Optional.ofNullable(leading).map(Leadership::hold).filter(Hold::isHeld);
+    return Optional.ofNullable(leading).map(Term::hold).filter(Hold::isHeld);
   }
 
   /**
@@ -282,7 +275,7 @@ public final class LeaderElection implements AutoCloseable {
   }
 
   private boolean isSafeLeader() {
-    Leadership term = leading;
+    Term term = leading;
     return term != null && term.key.state() == LeaseState.ALIVE;
   }
 
@@ -292,7 +285,7 @@ public final class LeaderElection implements AutoCloseable {
    * lease would have ended without renewals.
    */
   public void resign() {
-    Leadership term = leading;
+    Term term = leading;
     if (term != null) {
       term.over.complete("resigned");
     }

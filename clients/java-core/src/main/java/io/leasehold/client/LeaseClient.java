@@ -13,10 +13,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +60,8 @@ public final class LeaseClient implements AutoCloseable {
    * {@code LEASEHOLD_ENDPOINTS}, separated by commas, and optionally {@code LEASE_CLIENT_NAME} and
    * {@code LEASE_CLIENT_NAMESPACE}; for TLS {@code LEASE_CLIENT_CACERT}, {@code LEASE_CLIENT_CERT}
    * and {@code LEASE_CLIENT_KEY}, which name files as {@link Builder#tls(Path, Path, Path)} takes
-   * them; to log in {@code LEASE_CLIENT_USER} and {@code LEASE_CLIENT_PASSWORD}.
+   * them; to log in {@code LEASE_CLIENT_USER} and {@code LEASE_CLIENT_PASSWORD}; for tests {@code
+   * LEASE_CLIENT_ALLOW_UNFENCED_DATABASES}.
    *
    * @throws IllegalArgumentException if no endpoints are set, or one is invalid, or a file cannot
    *     be used
@@ -79,7 +83,8 @@ public final class LeaseClient implements AutoCloseable {
     Builder builder =
         builder(endpoints)
             .name(environment.getOrDefault("LEASE_CLIENT_NAME", ""))
-            .namespace(environment.getOrDefault("LEASE_CLIENT_NAMESPACE", ""));
+            .namespace(environment.getOrDefault("LEASE_CLIENT_NAMESPACE", ""))
+            .allowUnfencedDatabases(isTrue(environment, "LEASE_CLIENT_ALLOW_UNFENCED_DATABASES"));
     String user = environment.getOrDefault("LEASE_CLIENT_USER", "");
     if (!user.isEmpty()) {
       builder = builder.user(user, environment.getOrDefault("LEASE_CLIENT_PASSWORD", ""));
@@ -92,6 +97,15 @@ public final class LeaseClient implements AutoCloseable {
         : builder.tlsFiles(trustedCa, certificate, key);
   }
 
+  private static boolean isTrue(Map<String, String> environment, String name) {
+    String value = environment.getOrDefault(name, "");
+    return switch (value.strip().toLowerCase(Locale.ROOT)) {
+      case "true", "1" -> true;
+      case "false", "0", "" -> false;
+      default -> throw new IllegalArgumentException(name + " must be true or false: " + value);
+    };
+  }
+
   private static @Nullable Path file(Map<String, String> environment, String name) {
     String value = environment.getOrDefault(name, "");
     return value.isBlank() ? null : Path.of(value);
@@ -100,6 +114,95 @@ public final class LeaseClient implements AutoCloseable {
   /** Returns a client with default settings. */
   public static LeaseClient connect(String... endpoints) {
     return builder(endpoints).build();
+  }
+
+  /**
+   * As {@link #withLock(String, LockOptions, HeldTask)}, with a TTL of 10 seconds and an endless
+   * wait.
+   */
+  public <E extends Exception> void withLock(String name, HeldTask<E> work)
+      throws E, InterruptedException {
+    withLock(name, LockOptions.defaults(), work);
+  }
+
+  /**
+   * Waits for a lock, runs work on this thread, and releases the lock. The thread is interrupted
+   * when the lock is at risk, a third of the TTL before another client can get it. The lock is
+   * fair, and not reentrant.
+   *
+   * @throws NotAcquiredException if other clients held the lock for the whole {@link
+   *     LockOptions#maxWait}
+   * @throws UnavailableException if the cluster did not answer within that time
+   * @throws LeaseLostException if the work was told to stop, whatever it then returned or threw
+   */
+  public <E extends Exception> void withLock(String name, LockOptions options, HeldTask<E> work)
+      throws E, InterruptedException {
+    boolean unused =
+        callWithLock(
+            name,
+            options,
+            hold -> {
+              work.run(hold);
+              return true;
+            });
+  }
+
+  /** As {@link #withLock(String, HeldTask)}, and returns the result of the work. */
+  public <T, E extends Exception> T callWithLock(String name, HeldCall<T, E> work)
+      throws E, InterruptedException {
+    return callWithLock(name, LockOptions.defaults(), work);
+  }
+
+  /** As {@link #withLock(String, LockOptions, HeldTask)}, and returns the result of the work. */
+  public <T, E extends Exception> T callWithLock(
+      String name, LockOptions options, HeldCall<T, E> work) throws E, InterruptedException {
+    return new LockedCall(clusters.ofName(name), name, options).run(work);
+  }
+
+  /**
+   * As {@link #withLockAsync(String, LockOptions, Function)}, with a TTL of 10 seconds and an
+   * endless wait.
+   */
+  public <T> CompletableFuture<T> withLockAsync(
+      String name, Function<Hold, ? extends CompletionStage<T>> work) {
+    return withLockAsync(name, LockOptions.defaults(), work);
+  }
+
+  /**
+   * Waits for a lock without blocking, starts work on a thread of the client, and releases the lock
+   * when the work's stage has ended. There is no thread to interrupt, so the work must use {@link
+   * Hold#requireHeld} or {@link Hold#atRisk}.
+   *
+   * <p>Cancelling the result, or a timeout on it, leaves the queue. Work that has begun goes on,
+   * and keeps the lock until it ends.
+   *
+   * @return the result of the work, or one of the exceptions of {@link #withLock(String,
+   *     LockOptions, HeldTask)}
+   */
+  public <T> CompletableFuture<T> withLockAsync(
+      String name, LockOptions options, Function<Hold, ? extends CompletionStage<T>> work) {
+    return new LockedCall(clusters.ofName(name), name, options).runAsync(work);
+  }
+
+  /**
+   * As {@link #lead(String, LeadOptions, HeldTask)}, with a TTL of 10 seconds and the client's name
+   * as the value.
+   */
+  public Leadership lead(String name, HeldTask<Exception> work) {
+    return lead(name, LeadOptions.defaults(), work);
+  }
+
+  /**
+   * Campaigns in an election, and runs work each time this process leads, until the result is
+   * closed. Returns at once, and keeps trying through outages.
+   *
+   * <p>The work is told to stop when the leadership is at risk, or a hand-over is requested: its
+   * thread is interrupted, and {@link Hold#requireHeld} fails. The candidate resigns only after the
+   * work has ended. If the work returns or throws by itself, the candidate logs that, resigns, and
+   * campaigns again after 1 to 10 seconds.
+   */
+  public Leadership lead(String name, LeadOptions options, HeldTask<Exception> work) {
+    return Leadership.start(clusters.ofName(name), name, options, work);
   }
 
   /** Returns the lease API of the cluster without a prefix. */
@@ -181,7 +284,9 @@ public final class LeaseClient implements AutoCloseable {
 
   /**
    * Takes a lock as {@link #tryHold} does, without blocking. The result completes on a thread of
-   * the client, where callbacks may block. A caller that cancels the result does not get the lock.
+   * the client, where callbacks may block. A caller that cancels the result before it completes
+   * does not get the lock. A timeout can come just after that, and drop a hold that is never
+   * closed: use {@link #withLockAsync} with timeouts and coroutines.
    */
   public CompletableFuture<Optional<Hold>> tryHoldAsync(String lock, Duration wait, Duration ttl) {
     return LeasedLocks.takeAsync(clusters.ofName(lock), lock, wait, ttl);
@@ -283,7 +388,17 @@ public final class LeaseClient implements AutoCloseable {
     return Registration.start(clusters.of(written), written, Bytes.of(value), ttl);
   }
 
-  /** Returns a registry of services whose keys begin with a prefix. Sends no request. */
+  /**
+   * Returns the registry of services that the Python and Node clients use too. Sends no request.
+   */
+  public ServiceRegistry registry() {
+    return registry("services/");
+  }
+
+  /**
+   * Returns a registry whose keys begin with another prefix than {@code services/}. No slash is
+   * added to it.
+   */
   public ServiceRegistry registry(String prefix) {
     return new ServiceRegistry(clusters.main(), Bytes.of(prefix));
   }
@@ -355,6 +470,7 @@ public final class LeaseClient implements AutoCloseable {
     private double clockDrift = CLOCK_DRIFT;
     private @Nullable Executor callbacks;
     private boolean discoversMembers = true;
+    private boolean allowsUnfenced;
 
     private Builder() {}
 
@@ -391,6 +507,15 @@ public final class LeaseClient implements AutoCloseable {
      */
     public Builder discoverMembers(boolean isEnabled) {
       discoversMembers = isEnabled;
+      return this;
+    }
+
+    /**
+     * Lets fenced transactions run on H2 and SQLite, for your own tests. There they check only the
+     * hold, and do not stop a former holder. Other databases stay fenced.
+     */
+    public Builder allowUnfencedDatabases(boolean isAllowed) {
+      allowsUnfenced = isAllowed;
       return this;
     }
 
@@ -553,7 +678,8 @@ public final class LeaseClient implements AutoCloseable {
           connectTimeout,
           rule,
           callbacks,
-          discoversMembers);
+          discoversMembers,
+          allowsUnfenced);
     }
   }
 }

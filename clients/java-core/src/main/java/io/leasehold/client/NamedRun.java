@@ -1,10 +1,8 @@
 package io.leasehold.client;
 
-import io.leasehold.client.Operation.Put;
-import io.leasehold.client.Operation.Read;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.cluster.ClientContext;
-import io.leasehold.client.internal.grpc.HolderHeaders;
+import io.leasehold.client.internal.lock.ConfirmedWrites;
 import io.leasehold.client.internal.lock.HeldKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +34,7 @@ public final class NamedRun {
 
   NamedRun(HeldKey held, String name) {
     this.held = held;
-    this.key = held.exclusiveName().plus(Bytes.of(".once/runs"));
+    this.key = held.exclusiveName().plus(ConfirmedWrites.RUNS_SUFFIX);
     this.name = checkName(name);
     // Writing the record unchanged proves that the run can be recorded.
     this.earlier = addUnlessRecorded(List.of());
@@ -44,7 +42,8 @@ public final class NamedRun {
 
   /**
    * Returns the name of the run for the minute, hour or day of a time. A day is the local date.
-   * Take the time before you wait for the lock.
+   * Take the time before you wait for the lock. For a job that may start after midnight, use {@link
+   * RunSchedule}.
    */
   public static String nameOf(ChronoUnit period, ZonedDateTime time) {
     return switch (period) {
@@ -84,10 +83,7 @@ public final class NamedRun {
    */
   public void record() {
     ClientContext core = held.core();
-    String runner =
-        core.name().isEmpty() ? "process " + ProcessHandle.current().pid() : core.name();
-    String host = HolderHeaders.host(System.getenv());
-    String by = (host.isEmpty() ? runner : runner + " on " + host).replaceAll("\\p{Cntrl}", " ");
+    String by = core.describeProcess();
     RecordedRun own =
         new RecordedRun(name, core.wallClock().now().truncatedTo(ChronoUnit.SECONDS), by);
     if (earlier.isEmpty()
@@ -129,21 +125,11 @@ public final class NamedRun {
             Stream.concat(lines.stream(), runs.stream())
                 .limit(RUNS_MAX)
                 .collect(Collectors.joining("\n"));
-        // With the second condition, an attempt that arrives late undoes no later one.
-        TxnResult result =
-            keys.commit(
-                Txn.when(
-                        Condition.createdAt(held.key(), held.fencingToken()),
-                        Condition.modifiedAt(key, stored.map(KeyEntry::modRevision).orElse(0L)))
-                    .then(new Put(key, Bytes.of(value), 0))
-                    .otherwise(Read.of(KeyRange.of(held.key())))
-                    .repeatable());
-        if (result.succeeded()) {
+        ConfirmedWrites.Result result = held.writes().replace(key, stored, Bytes.of(value));
+        if (result == ConfirmedWrites.Result.WRITTEN) {
           return Optional.empty();
         }
-        isLost =
-            result.found(0).entries().stream()
-                .noneMatch(own -> own.createRevision() == held.fencingToken());
+        isLost = result == ConfirmedWrites.Result.LOCK_LOST;
       } catch (RefusedException e) {
         throw new RefusedException(
             e.code(), "cannot keep the record " + key + ": " + e.getMessage(), e);

@@ -1,5 +1,7 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.protocol.LockSpec;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -47,12 +49,13 @@ public final class Priority {
     return Math.max(1, TimeUnit.MILLISECONDS.convert(time));
   }
 
-  int level() {
-    return level;
-  }
-
-  /** Returns 0 for the cluster's default. */
-  long afterMillis() {
-    return level == 0 ? 0 : afterMillis;
+  /** Describes a candidate that has this priority. */
+  LockSpec candidate(String election, Bytes value) {
+    return new LockSpec(
+        WaitQueue.of(election, WaitQueue.Mode.CANDIDATE, 1),
+        0,
+        value,
+        level,
+        level == 0 ? 0 : afterMillis);
   }
 }

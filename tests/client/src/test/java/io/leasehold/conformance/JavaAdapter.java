@@ -14,20 +14,15 @@ import io.leasehold.client.Priority;
 import io.leasehold.client.ServiceInstance;
 import io.leasehold.client.ServiceRegistry;
 import io.leasehold.client.ServiceView;
-import io.leasehold.client.SqlFence;
-import io.leasehold.harness.SqlServer;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -44,14 +39,14 @@ public final class JavaAdapter {
       LeaseClient.fromEnvironment()
           .discoverMembers(System.getenv("ADAPTER_DISCOVERS") != null)
           .build();
-  private final ServiceRegistry registry = client.registry("services/");
+  private final ServiceRegistry registry = client.registry();
   private final Map<String, FutureTask<Optional<Hold>>> holds = new HashMap<>();
   private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();
   private final Map<Hold, Future<?>> risks = new HashMap<>();
   private final Map<String, LeaderView> leaders = new HashMap<>();
   private final Map<String, ServiceView> services = new HashMap<>();
-  private Connection database;
-  private SqlFence fence;
+  private final Map<String, LeaderWork> leading = new HashMap<>();
+  private final JavaSqlAdapter sql = new JavaSqlAdapter(this);
   private CompletableFuture<String> outcome;
   private CompletableFuture<String> run;
 
@@ -102,7 +97,7 @@ public final class JavaAdapter {
         return request.request().isTold() ? "told" : "not_told";
       }
       case "asked" -> {
-        Hold hold = holds.get(name).get().orElseThrow();
+        Hold hold = hold(name);
         if (!hold.isHandOverRequested()) {
           return "";
         }
@@ -110,7 +105,7 @@ public final class JavaAdapter {
         return request.reason() + " " + request.within().orElse(Duration.ZERO).toSeconds();
       }
       case "once" -> {
-        return once(holds.get(name).get().orElseThrow(), words[2]);
+        return once(hold(name), words[2]);
       }
       case "finish" -> {
         outcome.complete(words[2]);
@@ -121,16 +116,17 @@ public final class JavaAdapter {
             ChronoUnit.valueOf(name.toUpperCase(Locale.ROOT) + "S"),
             ZonedDateTime.now(ZoneId.systemDefault()));
       }
-      case "connect" -> {
-        if (database != null) {
-          database.close();
-        }
-        database = DriverManager.getConnection("jdbc:" + name);
+      case "connect", "sql", "fence", "begin", "end" -> {
+        return sql.answer(words);
       }
-      case "sql" -> {
-        return sql(String.join(" ", List.of(words).subList(1, words.length)));
+      case "lead" ->
+          leading.put(name, new LeaderWork(client, name, seconds(words[2]), Path.of(words[3])));
+      case "end-work" -> leading.get(name).order.set(words[2]);
+      case "unlead" -> leading.remove(name).leadership.close();
+      case "put" -> hold(name).put(words[2], words[3]);
+      case "get" -> {
+        return client.keys().get(name).orElse("");
       }
-      case "fence" -> fence = SqlFence.raise(holds.get(name).get().orElseThrow(), database);
       case "holder" -> {
         return client.holder(name).map(it -> it.name() + " " + it.fencingToken()).orElse("");
       }
@@ -170,18 +166,8 @@ public final class JavaAdapter {
     return (String) CompletableFuture.anyOf(begun, run).get();
   }
 
-  private String sql(String statement) throws SQLException {
-    switch (statement) {
-      case "BEGIN" -> {}
-      case "COMMIT" -> database.commit();
-      case "ROLLBACK" -> database.rollback();
-      default -> {
-        return SqlServer.execute(database, statement);
-      }
-    }
-    Optional.ofNullable(fence).ifPresent(SqlFence::close);
-    database.setAutoCommit(!statement.equals("BEGIN"));
-    return "ok";
+  Hold hold(String name) throws Exception {
+    return holds.get(name).get().orElseThrow();
   }
 
   private static Duration seconds(String word) {

@@ -100,6 +100,7 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
             REQUEST_TIMEOUT,
             new DeadlineRule(0.01),
             null,
+            false,
             false);
     return new ClientContext(
         settings,

@@ -64,6 +64,8 @@ public final class ClientContext implements AutoCloseable {
   private final MonotonicClock clock;
   private final TimeOfDay wallClock = new SystemTimeOfDay();
   private final String name;
+  private final boolean allowsUnfenced;
+  private final DroppedHolds droppedHolds = new DroppedHolds(this);
   private final Owner owner;
   private final RenewalCounters counters = new RenewalCounters();
   private final Workers callbacks;
@@ -99,7 +101,8 @@ public final class ClientContext implements AutoCloseable {
       Duration connectTimeout,
       DeadlineRule rule,
       @Nullable Executor callbacks,
-      boolean discoversMembers) {}
+      boolean discoversMembers,
+      boolean allowsUnfenced) {}
 
   /**
    * Creates a client on a given platform; {@code leaseIds} names the leases that come with locks.
@@ -113,6 +116,7 @@ public final class ClientContext implements AutoCloseable {
     lockResults = new PacedExecutor(callbacks.waiting(), owner, clock);
     JitterSource random = platform.jitter();
     name = settings.name();
+    allowsUnfenced = settings.allowsUnfenced();
     namespace = new Namespace(Bytes.of(settings.namespace()));
     transport =
         new Transport(
@@ -326,6 +330,22 @@ public final class ClientContext implements AutoCloseable {
   /** Returns the client's name, or an empty text. */
   public String name() {
     return name;
+  }
+
+  /** Returns the client's name or else its process ID, with the host. */
+  public String describeProcess() {
+    String process = name.isEmpty() ? "process " + ProcessHandle.current().pid() : name;
+    String host = HolderHeaders.host(System.getenv());
+    return (host.isEmpty() ? process : process + " on " + host).replaceAll("\\p{Cntrl}", " ");
+  }
+
+  /** Returns whether transactions may run on H2 and SQLite, which have no fence. */
+  public boolean allowsUnfenced() {
+    return allowsUnfenced;
+  }
+
+  public DroppedHolds droppedHolds() {
+    return droppedHolds;
   }
 
   public Namespace namespace() {

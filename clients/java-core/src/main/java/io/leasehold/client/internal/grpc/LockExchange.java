@@ -88,6 +88,9 @@ public final class LockExchange implements LockProtocol.Service {
   /** Each member's last failure since the last response. */
   private final Map<String, Status> problems = new LinkedHashMap<>();
 
+  /** The latest of the problems, for other threads; empty if there is none. */
+  private volatile String problem = "";
+
   private volatile long availableNanos;
   private volatile boolean isClosed;
   private @Nullable Stream stream;
@@ -124,6 +127,11 @@ public final class LockExchange implements LockProtocol.Service {
   @Override
   public boolean isAvailable() {
     return clock.nanoTime() - availableNanos >= 0;
+  }
+
+  @Override
+  public String problem() {
+    return problem;
   }
 
   @Override
@@ -316,6 +324,7 @@ public final class LockExchange implements LockProtocol.Service {
       availableNanos = clock.nanoTime();
     }
     problems.clear();
+    problem = "";
     if (call.order > answeredOrder) {
       answeredOrder = call.order;
     }
@@ -401,7 +410,10 @@ public final class LockExchange implements LockProtocol.Service {
 
   private void note(Stream from, Status status) {
     lastAddress = from.endpoint.address();
-    problems.merge(lastAddress, status, Failures::lastCause);
+    problem =
+        lastAddress
+            + ": "
+            + Failures.text(problems.merge(lastAddress, status, Failures::lastCause));
   }
 
   /** Fails over if the stream uses a member that other calls found unresponsive. */

@@ -6,6 +6,7 @@ import io.leasehold.client.GrantedLease;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.LossReason;
+import io.leasehold.client.NotAcquiredException;
 import io.leasehold.client.UnavailableException;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EventQueue;
@@ -62,6 +63,11 @@ public final class Acquisition implements OpenSessions.Open {
   private int rounds;
   private boolean needsRecipe;
 
+  /** Whether the current round has found another holder. */
+  private volatile boolean isBusy;
+
+  private volatile @Nullable Throwable lastFailure;
+
   /** Completes when the first attempt to undo the last round has ended. */
   private CompletableFuture<?> undone = CompletableFuture.completedFuture(null);
 
@@ -87,7 +93,23 @@ public final class Acquisition implements OpenSessions.Open {
         acquisition.result,
         acquisition.finished,
         acquisition.firstResponse,
-        acquisition::stop);
+        acquisition::stop,
+        acquisition::whyNot);
+  }
+
+  private LeaseholdException whyNot() {
+    String problem = core.locks().problem();
+    Throwable cause = lastFailure;
+    if (problem.isEmpty() && cause != null) {
+      problem = String.valueOf(cause.getMessage());
+    }
+    String detail = problem.isEmpty() ? "" : "; " + problem;
+    return isBusy
+        ? new NotAcquiredException(
+            "lock " + lock.queue().name() + " was not free within the wait" + detail)
+        : new UnavailableException(
+            "no member answered the request for lock " + lock.queue().name() + " in time" + detail,
+            cause);
   }
 
   private State next(Outcome outcome, @Nullable Throwable failure) {
@@ -136,6 +158,10 @@ public final class Acquisition implements OpenSessions.Open {
   private void handle(Outcome outcome, @Nullable Throwable failure) {
     if (state == State.ENDED) {
       return;
+    }
+    isBusy |= outcome == Outcome.TAKEN;
+    if (failure != null) {
+      lastFailure = failure;
     }
     try {
       state = core.isClosed() ? giveUp(closed()) : next(checked(outcome), failure);
@@ -196,6 +222,7 @@ public final class Acquisition implements OpenSessions.Open {
 
   private State startOverAfter(long pauseNanos) {
     undo();
+    isBusy = false;
     round = new Round();
     round.continueAfter(
         undone.thenCompose(ended -> core.within(pauseNanos, new CompletableFuture<>())));
@@ -345,6 +372,11 @@ public final class Acquisition implements OpenSessions.Open {
 
     @Override
     public void queued() {
+      ifCurrent(
+          () -> {
+            isBusy = true;
+            lastFailure = null;
+          });
       firstResponse.endWait();
     }
 

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -58,6 +59,15 @@ public final class HeldKey {
   private final CompletableFuture<LossReason> ended = new CompletableFuture<>();
   private final HandOvers handOvers = new HandOvers(this);
 
+  private final Risks risks = new Risks(this);
+
+  /** Why the work must stop although the key is still held; null if it need not. */
+  private volatile @Nullable String stopReason;
+
+  /** The names of the runs in progress, the innermost last. */
+  private final CopyOnWriteArrayList<String> runs = new CopyOnWriteArrayList<>();
+
+  private final ConfirmedWrites writes = new ConfirmedWrites(this);
   private final AtomicBoolean isReleased = new AtomicBoolean();
 
   /** The instant at which the hold ends, regardless of its lease; null for none. */
@@ -95,6 +105,7 @@ public final class HeldKey {
   private void heardOfLease(LeaseEvent event) {
 
     if (event instanceof LeaseEvent.AtRisk) {
+      risks.add();
       alarms.forEach(Runnable::run);
     } else if (event instanceof LeaseEvent.Lost lost) {
       end(lost.reason());
@@ -274,6 +285,9 @@ public final class HeldKey {
     if (ended.isDone()) {
       return new LeaseLostException("the lock was released: " + consequence, reason());
     }
+    if (stopReason != null && state() == LeaseState.ALIVE) {
+      return new LeaseLostException(stopReason + ": " + consequence, LossReason.CLOSED);
+    }
     return new LeaseLostException("the lock is at risk: " + consequence, reason());
   }
 
@@ -284,7 +298,7 @@ public final class HeldKey {
   }
 
   /** Ends work that {@link #addWork} has registered. */
-  void endWork(CompletableFuture<Void> work) {
+  public void endWork(CompletableFuture<Void> work) {
     if (work.complete(null)) {
       lease.workEnded();
     }
@@ -305,10 +319,40 @@ public final class HeldKey {
     Runnable alarm = () -> risk.complete(null);
     var unused = risk.thenRun(() -> removeAlarm(alarm));
     addAlarm(alarm);
-    if (state() != LeaseState.ALIVE) {
+    if (state() != LeaseState.ALIVE || stopReason != null) {
       alarm.run();
     }
     return risk;
+  }
+
+  /** Tells the work to stop. The key stays held. */
+  public void stopWork(String reason) {
+    stopReason = reason;
+    alarms.forEach(Runnable::run);
+  }
+
+  /** Throws {@link LeaseLostException} if work must not begin another step. */
+  public void requireSafe() {
+    risks.requireNoneSince(risks.mark());
+    if (stopReason != null) {
+      throw notSafe("nothing must begin now");
+    }
+  }
+
+  public Risks risks() {
+    return risks;
+  }
+
+  public CopyOnWriteArrayList<String> runs() {
+    return runs;
+  }
+
+  public ConfirmedWrites writes() {
+    return writes;
+  }
+
+  Bytes name() {
+    return lock.queue().name();
   }
 
   public HandOvers handOvers() {

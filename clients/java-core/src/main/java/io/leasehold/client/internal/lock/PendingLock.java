@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.lock;
 
+import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.Waits;
 import io.leasehold.client.internal.cluster.ClientContext;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** Waits for an {@link Acquisition}, with or without a thread, and stops it at its timeout. */
 public final class PendingLock {
@@ -25,6 +27,7 @@ public final class PendingLock {
   private final CompletableFuture<Void> undone;
   private final FirstResponse firstResponse;
   private final Runnable stop;
+  private final Supplier<LeaseholdException> whyNot;
 
   /** Zero once the cluster has shown that it is silent. */
   private volatile Duration removalMax = REMOVAL_MAX;
@@ -35,13 +38,20 @@ public final class PendingLock {
       CompletableFuture<Optional<HeldKey>> result,
       CompletableFuture<Void> undone,
       FirstResponse firstResponse,
-      Runnable stop) {
+      Runnable stop,
+      Supplier<LeaseholdException> whyNot) {
     this.firstResponse = firstResponse;
     this.core = core;
     this.timeout = timeout;
     this.result = result;
     this.undone = undone;
     this.stop = stop;
+    this.whyNot = whyNot;
+  }
+
+  /** Returns why the result is empty: the lock was busy, or the cluster did not answer. */
+  public LeaseholdException whyNot() {
+    return whyNot.get();
   }
 
   /** Ends the wait. A lock that was granted before is still the result. */

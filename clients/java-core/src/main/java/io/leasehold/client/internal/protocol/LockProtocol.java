@@ -22,6 +22,9 @@ public interface LockProtocol {
     boolean isAvailable();
 
     long newLeaseId();
+
+    /** Describes the last failure since the last response; empty if there is none. */
+    String problem();
   }
 
   /**

@@ -44,6 +44,7 @@ final class KeyClustersTest {
                       Duration.ofSeconds(1),
                       new DeadlineRule(0.01),
                       null,
+                      false,
                       false));
           cores.put(prefix, core);
           return core;

@@ -1,0 +1,175 @@
+package io.leasehold.client;
+
+import io.leasehold.client.internal.time.SystemTimeOfDay;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names each run of a job by its scheduled time, however late in its period the run starts. Pass
+ * the name to {@link Hold#runOnce}. Immutable.
+ *
+ * <pre>{@code
+ * String run = RunSchedule.every("day").from("23:30").zone(ZoneId.of("Europe/Berlin")).runName();
+ * }</pre>
+ *
+ * <p>A local time that a clock change skips means the end of the gap, and one that it repeats means
+ * the first occurrence. Periods that divide an hour go on through a clock change.
+ */
+public final class RunSchedule {
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final Duration DAY = Duration.ofDays(1);
+  private static final Duration WEEK = Duration.ofDays(7);
+
+  /** A timer may fire this early, but by no more than a tenth of the period. */
+  private static final Duration EARLY_MAX = Duration.ofSeconds(5);
+
+  private static final LocalDateTime A_MONDAY = LocalDateTime.parse("1970-01-05T00:00");
+  private static final Map<String, ChronoUnit> UNITS =
+      Map.of("minute", ChronoUnit.MINUTES, "hour", ChronoUnit.HOURS, "day", ChronoUnit.DAYS);
+  private static final Pattern PERIOD =
+      Pattern.compile("(?=.)(\\d{1,5}h)?(\\d{1,5}m)?(\\d{1,5}s)?");
+  private static final Pattern FROM =
+      Pattern.compile("(?:([A-Z]+)\\s+)?((?:[01]?\\d|2[0-3])(?::[0-5]\\d){1,2})");
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("H:mm[:ss]", Locale.ROOT);
+
+  private final Duration period;
+
+  /** One of the scheduled local times. */
+  private final LocalDateTime origin;
+
+  private final ZoneId zone;
+
+  /** Set if the names are those of {@link NamedRun#nameOf}. */
+  private final @Nullable ChronoUnit plainUnit;
+
+  private RunSchedule(
+      Duration period, LocalDateTime origin, ZoneId zone, @Nullable ChronoUnit plainUnit) {
+    this.period = period;
+    this.origin = origin;
+    this.zone = zone;
+    this.plainUnit = plainUnit;
+  }
+
+  /**
+   * Returns a schedule that counts from midnight, and weeks from Monday, in the system's time zone.
+   * A minute, hour or day without {@link #from} and {@link #zone} has the names of {@link
+   * NamedRun#nameOf}.
+   *
+   * @param period {@code minute}, {@code hour}, {@code day}, {@code week}, or a time that divides a
+   *     day, such as {@code 15m} or {@code 6h}
+   * @throws IllegalArgumentException for any other period
+   */
+  public static RunSchedule every(String period) {
+    String text = period.strip().toLowerCase(Locale.ROOT);
+    ChronoUnit unit = UNITS.get(text);
+    return new RunSchedule(
+        unit == null ? parsePeriod(text) : unit.getDuration(),
+        A_MONDAY,
+        ZoneId.systemDefault(),
+        unit);
+  }
+
+  private static Duration parsePeriod(String text) {
+    if (text.equals("week")) {
+      return WEEK;
+    }
+    Duration period = PERIOD.matcher(text).matches() ? Duration.parse("PT" + text) : Duration.ZERO;
+    if (period.isZero() || !divides(period, DAY)) {
+      throw new IllegalArgumentException(
+          "the period must be minute, hour, day, week, or a time that divides a day, such as 15m or 6h: \""
+              + text
+              + "\"");
+    }
+    return period;
+  }
+
+  private static boolean divides(Duration part, Duration whole) {
+    return whole.toSeconds() % part.toSeconds() == 0;
+  }
+
+  /**
+   * Returns this schedule with the local time of one of its runs, such as {@code 23:30}, or {@code
+   * Mon 03:00} for a week.
+   *
+   * @throws IllegalArgumentException for any other text
+   */
+  public RunSchedule from(String time) {
+    Matcher parts = FROM.matcher(time.strip().toUpperCase(Locale.ROOT));
+    boolean isWeekly = period.equals(WEEK);
+    if (parts.matches() && isWeekly == (parts.group(1) != null)) {
+      String named = isWeekly ? parts.group(1) : "MON";
+      for (DayOfWeek day : DayOfWeek.values()) {
+        if (named.equals(day.name()) || named.equals(day.name().substring(0, 3))) {
+          return new RunSchedule(
+              period, A_MONDAY.with(day).with(LocalTime.parse(parts.group(2), TIME)), zone, null);
+        }
+      }
+    }
+    String example = isWeekly ? "a day and a time, such as Mon 03:00" : "a time, such as 23:30";
+    throw new IllegalArgumentException("this period begins at " + example + ": \"" + time + "\"");
+  }
+
+  /** Returns this schedule in another time zone. All hosts of a job must use the same one. */
+  public RunSchedule zone(ZoneId other) {
+    return new RunSchedule(period, origin, other, null);
+  }
+
+  /** Returns the usual time between two runs. */
+  public Duration period() {
+    return period;
+  }
+
+  /** Returns the name of the current run. Call it before you wait for the lock. */
+  public String runName() {
+    return runNameAt(new SystemTimeOfDay().now());
+  }
+
+  /**
+   * Returns the name of a run that starts at a time: its scheduled time in UTC. A start up to 5
+   * seconds early counts.
+   */
+  public String runNameAt(Instant time) {
+    if (plainUnit != null) {
+      return NamedRun.nameOf(plainUnit, time.atZone(zone));
+    }
+    Duration early = Collections.min(List.of(EARLY_MAX, period.dividedBy(10)));
+    return latestUpTo(time.plus(early).truncatedTo(ChronoUnit.SECONDS))
+        .atZone(ZoneOffset.UTC)
+        .toString();
+  }
+
+  private Instant latestUpTo(Instant time) {
+    LocalDateTime local = LocalDateTime.ofInstant(time, zone);
+    long lateSeconds = Math.floorMod(ChronoUnit.SECONDS.between(origin, local), period.toSeconds());
+    if (divides(period, HOUR)) {
+      return time.minusSeconds(lateSeconds);
+    }
+    LocalDateTime scheduled = local.minusSeconds(lateSeconds);
+    // While an hour repeats, later local times have had their first occurrence.
+    while (!instantOf(scheduled.plus(period)).isAfter(time)) {
+      scheduled = scheduled.plus(period);
+    }
+    return instantOf(scheduled);
+  }
+
+  private Instant instantOf(LocalDateTime local) {
+    ZoneOffsetTransition change = zone.getRules().getTransition(local);
+    return change != null && change.isGap() ? change.getInstant() : local.atZone(zone).toInstant();
+  }
+}
