@@ -7,11 +7,14 @@ import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.protocol.LockSpec;
 import io.leasehold.client.internal.protocol.WaitQueue;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -235,6 +238,48 @@ public final class Hold implements AutoCloseable {
    */
   public void put(Bytes key, Bytes value) {
     held.writes().put(key, value);
+  }
+
+  /**
+   * Runs work in a transaction that former holders cannot overlap or follow. It takes a connection,
+   * raises the {@link SqlFence}, runs the work, and commits unless the work throws or the lock has
+   * been at risk meanwhile.
+   *
+   * @throws LeaseLostException if the lock has been at risk, or a later holder has raised the
+   *     fence. Nothing is committed
+   * @throws IllegalStateException within another transaction, or if the work commits or rolls back
+   * @throws IllegalArgumentException for a read hold, a permit, or an unsupported database
+   * @throws SQLException if the database fails. For the state 40001, repeat the transaction
+   */
+  public <E extends Exception> void transaction(
+      DataSource database, TransactionTask<Connection, E> work) throws SQLException, E {
+    transaction(TransactionAdapter.of(database), work);
+  }
+
+  /** As {@link #transaction(DataSource, TransactionTask)}, for another library or idle time. */
+  public <T, E extends Exception> void transaction(
+      TransactionAdapter<T> database, TransactionTask<T, E> work) throws SQLException, E {
+    boolean unused =
+        this.<T, Boolean, E>callInTransaction(
+            database,
+            transaction -> {
+              work.run(transaction);
+              return true;
+            });
+  }
+
+  /** As {@link #transaction(DataSource, TransactionTask)}, and returns the work's result. */
+  public <R, E extends Exception> R callInTransaction(
+      DataSource database, TransactionWork<Connection, R, E> work) throws SQLException, E {
+    return callInTransaction(TransactionAdapter.of(database), work);
+  }
+
+  /**
+   * As {@link #transaction(TransactionAdapter, TransactionTask)}, and returns the work's result.
+   */
+  public <T, R, E extends Exception> R callInTransaction(
+      TransactionAdapter<T> database, TransactionWork<T, R, E> work) throws SQLException, E {
+    return database.run(this, work);
   }
 
   /**

@@ -154,9 +154,11 @@ final class FenceConformanceIT {
 
   private void assertNoIdleTimeout(Adapter client) {
     String query =
-        kind == Kind.POSTGRESQL
-            ? "SHOW idle_in_transaction_session_timeout"
-            : "SELECT @@idle_write_transaction_timeout";
+        switch (kind) {
+          case POSTGRESQL -> "SHOW idle_in_transaction_session_timeout";
+          case MARIADB -> "SELECT @@idle_write_transaction_timeout";
+          case MYSQL -> "SELECT @@wait_timeout <> @@global.wait_timeout";
+        };
     assertThat(client.ask("sql " + query)).isEqualTo("0");
   }
 
@@ -203,7 +205,7 @@ final class FenceConformanceIT {
 
   @Test
   void theTableOfRelease04StillFences() throws Exception {
-    String file = "0.4.0-fence-" + kind.name().toLowerCase(Locale.ROOT) + ".sql";
+    String file = "0.4.0-fence-" + (kind == Kind.POSTGRESQL ? "postgresql" : "mariadb") + ".sql";
     database.execute("ALTER TABLE leasehold_fence RENAME TO current_fence");
     try {
       for (String statement : Files.readAllLines(Distribution.RELEASED_DATA.resolve(file))) {

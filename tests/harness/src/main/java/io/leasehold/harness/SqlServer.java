@@ -13,13 +13,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
-/**
- * Runs a private database server of Debian on loopback, with the fence's table as the manual prints
- * it.
- */
+/** Runs a private database server on loopback, with the fence's table as the manual prints it. */
 public final class SqlServer implements AutoCloseable {
-  /** Lists the servers, in the manual's order. Each has the user and the database "test". */
+  /** Lists the servers. Each has the user and the database "test". */
   public enum Kind {
     POSTGRESQL(
         "/usr/lib/postgresql",
@@ -34,6 +32,15 @@ public final class SqlServer implements AutoCloseable {
         mkdir -p data/test
         exec /usr/sbin/mariadbd --no-defaults --datadir="$PWD/data" --socket="$PWD/socket" --port=$0 \\
           --bind-address=127.0.0.1 --skip-grant-tables --innodb-log-file-size=8M
+        """),
+    MYSQL(
+        findMySql(),
+        """
+        printf 'CREATE DATABASE test;\\nCREATE USER test;\\nGRANT ALL ON *.* TO test;\\n' >init
+        set -- "$1" --no-defaults --datadir="$PWD/data" --skip-log-bin --innodb-redo-log-capacity=8M \\
+          --innodb-flush-method=nosync --innodb-flush-log-at-trx-commit=0 --innodb-doublewrite=OFF
+        "$@" --initialize-insecure &&
+          exec "$@" --init-file="$PWD/init" --socket="$PWD/socket" --port=$0 --bind-address=127.0.0.1 --mysqlx=OFF
         """);
 
     private final String installed;
@@ -52,13 +59,25 @@ public final class SqlServer implements AutoCloseable {
 
   private SqlServer(Kind kind) throws IOException {
     this.kind = kind;
-    ProcessBuilder builder = new ProcessBuilder("sh", "-c", kind.script, Integer.toString(port));
-    // Both refuse to run as root.
+    ProcessBuilder builder =
+        new ProcessBuilder("sh", "-c", kind.script, Integer.toString(port), kind.installed);
+    // They refuse to run as root.
     if ("root".equals(System.getProperty("user.name"))) {
       HostPrograms.run("chown", "nobody", home.toString());
       builder.command().addAll(0, List.of("setpriv", "--reuid=nobody"));
     }
     process = ChildProcess.start(builder.directory(home.toFile()), home.resolve("log"));
+  }
+
+  /** Finds MySQL on the PATH, where Debian's {@code mysqld} is a link to MariaDB. */
+  private static String findMySql() {
+    return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+        .filter(directory -> !Files.exists(Path.of(directory, "mariadbd")))
+        .map(directory -> Path.of(directory, "mysqld").toAbsolutePath())
+        .filter(Files::isExecutable)
+        .map(Path::toString)
+        .findFirst()
+        .orElse("/usr/local/mysql/bin/mysqld");
   }
 
   /** Starts a server, or skips the test if it is not installed. */

@@ -1,0 +1,114 @@
+package io.leasehold.client;
+
+import io.leasehold.client.internal.sql.AdaptedTransaction;
+import io.leasehold.client.internal.sql.EnclosingTransactions;
+import io.leasehold.client.internal.sql.Fence;
+import io.leasehold.client.internal.sql.JdbcTransaction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects {@link Hold#transaction(TransactionAdapter, TransactionTask)} to a database library.
+ * Immutable.
+ *
+ * @param <T> the library's object that runs statements in a transaction
+ */
+public final class TransactionAdapter<T> {
+  /**
+   * Runs work in a transaction of the library.
+   *
+   * @param <T> the library's object that runs statements
+   */
+  @FunctionalInterface
+  public interface Transaction<T> {
+    /**
+     * Begins a new transaction and runs the work. Commits if the work returns, and otherwise rolls
+     * back and rethrows.
+     */
+    void run(Consumer<T> work) throws SQLException;
+  }
+
+  /**
+   * Runs a statement through the library.
+   *
+   * @param <T> the library's object that runs statements
+   */
+  @FunctionalInterface
+  public interface Query<T> {
+    /** Runs one statement without parameters, and returns its rows; none if it has no result. */
+    List<? extends List<?>> run(T transaction, String sql) throws SQLException;
+  }
+
+  private interface Runner<T> {
+    <R> R run(Fence fence, TransactionWork<T, R, ?> work) throws Exception;
+  }
+
+  private final Runner<T> runner;
+  private final @Nullable Duration maxIdle;
+
+  private TransactionAdapter(Runner<T> runner, @Nullable Duration maxIdle) {
+    this.runner = runner;
+    this.maxIdle = maxIdle;
+  }
+
+  /** Returns an adapter that takes a connection from a data source for each transaction. */
+  public static TransactionAdapter<Connection> of(DataSource source) {
+    Objects.requireNonNull(source, "source");
+    Runner<Connection> runner =
+        new Runner<>() {
+          @Override
+          public <R> R run(Fence fence, TransactionWork<Connection, R, ?> work) throws Exception {
+            return JdbcTransaction.run(source, fence, work);
+          }
+        };
+    return new TransactionAdapter<>(runner, null);
+  }
+
+  /**
+   * Returns an adapter for a library that has its own transactions. On MariaDB and MySQL, the idle
+   * limit ends just before the library commits.
+   */
+  public static <T> TransactionAdapter<T> of(Transaction<T> transaction, Query<T> query) {
+    Objects.requireNonNull(transaction, "transaction");
+    Objects.requireNonNull(query, "query");
+    Runner<T> runner =
+        new Runner<>() {
+          @Override
+          public <R> R run(Fence fence, TransactionWork<T, R, ?> work) throws Exception {
+            return new AdaptedTransaction<>(query, fence, work).run(transaction);
+          }
+        };
+    return new TransactionAdapter<>(runner, null);
+  }
+
+  /**
+   * Returns an adapter whose transactions the database ends after this time without a statement.
+   * The default is the hold's TTL.
+   */
+  public TransactionAdapter<T> withMaxIdle(Duration maxIdle) {
+    if (maxIdle.compareTo(Duration.ZERO) <= 0) {
+      throw new IllegalArgumentException("the fence needs an idle time above 0");
+    }
+    return new TransactionAdapter<>(runner, maxIdle);
+  }
+
+  @SuppressWarnings(
+      "unchecked") // Only the work throws a checked exception other than SQLException.
+  <R, E extends Exception> R run(Hold hold, TransactionWork<T, R, E> work) throws SQLException, E {
+    Fence fence = new Fence(hold, hold.held(), maxIdle);
+    long unused = hold.requireHeld();
+    try {
+      return EnclosingTransactions.runAlone(() -> runner.run(fence, work));
+    } catch (SQLException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw (E) e;
+    }
+  }
+}

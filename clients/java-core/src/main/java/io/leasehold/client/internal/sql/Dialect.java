@@ -1,0 +1,60 @@
+package io.leasehold.client.internal.sql;
+
+import java.sql.SQLException;
+
+/** Issues the statements of one fence for one kind of database. One thread. */
+public interface Dialect {
+  /** Chooses the dialect for a session's database, or refuses the database. */
+  static Dialect of(SqlSession session, boolean allowsUnfenced) throws SQLException {
+    String product = session.product();
+    if (product.startsWith("PostgreSQL")) {
+      return new PostgresDialect(session);
+    }
+    boolean isMariaDb = product.contains("MariaDB");
+    if (isMariaDb || product.startsWith("MySQL")) {
+      return new MySqlDialect(session, isMariaDb);
+    }
+    String need = "PostgreSQL, MariaDB or MySQL, not " + product;
+    Fence.require(product.startsWith("H2") || product.startsWith("SQLite"), need);
+    Fence.require(
+        allowsUnfenced,
+        need
+            + ". To run tests on it without a fence, set allowUnfencedDatabases(true) on the client's builder,"
+            + " leasehold.allow-unfenced-databases in Spring, or LEASE_CLIENT_ALLOW_UNFENCED_DATABASES=true");
+    return new UnfencedDialect();
+  }
+
+  /** Returns the SQL expression for bytes that are given in hexadecimal. */
+  default String literal(String hex) {
+    return "x'" + hex + "'";
+  }
+
+  /**
+   * Limits the transaction's idle time, locks the lock's row, and stores the token unless the row
+   * has a larger one. In that case, and after an exception, the row is not left locked.
+   *
+   * @param name the lock's name as a {@link #literal}
+   * @return the row's token
+   */
+  long raise(String name, long token, long idleSeconds) throws SQLException;
+
+  /** Sets a marker that ends with the current transaction. */
+  void mark() throws SQLException;
+
+  /** Returns whether the transaction that was marked is still open and can commit. */
+  boolean isMarked() throws SQLException;
+
+  /** Returns how an operator ends the session that blocks a fence, and the query that finds it. */
+  String blockerAdvice();
+
+  /** Returns whether {@link #restore} is known to take the idle limit from an open transaction. */
+  default boolean isTooEarlyToRestore() {
+    return false;
+  }
+
+  /**
+   * Restores the settings that would outlast the transaction, or else discards the connection;
+   * idempotent.
+   */
+  default void restore() {}
+}
