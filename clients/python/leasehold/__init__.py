@@ -8,9 +8,12 @@ from ._errors import Error, LockLost, NotAcquired, Refused, StaleSnapshot, Unava
 from ._fence import Fence
 from ._leases import State
 from ._locks import HandOver
-from ._runs import RecordedRun, run_name
+from ._runs import RecordedRun
+from ._schedules import run_name
+from ._stacks import TransactionAdapter
+from ._transactions import Transaction
 from ._views import Holder, Leader
-from .blocking import Client, Hold, Registration, View, connect
+from .blocking import Client, Hold, Leadership, Lease, Registration, View, connect
 
 __all__ = [
     "Client",
@@ -20,6 +23,8 @@ __all__ = [
     "Hold",
     "Holder",
     "Leader",
+    "Leadership",
+    "Lease",
     "LockLost",
     "NotAcquired",
     "RecordedRun",
@@ -27,6 +32,8 @@ __all__ = [
     "Registration",
     "StaleSnapshot",
     "State",
+    "Transaction",
+    "TransactionAdapter",
     "Unavailable",
     "View",
     "connect",

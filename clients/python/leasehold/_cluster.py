@@ -298,5 +298,6 @@ def decode(text: str) -> str:
 
 
 def under(prefix: bytes) -> Json:
-    """Return the range of the keys under a prefix that ends with a slash."""
-    return {"key": encode(prefix), "range_end": encode(prefix[:-1] + b"0")}
+    """Return the range of the keys under a prefix in UTF-8, which has no byte 255."""
+    end = prefix[:-1] + bytes([prefix[-1] + 1]) if prefix else b"\0"
+    return {"key": encode(prefix or b"\0"), "range_end": encode(end)}

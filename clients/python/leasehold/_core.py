@@ -4,19 +4,24 @@ import asyncio
 import atexit
 import os
 import sys
-from collections.abc import Callable, Coroutine, Mapping, Sequence
-from typing import Generic, NoReturn, Protocol, TypeVar
+from collections.abc import Callable, Coroutine, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Generic, NoReturn, Protocol, TypeVar
 
 from ._attempts import SILENCE_SECONDS
+from ._claims import BaseClaim
 from ._cluster import Cluster
 from ._errors import Error
 from ._http import Json
 from ._leases import Leases
-from ._locks import Claim, Locks
+from ._locks import Locks
 from ._settings import Duration, Options, Settings
 from ._tasks import spawn
 from ._threads import Inbox, Loop, Result, is_last_thread, start_thread
 from ._views import Observer, Registrar, service_prefix
+
+if TYPE_CHECKING:
+    from ._leadership import BaseLeadership
 
 T = TypeVar("T")
 
@@ -44,6 +49,7 @@ class Core:
         self.locks = Locks(self.cluster, Leases(self.cluster))
         self.is_lazy = is_lazy
         self.is_stopped = False
+        self.leaderships: set[BaseLeadership] = set()
         self._resources: set[Resource] = set()
         self._process = os.getpid()
         self._inbox = Inbox(Loop())
@@ -106,9 +112,17 @@ class Core:
     def _end(self, work: Callable[[], Coroutine[object, None, None]]) -> Result[None]:
         return self.submit(work, lambda: None, is_end=True)
 
-    def release(self, claim: Claim) -> Result[None]:
+    def release(self, claim: BaseClaim) -> Result[None]:
         claim.is_released = True
         return self._end(claim.release)
+
+    @contextmanager
+    def releasing_on_failure(self, claim: BaseClaim) -> Iterator[None]:
+        try:
+            yield
+        except BaseException:
+            self.release(claim)
+            raise
 
     def open(self, resource: Resource) -> Result[None]:
         """Open an observer or a registration. If this fails or is cancelled, it is ended."""
@@ -190,6 +204,10 @@ class Cores:
             if core is not new:
                 new.close()
         return core
+
+    def leaderships(self) -> list["BaseLeadership"]:
+        core = self._current
+        return list(core.leaderships) if core and not core.is_inherited else []
 
     def close(self) -> Result[None]:
         self._is_closed = True

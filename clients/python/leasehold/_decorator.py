@@ -11,7 +11,7 @@ from ._core import Core, Cores
 from ._errors import Error
 from ._holds import BaseHold, acquire, acquire_async
 from ._locks import Claim
-from ._settings import Duration, whole_seconds
+from ._settings import Duration, millis, whole_seconds
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -55,11 +55,15 @@ class BaseClient:
     def __init__(self, cores: Cores) -> None:
         self._cores = cores
 
-    def locked(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Callable[[F], F]:
+    def locked(
+        self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
+    ) -> Callable[[F], F]:
         """Decorate a function or coroutine. The name is a format of its arguments, such as "order-{order.id}"."""
         if not isinstance(name, str):
             raise TypeError('the decorator needs the name of a lock: @client.locked("name")')
         whole_seconds(ttl)
+        if max_hold is not None:
+            millis(max_hold)
 
         def decorate(function: F) -> F:
             if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
@@ -69,7 +73,9 @@ class BaseClient:
             def claim(args: tuple[object, ...], kwargs: dict[str, object]) -> tuple[Core, Claim]:
                 bound, core = signature.bind(*args, **kwargs), self._cores.get()
                 bound.apply_defaults()
-                return core, Claim(core.locks, "EXCLUSIVE", name.format_map(bound.arguments), ttl)
+                return core, Claim(core.locks, "EXCLUSIVE", name.format_map(bound.arguments), ttl).with_max_hold(
+                    max_hold
+                )
 
             def call(*args: object, **kwargs: object) -> object:
                 with acquire(*claim(args, kwargs), wait) as hold, _being_current(hold):

@@ -4,22 +4,22 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-import warnings
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import Any, TypeVar, overload
 
-from ._core import END_SECONDS, Core
-from ._errors import Error, LockLost
-from ._fence import Connection, Fence
-from ._leases import State
+from ._core import Core
+from ._errors import LockLost
+from ._fence import Fence
+from ._guards import AsyncGuard, BlockingGuard, Guard
 from ._locks import Claim, HandOver
-from ._runs import NamedRun, RecordedRun
-from ._settings import Duration, seconds_of, whole_seconds
-from ._threads import Result
+from ._runs import NamedRun, RecordedRun, current_run
+from ._settings import Duration, seconds_of
+from ._sql import Connection
+from ._stacks import TransactionAdapter
+from ._transactions import Engine, Pool, Session, Transaction
 
-if TYPE_CHECKING:
-    from typing_extensions import Self
+T = TypeVar("T")
+C = TypeVar("C", bound=Connection | Session)
 
 
 def _cancellations() -> int:
@@ -27,12 +27,10 @@ def _cancellations() -> int:
     return int(getattr(asyncio.current_task(), "cancelling", int)())
 
 
-class BaseHold:
+class BaseHold(Guard):
     """Is a held lock, permit or leadership. Any thread may use it."""
 
-    def __init__(self, core: Core, claim: Claim) -> None:
-        self._core = core
-        self._claim = claim
+    _claim: Claim
 
     @property
     def name(self) -> str:
@@ -44,9 +42,9 @@ class BaseHold:
         return self._claim.token
 
     @property
-    def state(self) -> State:
-        """The state by the clock. A lock is at risk after two thirds of its TTL without a renewal."""
-        return self._claim.state
+    def run_name(self) -> str | None:
+        """The name of the run, within the work of run_once."""
+        return current_run(self._claim)
 
     @property
     def hand_over(self) -> HandOver | None:
@@ -56,28 +54,39 @@ class BaseHold:
 
     def require(self) -> int:
         """Return the fencing token, or raise LockLost if the work must stop. Call it before each step."""
-        if not self._claim.is_safe:
-            raise self._claim.loss()
+        self._require_safe()
         return self.token
 
+    @overload
+    def transaction(self, db: TransactionAdapter[T], *, idle: Duration | None = None) -> Transaction[T]: ...
+    @overload
+    def transaction(self, db: C, *, idle: Duration | None = None) -> Transaction[C]: ...
+    @overload
+    def transaction(self, db: Pool[Awaitable[T]], *, idle: Duration | None = None) -> Transaction[T]: ...
+    @overload
+    def transaction(
+        self, db: Pool[T] | Engine[T] | Callable[[], T], *, idle: Duration | None = None
+    ) -> Transaction[T]: ...
+    @overload
+    def transaction(self, db: object, *, idle: Duration | None = None) -> Transaction[Any]: ...
+    def transaction(self, db: object, *, idle: Duration | None = None) -> Transaction[Any]:
+        """Run a ``with`` or ``async with`` block in a fenced transaction, and commit unless the lock was at risk.
+
+        ``db`` is a DB-API connection or pool, a connection of Django, an engine, connection, session or sessionmaker
+        of SQLAlchemy, or a TransactionAdapter. The block gets the connection or session. ``idle`` is as for fence.
+        """
+        return Transaction(self._core, self._claim, db, idle)
+
     def fence(self, connection: Connection, *, idle: Duration | None = None) -> Fence:
-        """Keep former holders out of a transaction on PostgreSQL or MariaDB, or raise LockLost. Call it first in each.
+        """Keep former holders out of a transaction that you manage, or raise LockLost. Call it first in each.
 
         The database ends a transaction that is idle for longer than ``idle``; by default for the TTL.
         """
-        seconds = whole_seconds(self._claim.ttl if idle is None else idle)
-        return Fence(connection, self._claim.exclusive_name(), self.require(), seconds, self._is_confirmed)
-
-    def _is_confirmed(self) -> bool:
-        core = self._core
-        try:
-            return self.state != "lost" and core.submit(lambda: core.cluster.in_time(self._claim.if_held([], []))).get()
-        except Error:
-            return False
+        return Fence(self._core, self._claim, connection, idle)
 
     def run_once(self, run: str, work: Callable[[], object]) -> RecordedRun | None:
         """Call work and record the run, or return the record of an earlier run of this name."""
-        with NamedRun(self._core.cluster, self._claim, run) as named:
+        with NamedRun(self._core.cluster, self._claim, run).in_progress() as named:
             if earlier := self._core.submit(named.earlier).get():
                 return earlier
             self.require()
@@ -88,7 +97,7 @@ class BaseHold:
 
     async def run_once_async(self, run: str, work: Callable[[], Awaitable[object]]) -> RecordedRun | None:
         """As run_once, for a coroutine function."""
-        with NamedRun(self._core.cluster, self._claim, run) as named:
+        with NamedRun(self._core.cluster, self._claim, run).in_progress() as named:
             if earlier := await self._core.submit(named.earlier):
                 return earlier
             self.require()
@@ -99,41 +108,12 @@ class BaseHold:
             await self._core.submit(named.record)
         return None
 
-    def _begin_work(self) -> None:
-        self._claim.uses.append(None)
-        if self._claim.is_released:
-            self._claim.uses.pop()
-            raise LockLost(f"lock {self.name} is lost: it was released")
-        if self.state != "alive":
-            loss = self._claim.loss()
-            self._end_work()
-            raise loss
-
-    def _end_work(self) -> Result[None] | None:
-        """Release the lock if no other with statement uses it."""
-        self._claim.uses.pop()
-        return None if self._claim.uses else self._core.release(self._claim)
-
-    @property
-    def _is_lost(self) -> bool:
-        return not self._claim.is_released and self.state == "lost"
-
-    def __del__(self) -> None:
-        # The work may go on without this object, so the lock stays.
-        if not self._claim.is_released and not self._claim.uses and self.state != "lost":
-            text = f"lock {self.name} was dropped without a release, and stays held until its client is closed"
-            warnings.warn(text, ResourceWarning, stacklevel=2, source=self)
-
     def __repr__(self) -> str:
         return f"<Hold {self.name!r} token={self.token} {self.state}>"
 
 
-class Hold(BaseHold):
+class Hold(BaseHold, BlockingGuard):
     """Is a held lock. Its last with statement releases it, and each raises LockLost if it was lost before."""
-
-    def wait_for_risk(self, timeout: Duration | None = None) -> bool:
-        """Wait until require() fails. Return False after the timeout."""
-        return not self._claim.is_safe or self._claim.risk.wait(None if timeout is None else seconds_of(timeout))
 
     def wait_for_hand_over(self, timeout: Duration | None = None) -> HandOver | None:
         """Wait for a request to release the lock. Return None after the timeout, or once it is lost."""
@@ -141,40 +121,9 @@ class Hold(BaseHold):
             self._claim.notice.wait(None if timeout is None else seconds_of(timeout))
         return self.hand_over
 
-    def release(self) -> None:
-        self._core.release(self._claim).wait(END_SECONDS)
 
-    def __enter__(self) -> Self:
-        self._begin_work()
-        return self
-
-    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        loss = self._claim.loss() if not kind and self._is_lost else None
-        if release := self._end_work():
-            release.wait(END_SECONDS)
-        if loss:
-            raise loss
-
-
-@dataclass(eq=False)
-class _Block:
-    """Describes one ``async with`` of a hold."""
-
-    task: asyncio.Task[object] | None
-    has_cancelled: bool = False
-
-
-class AsyncHold(BaseHold):
+class AsyncHold(BaseHold, AsyncGuard):
     """Is a held lock. ``async with`` cancels its task when the work must stop, and then raises LockLost."""
-
-    def __init__(self, core: Core, claim: Claim) -> None:
-        super().__init__(core, claim)
-        self._blocks: dict[_Block, Callable[[], None]] = {}
-
-    async def wait_for_risk(self) -> None:
-        """Wait until require() fails."""
-        if self._claim.is_safe:
-            await self._claim.risk
 
     async def wait_for_hand_over(self) -> HandOver | None:
         """Wait for a request to release the lock. Return None once it is lost or released."""
@@ -182,48 +131,14 @@ class AsyncHold(BaseHold):
             await self._claim.notice
         return self.hand_over
 
-    async def release(self) -> None:
-        await self._core.release(self._claim)
-
-    async def __aenter__(self) -> Self:
-        self._begin_work()
-        block = _Block(asyncio.current_task())
-        self._blocks[block] = self._claim.risk.notify_loop(lambda: self._cancel(block))
-        return self
-
-    def _cancel(self, block: _Block) -> None:
-        if block.task and block in self._blocks and not self._claim.is_released:
-            block.has_cancelled = block.task.cancel()
-
-    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        # A generator's block may be ended by another task, or by the collector without any.
-        task = asyncio.current_task() if asyncio._get_running_loop() else None
-        blocks = list(self._blocks)
-        block = next((it for it in reversed(blocks) if it.task is task), blocks[-1])
-        self._blocks.pop(block)()
-        # From Python 3.11 on, a task counts its cancellations, and one from elsewhere must get through.
-        is_interrupted = block.has_cancelled and not getattr(block.task, "uncancel", int)()
-        loss = self._claim.loss() if block.has_cancelled or self._is_lost else None
-        release = self._end_work()
-        if release and (kind is not GeneratorExit or (task and task is block.task)):
-            await release
-        if loss and (not kind or (is_interrupted and kind is asyncio.CancelledError)):
-            raise loss from None
-
 
 def acquire(core: Core, claim: Claim, wait: Duration | None) -> Hold:
-    try:
+    with core.releasing_on_failure(claim):
         core.submit(lambda: claim.acquire(wait)).get()
-    except BaseException:
-        core.release(claim)
-        raise
     return Hold(core, claim)
 
 
 async def acquire_async(core: Core, claim: Claim, wait: Duration | None) -> AsyncHold:
-    try:
+    with core.releasing_on_failure(claim):
         await core.submit(lambda: claim.acquire(wait))
-    except BaseException:
-        core.release(claim)
-        raise
     return AsyncHold(core, claim)

@@ -16,6 +16,8 @@ from ._tasks import Signal, clock, spawn
 
 State = Literal["alive", "at_risk", "lost"]
 
+MAX_HOLD_ENDED = "its max_hold has passed"
+
 _BATCH_MAX = 4096
 
 
@@ -30,6 +32,10 @@ class Lease:
         # If it is set, only renewals in this incarnation count.
         self.incarnation = ""
         self.loss = ""
+        # Grows whenever it is found at risk. Each renewal checks that first, so no risk passes unnoticed.
+        self.risks = 0
+        # When it counts as lost despite its renewals.
+        self._deadline = math.inf
         self.changed = Signal()
         self._group: _Group | None = None
         self._process = os.getpid()
@@ -42,6 +48,9 @@ class Lease:
             self._sent, self._group = clock(), self._leases.group(self.ttl)
             self._group.leases.add(self)
 
+    def limit(self, seconds: float) -> None:
+        self._deadline = clock() + seconds
+
     @property
     def _lifetime(self) -> float:
         # The margin covers a clock that is slower than the cluster's.
@@ -51,17 +60,22 @@ class Lease:
     def state(self) -> State:
         """Read the clock. Any thread; a lease that was lost once stays lost."""
         sent = self._sent
-        age = clock() - sent
+        now = clock()
+        age = now - sent
+        if is_at_risk := age >= self.ttl * 2 / 3:
+            self.risks += 1
+        if now >= self._deadline:
+            self.loss = self.loss or MAX_HOLD_ENDED
         if age >= self._lifetime:
             self.loss = self.loss or "its lease was not renewed in time"
         if os.getpid() != self._process:
             self.loss = "it belongs to the parent of this process"
-        return "lost" if self.loss else "at_risk" if age >= self.ttl * 2 / 3 else "alive"
+        return "lost" if self.loss else "at_risk" if is_at_risk else "alive"
 
     async def wait(self, seconds: float = math.inf) -> None:
         """Wait for a notification, or until the state changes with time."""
         age_at_change = self.ttl * 2 / 3 if self.state == "alive" else self._lifetime
-        await self.changed.wait(min(seconds, self._sent + age_at_change - clock()))
+        await self.changed.wait(min(seconds, min(self._sent + age_at_change, self._deadline) - clock()))
 
     def granted(self, ttl: int, incarnation: str = "") -> None:
         """Note that the lease exists. The cluster may have raised its TTL."""
@@ -109,6 +123,18 @@ class Leases:
 
     def new_id(self) -> int:
         return self._random.randrange(1, 2**63)
+
+    async def grant(self, lease: Lease, incarnation: str = "") -> None:
+        """Grant a lease that belongs to no lock, and begin to renew it."""
+        lease.start()
+        try:
+            granted = await self._cluster.call("/v3/lease/grant", {"ID": str(lease.id), "TTL": lease.ttl})
+            lease.granted(int(granted["TTL"]), incarnation)
+        except Refused as e:
+            # An earlier attempt has granted it.
+            if "lease already exists" not in str(e):
+                raise
+            lease.granted(lease.ttl, incarnation)
 
     def group(self, ttl: int) -> _Group:
         group = next((group for group in self._groups if group.takes(ttl)), None)

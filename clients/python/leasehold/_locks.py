@@ -11,10 +11,11 @@ from typing import Literal
 
 from ._attempts import SILENCE_SECONDS
 from ._batches import Batches
+from ._claims import BaseClaim
 from ._cluster import NO_STREAM, Cluster, Origin, encode
 from ._errors import Error, LockLost, NotAcquired, Refused, Unavailable
 from ._http import Json
-from ._leases import Lease, Leases, State
+from ._leases import MAX_HOLD_ENDED, Lease, Leases
 from ._members import log
 from ._settings import Duration, millis, seconds_of, ttl_seconds
 from ._tasks import Latch, Signal, clock, spawn, within
@@ -216,21 +217,19 @@ class _Entry:
             await self._locks.revoke([self.lease.id])
 
 
-class Claim:
+class Claim(BaseClaim):
     """Waits for a lock and holds it. Any thread may create it and read it; its coroutines run on the client's."""
 
     def __init__(self, locks: "Locks", mode: Mode, name: str, ttl: Duration, value: str = "", permits: int = 0) -> None:
         if not name:
             raise ValueError("a lock needs a name")
+        super().__init__(locks.cluster, f"lock {name}")
         self.name = name
-        # Has an item for each with statement that guards work with it; a list needs no lock.
-        self.uses: list[None] = []
-        self.is_released = False
         # Whether the work has looked for a request to hand over, and so may have ended early for it.
         self.heeds_hand_over = False
-        # Completes when the work must first stop: see is_safe.
-        self.risk: Result[None] = Result()
         self.runs: dict[str, object] = {}
+        # The callers and databases of the open fenced transactions.
+        self.transactions: set[tuple[object, int]] = set()
         # Completes when the holder is asked to hand over, or the lock is lost or released.
         self.notice: Result[None] = Result()
         holder = locks.cluster.settings.name
@@ -244,19 +243,12 @@ class Claim:
         }
         self._locks = locks
         self._entry: _Entry | None = None
-        self._release: asyncio.Task[None] | None = None
+        self._max_hold = math.inf
+        self._stop_reason = ""
 
     @property
     def token(self) -> int:
         return self._entry.token if self._entry else 0
-
-    @property
-    def lease_id(self) -> int:
-        return self._entry.lease.id if self._entry else 0
-
-    @property
-    def state(self) -> State:
-        return self._entry.lease.state if self._entry else "lost"
 
     @property
     def hand_over(self) -> HandOver | None:
@@ -265,11 +257,13 @@ class Claim:
     @property
     def is_safe(self) -> bool:
         """Whether work may go on. A leader stops when it is asked to, so that priorities need no further code."""
-        return self.state == "alive" and not (self.hand_over and self._request["mode"] == "CANDIDATE")
+        is_asked = self._stop_reason or (self.hand_over and self._request["mode"] == "CANDIDATE")
+        return super().is_safe and not is_asked
 
-    @property
-    def ttl(self) -> int:
-        return self._entry.lease.ttl if self._entry else 0
+    def stop(self, reason: str) -> None:
+        """Ask the work to stop, but keep the lock."""
+        self._stop_reason = reason
+        self._notify(is_over=True)
 
     def exclusive_name(self) -> bytes:
         """Return the name with its namespace, unless others may hold it at the same time."""
@@ -283,6 +277,26 @@ class Claim:
         answer = await self._locks.cluster.call("/v3/kv/txn", {"compare": [held, *conditions], "success": operations})
         return bool(answer.get("succeeded"))
 
+    def _check_key(self, key: str) -> None:
+        super()._check_key(key)
+        advice = f"use a key such as {self.name}.last"
+        if key.startswith(f"{self.name}/"):
+            raise ValueError(f"the key {key} would stay in the queue of lock {self.name} for ever; {advice}")
+        if key == f"{self.name}.once/runs":
+            raise ValueError(f"the key {key} records the runs of lock {self.name}; {advice}")
+
+    async def _put_if(self, condition: Json, put: Json) -> bool:
+        if await self.if_held([condition], [{"request_put": put}]):
+            return True
+        if await self.if_held([], []):
+            return False
+        self.lose("its key is gone")
+        raise self.risk_error()
+
+    def with_max_hold(self, max_hold: Duration | None) -> "Claim":
+        self._max_hold = math.inf if max_hold is None else millis(max_hold) / 1000
+        return self
+
     def with_priority(self, priority: int, after: Duration | None) -> "Claim":
         self._request.update(priority=str(priority), priority_after_millis=0 if after is None else millis(after))
         return self
@@ -290,8 +304,9 @@ class Claim:
     def loss(self) -> LockLost:
         if self.state == "alive" and self.hand_over:
             return LockLost(f"lock {self.name} is to be handed over: {self.hand_over.reason}".rstrip(": "))
-        reason = self._entry.lease.loss if self._entry else ""
-        return LockLost(f"lock {self.name} is " + (f"lost: {reason}" if reason else "at risk: a renewal is overdue"))
+        if self.state == "alive" and self._stop_reason:
+            return LockLost(f"the work under lock {self.name} must stop: {self._stop_reason}")
+        return self.risk_error()
 
     async def acquire(self, wait_for: Duration | None) -> None:
         """Wait for the lock. If this fails or is cancelled, the caller must release."""
@@ -320,7 +335,9 @@ class Claim:
             if entry.refusal:
                 raise entry.refusal
             if entry.state == "NOT_ACQUIRED" or (remaining <= 0 and entry.state == "QUEUED"):
-                raise NotAcquired(f"lock {self.name} was not free within {limit:g} s; {cluster.members.problems()}".rstrip("; "))
+                raise NotAcquired(
+                    f"lock {self.name} was not free within {limit:g} s; {cluster.members.problems()}".rstrip("; ")
+                )
             if remaining <= 0:
                 raise cluster.unavailable()
             if entry.lease.state == "lost":
@@ -328,6 +345,7 @@ class Claim:
                 entry = self._join(wait)
             else:
                 await entry.lease.wait(remaining)
+        entry.lease.limit(self._max_hold)
         spawn(self._guard(entry.lease))
 
     async def _connect(self, wait: float) -> None:
@@ -345,36 +363,26 @@ class Claim:
     def _join(self, wait: float | None) -> _Entry:
         request = {**self._request, "wait_millis": 0 if wait == 0 else -1}
         self._entry = _Entry(self._locks, request, self._locks.cluster.key(self.name))
+        self._lease = self._entry.lease
         return self._entry
 
     async def _guard(self, lease: Lease) -> None:
-        try:
-            while lease.state != "lost":
-                self._notify(is_over=False)
-                await lease.wait()
-        finally:
-            self._notify(is_over=True)
+        await super()._guard(lease)
+        if lease.loss == MAX_HOLD_ENDED:
+            # The lease is no longer renewed, but an election in the cluster could extend it.
+            await asyncio.sleep(lease.ttl)
+            if self._entry and not self.is_released:
+                await self._entry.leave()
 
     def _notify(self, is_over: bool) -> None:
-        for signal, is_due in ((self.risk, not self.is_safe), (self.notice, self.hand_over)):
-            if (is_due or is_over) and not signal.done():
-                signal.finish(lambda: None)
-
-    def lose(self, reason: str) -> None:
-        if self._entry:
-            self._entry.lease.end(reason)
-
-    async def release(self) -> None:
-        """Leave the queue. Wait for that only briefly; it goes on in the background."""
-        self.is_released = True
-        self._release = self._release or spawn(self._leave())
-        await asyncio.wait([self._release], timeout=SILENCE_SECONDS)
+        super()._notify(is_over)
+        if is_over or self.hand_over:
+            self.notice.finish(lambda: None)
 
     async def _leave(self) -> None:
         if self._entry:
             await self._entry.leave()
-        self._locks.claims.discard(self)
-        self._locks.released.notify()
+        self._locks.forget(self)
 
 
 class Locks:
@@ -384,7 +392,7 @@ class Locks:
         self.cluster = cluster
         self.leases = leases
         self.batches = Batches(cluster)
-        self.claims: set[Claim] = set()
+        self.claims: set[BaseClaim] = set()
         self.released = Signal()
         self.unanswered: set[_Entry] = set()
         # When an entry has last sent its first acquire.
@@ -398,6 +406,10 @@ class Locks:
         self.ended_leases: deque[int] = deque(maxlen=_RELEASED_MAX)
         self._stream: _Stream | None = None
         cluster.members.on_move = lambda: spawn(self.revoke(list(self.ended_leases)))
+
+    def forget(self, claim: BaseClaim) -> None:
+        self.claims.discard(claim)
+        self.released.notify()
 
     async def revoke(self, lease_ids: list[int]) -> None:
         """Revoke the leases that exist, one after the other, so that many clients do not flood a restored cluster."""

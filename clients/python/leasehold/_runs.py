@@ -4,9 +4,11 @@ import asyncio
 import os
 import re
 import socket
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import datetime, timezone
-from typing import Literal
 
 from ._cluster import Cluster, decode, encode
 from ._errors import LockLost, Refused, Unavailable
@@ -17,7 +19,8 @@ _RUNS_MAX = 64
 _RETRY_SECONDS = 0.25
 _CONTROL = re.compile(r"[\x00-\x1f\x7f]")
 _TIME = "%Y-%m-%dT%H:%M:%SZ"
-_PERIODS = {"minute": "%Y-%m-%dT%H:%MZ", "hour": "%Y-%m-%dT%H:00Z", "day": "%Y-%m-%d"}
+
+_current: ContextVar["NamedRun"] = ContextVar("leasehold.run")
 
 
 @dataclass(frozen=True)
@@ -32,11 +35,10 @@ class RecordedRun:
         return f"run {self.name} was done by {self.by} at {self.time:{_TIME}}"
 
 
-def run_name(period: Literal["minute", "hour", "day"]) -> str:
-    """Return the name of the current period's run. A day is the local date. Call it before you wait for the lock."""
-    if period not in _PERIODS:
-        raise ValueError(f"the period must be minute, hour or day: {period!r}")
-    return datetime.now(None if period == "day" else timezone.utc).strftime(_PERIODS[period])
+def current_run(claim: Claim) -> str | None:
+    """Return the name of the caller's run. A thread that the work has started gets that of the hold's latest run."""
+    runs, own = dict(claim.runs), _current.get(None)
+    return next((name for name, run in runs.items() if run is own), next(reversed(runs), None))
 
 
 def _parse(line: str) -> RecordedRun:
@@ -56,13 +58,17 @@ class NamedRun:
         self._name = name
         self._key = claim.exclusive_name() + b".once/runs"
 
-    def __enter__(self) -> "NamedRun":
+    @contextmanager
+    def in_progress(self) -> Iterator["NamedRun"]:
         if self._claim.runs.setdefault(self._name, self) is not self:
             raise RuntimeError(f"run {self._name} is already in progress on this hold")
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        del self._claim.runs[self._name]
+        outer = _current.set(self)
+        try:
+            with self._claim.remembering_risks():
+                yield self
+        finally:
+            del self._claim.runs[self._name]
+            _current.reset(outer)
 
     async def earlier(self) -> RecordedRun | None:
         """Return the run if it is on record. Otherwise prove that it can be recorded, by a write without a change."""

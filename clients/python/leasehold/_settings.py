@@ -63,6 +63,7 @@ class Options(TypedDict, total=False):
     key: str | os.PathLike[str]
     timeout: Duration
     discover_members: bool
+    allow_unfenced_databases: bool
 
 
 class Endpoint(NamedTuple):
@@ -71,6 +72,12 @@ class Endpoint(NamedTuple):
 
     def __str__(self) -> str:
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
+
+
+def _is_true(name: str, value: object) -> bool:
+    if (text := str(value or "").strip().lower()) not in ("true", "false", ""):
+        raise ValueError(f"{name} and LEASE_CLIENT_{name.upper()} must be true or false: {value!r}")
+    return text == "true"
 
 
 class Settings:
@@ -84,6 +91,8 @@ class Settings:
         self.namespace, self.user, self.password = map(text, ("namespace", "user", "password"))
         self._files = [text(name).strip() for name in ("cacert", "cert", "key")]
         self.discovers_members = options.get("discover_members", True)
+        unfenced = options.get("allow_unfenced_databases", os.getenv("LEASE_CLIENT_ALLOW_UNFENCED_DATABASES"))
+        self.allows_unfenced = _is_true("allow_unfenced_databases", unfenced)
         self.timeout = seconds_of(options.get("timeout", 10.0))
         if not self.timeout > 0:
             raise ValueError(f"timeout must be more than 0 seconds: {self.timeout}")

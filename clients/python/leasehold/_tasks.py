@@ -26,6 +26,17 @@ def spawn(work: Coroutine[object, None, T]) -> "asyncio.Task[T]":
     return task
 
 
+def run_blocking(work: Coroutine[object, None, T]) -> T:
+    """Run a coroutine that never suspends, without an event loop. So threads and tasks can share one algorithm."""
+    try:
+        work.send(None)
+    except StopIteration as end:
+        result: T = end.value
+        return result
+    work.close()
+    raise RuntimeError("a blocking call has tried to await")
+
+
 async def within(seconds: float, work: Awaitable[T]) -> T:
     """Await work or raise TimeoutError. Unlike asyncio.wait_for before Python 3.12, it never loses a cancellation."""
     task = asyncio.ensure_future(work)

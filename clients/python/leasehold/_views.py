@@ -1,4 +1,4 @@
-"""Reads and asks holders, observes leaders and instances, and registers instances."""
+"""Reads keys, reads and asks holders, observes prefixes, and registers instances."""
 
 import asyncio
 import re
@@ -44,6 +44,13 @@ def _name(prefix: bytes, entry: Json) -> str:
     return decode(entry["key"]).removeprefix(prefix.decode())
 
 
+async def read_value(cluster: Cluster, key: str) -> str | None:
+    if not key:
+        raise ValueError("the key must not be empty")
+    answer = await cluster.in_time(cluster.call("/v3/kv/range", {"key": encode(cluster.key(key))}))
+    return next((decode(entry.get("value", "")) for entry in answer.get("kvs", [])), None)
+
+
 async def find_holder(cluster: Cluster, lock: str) -> Holder | None:
     prefix, limit = cluster.key(lock + "/"), 1
     while True:
@@ -82,6 +89,10 @@ def leader_of(entries: Mapping[str, Json]) -> Leader | None:
 
 def instances_of(entries: Mapping[str, Json]) -> Mapping[str, str]:
     return {name: decode(entry.get("value", "")) for name, entry in entries.items()}
+
+
+def values_under(prefix: str) -> Callable[[Mapping[str, Json]], Mapping[str, str]]:
+    return lambda entries: {prefix + name: value for name, value in instances_of(entries).items()}
 
 
 def service_prefix(service: str) -> str:
@@ -175,15 +186,7 @@ class Registrar:
         call, lease = self._cluster.call, self._lease
         if not lease or lease.state == "lost":
             lease = self._lease = Lease(self._leases, self._ttl)
-            lease.start()
-            try:
-                granted = await call("/v3/lease/grant", {"ID": str(lease.id), "TTL": self._ttl})
-                lease.granted(int(granted["TTL"]))
-            except Refused as e:
-                # An earlier attempt has granted it.
-                if "lease already exists" not in str(e):
-                    raise
-                lease.granted(self._ttl)
+            await self._leases.grant(lease)
         elif (await call("/v3/kv/range", {**self._key, "count_only": True})).get("count"):
             # Also if another instance has written it: the two would overwrite each other for ever.
             return lease

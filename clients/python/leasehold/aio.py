@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import warnings
-from collections.abc import AsyncIterator, Callable, Coroutine, Generator, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Generator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager
 from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
 
@@ -12,16 +12,31 @@ from ._decorator import BaseClient
 from ._errors import NotAcquired
 from ._holds import AsyncHold as Hold
 from ._holds import acquire_async
+from ._leadership import AsyncLeadership as Leadership
+from ._leadership import candidate, stop_leaderships
 from ._locks import Claim, Locks
+from ._plain_leases import AsyncLease as Lease
+from ._plain_leases import LeaseClaim
 from ._settings import Duration, Options
-from ._views import Holder, Leader, Registrar, ask_holder, find_holder, instances_of, leader_of, service_prefix
+from ._views import (
+    Holder,
+    Leader,
+    Registrar,
+    ask_holder,
+    find_holder,
+    instances_of,
+    leader_of,
+    read_value,
+    service_prefix,
+    values_under,
+)
 
 if TYPE_CHECKING:
     from types import TracebackType
 
     from typing_extensions import Self, Unpack
 
-__all__ = ["Client", "Hold", "Opening", "Registration", "View", "connect"]
+__all__ = ["Client", "Hold", "Leadership", "Lease", "Opening", "Registration", "View", "connect"]
 
 T = TypeVar("T")
 C = TypeVar("C", bound=AbstractAsyncContextManager[Any])
@@ -111,7 +126,7 @@ class Registration(_Closing):
 
 
 class View(BaseView[T], _Closing):
-    """Follows a leader or the instances of a service. Iteration yields the current value, and then each new one."""
+    """Follows a leader, a service or a prefix. Iteration yields the current value, and then each new one."""
 
     async def _started(self) -> Self:
         await self._open()
@@ -129,23 +144,52 @@ class View(BaseView[T], _Closing):
 class Client(_Closing, BaseClient):
     """Takes locks and registers instances. One client serves all tasks of a process."""
 
-    def lock(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Opening[Hold]:
-        return self._hold(lambda locks: Claim(locks, "EXCLUSIVE", name, ttl), wait)
+    def lock(
+        self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
+    ) -> Opening[Hold]:
+        return self._hold(lambda locks: Claim(locks, "EXCLUSIVE", name, ttl).with_max_hold(max_hold), wait)
 
-    async def try_lock(self, name: str, *, ttl: Duration = 10) -> Hold | None:
+    async def try_lock(self, name: str, *, ttl: Duration = 10, max_hold: Duration | None = None) -> Hold | None:
         try:
-            return await self.lock(name, ttl=ttl, wait=0)
+            return await self.lock(name, ttl=ttl, wait=0, max_hold=max_hold)
         except NotAcquired:
             return None
 
-    def read_lock(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Opening[Hold]:
-        return self._hold(lambda locks: Claim(locks, "READ", name, ttl), wait)
+    def read_lock(
+        self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
+    ) -> Opening[Hold]:
+        return self._hold(lambda locks: Claim(locks, "READ", name, ttl).with_max_hold(max_hold), wait)
 
-    def write_lock(self, name: str, *, ttl: Duration = 10, wait: Duration | None = None) -> Opening[Hold]:
-        return self._hold(lambda locks: Claim(locks, "WRITE", name, ttl), wait)
+    def write_lock(
+        self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
+    ) -> Opening[Hold]:
+        return self._hold(lambda locks: Claim(locks, "WRITE", name, ttl).with_max_hold(max_hold), wait)
 
-    def semaphore(self, name: str, permits: int, *, ttl: Duration = 10, wait: Duration | None = None) -> Opening[Hold]:
-        return self._hold(lambda locks: Claim(locks, "PERMIT", name, ttl, permits=permits), wait)
+    def semaphore(
+        self,
+        name: str,
+        permits: int,
+        *,
+        ttl: Duration = 10,
+        wait: Duration | None = None,
+        max_hold: Duration | None = None,
+    ) -> Opening[Hold]:
+        return self._hold(
+            lambda locks: Claim(locks, "PERMIT", name, ttl, permits=permits).with_max_hold(max_hold), wait
+        )
+
+    def lead(
+        self,
+        name: str,
+        work: Callable[[Hold], Awaitable[object]],
+        *,
+        value: str | None = None,
+        ttl: Duration = 10,
+        priority: int = 0,
+        priority_after: Duration | None = None,
+    ) -> Leadership:
+        core = self._cores.get()
+        return Leadership(core, candidate(core, name, value, ttl, priority, priority_after), work)
 
     def campaign(
         self,
@@ -176,6 +220,24 @@ class Client(_Closing, BaseClient):
         core = self._cores.get()
         return await core.submit(lambda: ask_holder(core.cluster, name, reason, to, within, token))
 
+    def lease(self, ttl: Duration = 10) -> Opening[Lease]:
+        core = self._cores.get()
+        claim = LeaseClaim(core.locks, ttl)
+
+        async def grant() -> Lease:
+            with core.releasing_on_failure(claim):
+                await core.submit(claim.grant)
+            return Lease(core, claim)
+
+        return Opening(grant, "lease")
+
+    async def get(self, key: str) -> str | None:
+        core = self._cores.get()
+        return await core.submit(lambda: read_value(core.cluster, key))
+
+    def view(self, prefix: str) -> Opening[View[Mapping[str, str]]]:
+        return Opening(View(self._cores, prefix, values_under(prefix))._started, f"view {prefix}")
+
     def observe(self, name: str) -> Opening[View[Leader | None]]:
         return Opening(View(self._cores, name + "/", leader_of)._started, f"observe {name}")
 
@@ -188,4 +250,8 @@ class Client(_Closing, BaseClient):
         return Opening(View(self._cores, service_prefix(service), instances_of)._started, f"discover {service}")
 
     async def close(self) -> None:
-        await self._cores.close()
+        ends, closes_client = stop_leaderships(self._cores)
+        for end in ends:
+            await end
+        if closes_client:
+            await self._cores.close()

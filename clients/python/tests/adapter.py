@@ -4,8 +4,9 @@ import asyncio
 import functools
 import os
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import nullcontext
+from contextlib import ExitStack, nullcontext
 from queue import Queue
 from urllib.parse import urlsplit
 
@@ -16,6 +17,9 @@ NAME = os.environ["LEASE_CLIENT_NAME"]
 threads = ThreadPoolExecutor(1000)
 holds = {}
 runs = {}
+leaderships = {}
+endings = {}
+transactions = {}
 database = {}
 client = functools.cache(lambda: leasehold.connect(discover_members="ADAPTER_DISCOVERS" in os.environ))
 observe = functools.cache(lambda name: client().observe(name))
@@ -114,7 +118,7 @@ def connect(url):
     import psycopg2
     import pymysql
 
-    if url.startswith("mariadb"):
+    if url.startswith(("mariadb", "mysql")):
         options = {"user": "test", "database": "test", "cursorclass": pymysql.cursors.DictCursor}
         it = pymysql.connect(host="127.0.0.1", port=urlsplit(url).port, **options)
         database.update(connection=it, autocommit=it.autocommit)
@@ -142,6 +146,55 @@ def fence(name):
     database["fence"] = holds[name].result().fence(database["connection"])
 
 
+def begin(name):
+    transaction = holds[name].result().transaction(database["connection"])
+    transaction.__enter__()
+    transactions[name] = transaction
+
+
+def end(name, how):
+    with ExitStack() as block:
+        block.push(transactions.pop(name))
+        if how != "success":
+            raise RuntimeError("the work has failed")
+
+
+def lead(name, ttl, path):
+    def note(event, token):
+        with open(path, "a", encoding="utf-8") as file:
+            file.write(f"{event} {NAME} {token}\n")
+
+    def work(held):
+        note("begin", held.token)
+        try:
+            while not (how := endings.pop(name, None)):
+                held.require()
+                time.sleep(0.02)
+            if how == "throw":
+                raise RuntimeError("the work has failed")
+        finally:
+            time.sleep(0.3)
+            note("end", held.token)
+
+    leaderships[name] = client().lead(name, work, ttl=int(ttl))
+
+
+def end_work(name, how):
+    endings[name] = how
+
+
+def unlead(name):
+    leaderships.pop(name).close()
+
+
+def put(name, key, value):
+    holds[name].result().put(key, value)
+
+
+def get(key):
+    return client().get(key) or ""
+
+
 def holder(name):
     found = client().holder(name)
     return f"{found.name} {found.token}" if found else ""
@@ -159,7 +212,7 @@ def instances(service):
 for line in sys.stdin.buffer:
     command, *words = line.decode().split()
     try:
-        answer = globals()[command](*words)
+        answer = globals()[command.replace("-", "_")](*words)
     except Exception as e:
         answer = f"error {type(e).__name__}: {e}".replace("\n", " ")
     print("ok" if answer is None else answer, flush=True)

@@ -1,0 +1,84 @@
+"""Offers a lease without a lock, whose keys end with it."""
+
+from contextlib import suppress
+
+from ._claims import BaseClaim
+from ._errors import Error, Refused
+from ._guards import AsyncGuard, BlockingGuard, Guard
+from ._http import Json
+from ._leases import Lease as RenewedLease
+from ._locks import Locks
+from ._settings import Duration, ttl_seconds
+from ._tasks import spawn, within
+
+
+class LeaseClaim(BaseClaim):
+    """Grants a plain lease, and revokes it at the release."""
+
+    def __init__(self, locks: Locks, ttl: Duration) -> None:
+        super().__init__(locks.cluster, "the lease")
+        self._locks = locks
+        self._requested_ttl = ttl_seconds(ttl)
+
+    async def grant(self) -> None:
+        """Grant the lease. If this fails or is cancelled, the caller must release."""
+        await self._cluster.connect()
+        spawn(self._guard(await self._cluster.in_time(self._grant())))
+
+    async def _grant(self) -> RenewedLease:
+        while not self._locks.is_closed and not self.is_released:
+            self._locks.claims.add(self)
+            lease = self._lease = RenewedLease(self._locks.leases, self._requested_ttl)
+            # A restore may keep the lease without its keys, so the lease is lost in another incarnation.
+            await self._locks.leases.grant(lease, self._cluster.members.incarnation)
+            while lease.state == "at_risk":
+                await lease.wait()
+            if lease.state == "alive":
+                return lease
+        raise Error("the client is closed")
+
+    async def _put_if(self, condition: Json, put: Json) -> bool:
+        request = {"compare": [condition], "success": [{"request_put": {**put, "lease": str(self.lease_id)}}]}
+        try:
+            return bool((await self._cluster.call("/v3/kv/txn", request)).get("succeeded"))
+        except Refused as e:
+            if "lease not found" not in str(e):
+                raise
+            self.lose("it has ended")
+            raise self.risk_error() from None
+
+    async def _leave(self) -> None:
+        if self._lease:
+            self.lose("it was released")
+            self._locks.ended_leases.appendleft(self.lease_id)
+            with suppress(TimeoutError):
+                await within(self.ttl, self._locks.revoke([self.lease_id]))
+        self._locks.forget(self)
+
+
+class _BaseLease(Guard):
+    @property
+    def id(self) -> int:
+        return self._claim.lease_id
+
+    def require(self) -> int:
+        """Return the lease's ID, or raise LockLost if the lease is at risk or lost."""
+        self._require_safe()
+        return self.id
+
+    def __repr__(self) -> str:
+        return f"<Lease {self.id:x} {self.state}>"
+
+
+class Lease(_BaseLease, BlockingGuard):
+    """Renews a lease until its release or the end of its with statement, which deletes its keys."""
+
+    def close(self) -> None:
+        self.release()
+
+
+class AsyncLease(_BaseLease, AsyncGuard):
+    """Renews a lease until its release. ``async with`` cancels its task at a risk, and then raises LockLost."""
+
+    async def close(self) -> None:
+        await self.release()

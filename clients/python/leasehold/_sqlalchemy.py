@@ -1,0 +1,152 @@
+"""Drives transactions of SQLAlchemy 1.4 and 2. It is imported only when the program passes one of their objects."""
+
+from collections.abc import Callable
+from contextlib import AsyncExitStack, suppress
+from functools import partial
+from typing import Any, TypeVar
+
+from sqlalchemy import event, exc, inspect
+from sqlalchemy.engine import Connection
+from sqlalchemy.orm import Session
+from sqlalchemy.pool import Pool
+
+from ._errors import Error
+from ._fence import ENDED_EARLY
+from ._members import log
+from ._sql import execute
+from ._sqlalchemy_writes import has_written, query, track_writes
+from ._stacks import DISCARDED, ENCLOSING, Stack
+
+T = TypeVar("T")
+
+_RESTORE = "leasehold.restore"
+_DIRTY = "the session has changes from before the fence, which may rest on stale values; make them in the transaction"
+
+
+def _restore_settings(connection: Any, record: Any) -> None:
+    if connection is not None and record is not None and (sql := record.info.pop(_RESTORE, None)):
+        try:
+            execute(connection, sql)
+        except BaseException as e:
+            log.warning(DISCARDED, e)
+            record.invalidate()
+            if not isinstance(e, Exception):
+                raise
+
+
+# A session returns its connection within commit(), so only the pool can restore it in time.
+event.listen(Pool, "checkin", _restore_settings)
+
+
+def _is_explicit(owner: Any) -> bool:
+    """Return whether the program has begun a session's or connection's transaction itself, as far as that is known."""
+    if owner.in_nested_transaction() or getattr(owner, "_trans_context_manager", None):
+        return True
+    if origin := getattr(owner.get_transaction(), "origin", None):
+        return bool(origin.name != "AUTOBEGIN")
+    # The legacy connections of 1.4 have no implicit transactions.
+    return not hasattr(owner, "rollback")
+
+
+class SqlAlchemyStack(Stack):
+    """Drives the blocking session or connection, which an asynchronous one wraps."""
+
+    async def begin(self, ends: AsyncExitStack) -> Any:
+        tx = self._tx = await self._open(ends)
+        self._owner = tx if self._is_blocking else await tx.run_sync(lambda owner: owner)
+        self._session: Any = self._owner if isinstance(self._owner, Session) else None
+        self._connection: Any = None
+        self._cached = self._loaded_attributes() if self._session is not None and not self._is_blocking else []
+        ends.push_async_callback(self._call, self._restore_own_connection)
+        self._transaction = await self._call(self._begin)
+        self._transaction.__enter__()
+        ends.push_async_exit(self._end)
+        if self._session is None:
+            self._connection = self._owner
+        else:
+            self._connection = await self._call(self._session.connection)
+            event.listen(self._session, "before_commit", self._refuse_commit)
+            ends.callback(event.remove, self._session, "before_commit", self._refuse_commit)
+        track_writes(self._connection.engine)
+        return tx
+
+    async def _open(self, ends: AsyncExitStack) -> Any:
+        db = self._db
+        if hasattr(db, "raw_connection"):
+            self._require_statement(hasattr(db, "sync_engine"))
+            return await self._enter(ends, db.connect())
+        tx = db() if callable(db) else db
+        self._require_statement(hasattr(tx, "run_sync"))
+        # A scoped session belongs to its scope, but that of a sessionmaker to this transaction.
+        return await self._enter(ends, tx) if callable(db) and not hasattr(db, "registry") else tx
+
+    async def _call(self, function: Callable[[], T]) -> T:
+        result: T = function() if self._is_blocking else await self._tx.run_sync(lambda _: function())
+        return result
+
+    def _begin(self) -> Any:
+        owner = self._owner
+        if owner.in_transaction() and _is_explicit(owner):
+            raise ValueError(ENCLOSING)
+        connections = [owner] if self._session is None else self._connections_of_clean_session()
+        if owner.in_transaction():
+            writes = [has_written(connection) for connection in connections]
+            if True in writes:
+                raise ValueError(ENCLOSING)
+            if None in writes:
+                # A rollback might lose writes. The fence detects a snapshot that is too old.
+                return owner.get_transaction()
+            owner.rollback()
+        return owner.begin()
+
+    def _connections_of_clean_session(self) -> list[Any]:
+        session, transaction = self._session, self._session.get_transaction()
+        if session.new or session.deleted or any(map(session.is_modified, session.dirty)):
+            raise ValueError(_DIRTY)
+        # SQLAlchemy has no public view of what a transaction has flushed, or of its connections.
+        if transaction and (transaction._new or transaction._deleted or transaction._dirty):
+            raise ValueError(ENCLOSING)
+        entries = set(transaction._connections.values()) if transaction else set()
+        own = [it for it, _, commits, *_ in entries if commits and not it.in_nested_transaction()]
+        bind = session.get_bind()
+        if isinstance(bind, Connection) and bind.in_transaction() and bind not in own:
+            raise ValueError(ENCLOSING)
+        return [entry[0] for entry in entries]
+
+    def _loaded_attributes(self) -> list[tuple[object, list[str]]]:
+        states = map(inspect, self._session.identity_map.values())
+        return [(it.object, [attr.key for attr in it.mapper.attrs if attr.key in it.dict]) for it in states]
+
+    def _refuse_commit(self, session: Any) -> None:
+        if not session.in_nested_transaction():
+            raise Error("the work must not commit; hold.transaction commits when its block ends")
+
+    async def query(self, sql: str) -> str:
+        return await self._call(lambda: query(self._connection, sql))
+
+    def restore_later(self, sql: str) -> None:
+        self._connection.info[_RESTORE] = sql
+
+    async def after_fence(self) -> None:
+        if self._session is not None:
+            self._session.expire_all()
+        # An asynchronous session cannot load an expired attribute when the work reads it.
+        for entity, attributes in self._cached:
+            # An entity whose row was deleted stays expired.
+            with suppress(exc.InvalidRequestError):
+                await self._call(partial(self._session.refresh, entity, attributes or None))
+
+    async def before_commit(self) -> None:
+        if not self._transaction.is_active:
+            raise Error(ENDED_EARLY)
+        if self._session is not None:
+            await self._call(self._session.flush)
+
+    async def _end(self, *failure: object) -> None:
+        await self._call(lambda: self._transaction.__exit__(*failure))
+
+    def _restore_own_connection(self) -> None:
+        """Restore a connection that has not returned to its pool."""
+        connection = self._connection
+        if connection is not None and not connection.closed and not connection.invalidated:
+            _restore_settings(connection.connection, connection)

@@ -1,0 +1,117 @@
+"""Runs the block of a with statement in a fenced transaction."""
+
+import asyncio
+import threading
+import warnings
+from contextlib import AsyncExitStack
+from types import TracebackType
+from typing import Generic, Protocol, TypeVar
+
+from ._core import Core
+from ._dbapi import DbApiStack
+from ._fence import FenceSteps
+from ._locks import Claim
+from ._settings import Duration
+from ._stacks import ENCLOSING, AdapterStack, DjangoStack, Stack, TransactionAdapter
+from ._tasks import run_blocking
+
+T_co = TypeVar("T_co", covariant=True)
+
+
+class Pool(Protocol[T_co]):
+    def getconn(self) -> T_co: ...
+
+
+class Engine(Protocol[T_co]):
+    def connect(self) -> T_co: ...
+
+
+class Session(Protocol):
+    def in_transaction(self) -> bool: ...
+
+
+def _stack_of(db: object) -> type[Stack]:
+    if isinstance(db, TransactionAdapter):
+        return AdapterStack
+    if hasattr(db, "in_atomic_block"):
+        return DjangoStack
+    modules = ("sqlalchemy.engine", "sqlalchemy.orm", "sqlalchemy.ext.asyncio")
+    if any(it.__module__.startswith(modules) for it in type(db).__mro__):
+        from ._sqlalchemy import SqlAlchemyStack
+
+        return SqlAlchemyStack
+    return DbApiStack
+
+
+class Transaction(Generic[T_co]):
+    """Begins and fences a transaction for ``with`` or ``async with``, and commits it unless the lock was at risk."""
+
+    def __init__(self, core: Core, claim: Claim, db: object, idle: Duration | None) -> None:
+        self._core = core
+        self._claim = claim
+        self._db = db
+        self._idle = idle
+        self._is_used = False
+        self._ends = AsyncExitStack()
+
+    async def _begin(self, is_blocking: bool) -> T_co:
+        if self._is_used:
+            raise RuntimeError("this transaction was used already; call hold.transaction again for each use")
+        self._is_used = True
+        stack = self._stack = _stack_of(self._db)(self._db, is_blocking)
+        fence = self._fence = FenceSteps(self._core, self._claim, self._idle, stack.query, is_blocking)
+        try:
+            self._refuse_nesting(threading.get_ident() if is_blocking else asyncio.current_task())
+            tx: T_co = await stack.begin(self._ends)
+            await fence.raise_fence(stack.restore_later)
+            await fence.mark_transaction()
+            await stack.after_fence()
+            fence.require_no_risk()
+        except BaseException as failure:
+            await self._roll_back(failure)
+            raise
+        return tx
+
+    def _refuse_nesting(self, caller: object) -> None:
+        # On a second connection of a pool, the caller would wait for its own fence.
+        if (key := (caller, id(self._db))) in self._claim.transactions:
+            raise ValueError(ENCLOSING)
+        self._claim.transactions.add(key)
+        self._ends.callback(self._claim.transactions.discard, key)
+
+    async def _commit(self) -> None:
+        try:
+            self._fence.require_no_risk()
+            await self._stack.before_commit()
+            await self._fence.require_marked_transaction()
+            await self._stack.before_end()
+            # These statements may have waited for a long time.
+            self._fence.require_no_risk()
+        except BaseException as failure:
+            await self._roll_back(failure)
+            raise
+        await self._ends.aclose()
+
+    async def _roll_back(self, failure: BaseException) -> None:
+        # Even if the library suppresses the failure, the caller must learn that nothing was committed.
+        await self._ends.__aexit__(type(failure), failure, failure.__traceback__)
+
+    def __enter__(self) -> T_co:
+        return run_blocking(self._begin(is_blocking=True))
+
+    def __exit__(
+        self, kind: type[BaseException] | None, failure: BaseException | None, trace: TracebackType | None
+    ) -> None:
+        run_blocking(self.__aexit__(kind, failure, trace))
+
+    async def __aenter__(self) -> T_co:
+        return await self._begin(is_blocking=False)
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, failure: BaseException | None, trace: TracebackType | None
+    ) -> None:
+        await (self._commit() if failure is None else self._roll_back(failure))
+
+    def __del__(self) -> None:
+        if not self._is_used:
+            warnings.warn("hold.transaction had no effect; use with or async with", RuntimeWarning, stacklevel=2)
