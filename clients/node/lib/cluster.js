@@ -41,10 +41,16 @@ const encode = (text) => Buffer.from(text).toString("base64");
 const decode = (base64 = "") => Buffer.from(base64, "base64").toString();
 
 /**
- * Returns the range of the keys under a prefix that ends with a slash.
+ * Returns the range of the keys under a prefix.
  * @param {string} prefix
  */
-const under = (prefix) => ({ key: encode(prefix), range_end: encode(`${prefix.slice(0, -1)}0`) });
+function under(prefix) {
+  if (!prefix) return { key: encode("\0"), range_end: encode("\0") };
+  // UTF-8 has no byte 0xff, so the last byte cannot overflow.
+  const end = Buffer.from(prefix);
+  end.writeUInt8(end.readUInt8(end.length - 1) + 1, end.length - 1);
+  return { key: encode(prefix), range_end: end.toString("base64") };
+}
 
 /**
  * Ends a catch clause that only expects another attempt to be needed.

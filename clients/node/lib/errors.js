@@ -45,6 +45,13 @@ const isError = (error) => typeof Object(error).message === "string";
 /** @param {unknown} error */
 const textOf = (error) => (isError(error) ? error.message.trim() : String(error));
 
+/**
+ * Returns the LockLost that one of Node's own functions has wrapped in an AbortError, or else the error itself.
+ * @param {unknown} error
+ */
+const withoutAbortError = (error) =>
+  isError(error) && error.name === "AbortError" && error.cause instanceof LockLost ? error.cause : error;
+
 /** @param {string} text */
 const warn = (text) => process.emitWarning(text, "LeaseholdWarning");
 
@@ -59,4 +66,5 @@ module.exports = {
   isError,
   textOf,
   warn,
+  withoutAbortError,
 };

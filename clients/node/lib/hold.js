@@ -1,13 +1,17 @@
 // Waits for a lock, and holds it.
 "use strict";
+const { checkName, checkResult, optionsAndWork } = require("./arguments.js");
 const { SILENCE_SECONDS } = require("./attempts.js");
-const { HandOver, isError, LockLost, NotAcquired, Refused } = require("./errors.js");
+const { executorOf } = require("./drivers.js");
+const { HandOver, LockLost, NotAcquired, Refused } = require("./errors.js");
 const { Fence } = require("./fence.js");
-const { millis } = require("./leases.js");
+const { Guard } = require("./guard.js");
+const { Writer } = require("./keys.js");
 const { Entry } = require("./queue.js");
 const { NamedRun } = require("./runs.js");
-const { checkOptions } = require("./settings.js");
-const { afterInput, clock, timeout, within } = require("./time.js");
+const { runInScope, scopeOf } = require("./scopes.js");
+const { clock, timeout } = require("./time.js");
+const { Transaction } = require("./transaction.js");
 
 /** @typedef {import("../index.js").Hold} Api */
 
@@ -16,8 +20,6 @@ const BURST_SECONDS_EACH = 0.01;
 
 /** @implements {Api} */
 class Hold {
-  /** How many functions and blocks it guards. The last of them releases it. */
-  uses = 0;
   /** Whether the work has looked for a request to hand over, and so may have ended early for it. */
   #heedsHandOver = false;
   /** @type {Set<string>} */
@@ -25,11 +27,9 @@ class Hold {
   #queues;
   #request;
   #entry;
-  #ended;
-  #abort = new AbortController();
   #asked = new AbortController();
-  /** @type {Promise<void> | undefined} */
-  #release;
+  /** @type {Writer | undefined} */
+  #writer;
 
   /**
    * @param {import("./queue.js").Queues} queues
@@ -37,12 +37,17 @@ class Hold {
    * @param {import("./queue.js").Request} request
    * @param {() => void} ended runs after the release
    */
-  constructor(queues, name, request, ended) {
+  constructor(queues, name, request, ended = () => {}) {
     this.name = name;
     this.#queues = queues;
     this.#request = request;
-    this.#ended = ended;
     this.#entry = new Entry(queues, request);
+    this.guard = new Guard({
+      title: `lock ${name}`,
+      lease: () => this.#entry.lease,
+      leave: () => this.#entry.leave().finally(ended),
+      changed: () => this.#announceHandOver(),
+    });
   }
 
   /**
@@ -50,7 +55,7 @@ class Hold {
    * @param {number} wait
    * @param {AbortSignal} [signal]
    */
-  async acquire(wait, signal) {
+  async acquire(wait, signal, maxHold = Infinity) {
     const [{ cluster }, begun] = [this.#queues, clock()];
     // A short wait still gets the first answer.
     const waitUnanswered = wait ? Math.max(wait, 1) : cluster.settings.timeout;
@@ -74,7 +79,7 @@ class Hold {
           entry === first && !entry.state ? turn + Math.min(burst * BURST_SECONDS_EACH, SILENCE_SECONDS) : 0;
         const remaining = Math.max(begun + (entry.state === "QUEUED" ? wait : waitUnanswered), busyUntil) - clock();
         signal?.throwIfAborted();
-        if (this.#release) throw new Refused("the client is closed");
+        if (this.guard.isReleased) throw new Refused("the client is closed");
         if (entry.refusal) throw entry.refusal;
         if (entry.state === "NOT_ACQUIRED" || (remaining <= 0 && entry.state === "QUEUED")) {
           const problems = cluster.members.problems();
@@ -92,32 +97,16 @@ class Hold {
       cancel();
       signal?.removeEventListener("abort", wake);
     }
-    void this.#guard();
+    this.#entry.lease.limit(maxHold);
+    void this.guard.monitor();
   }
 
-  async #guard() {
-    for (; this.state !== "lost"; await this.#entry.lease.wait()) {
-      // The answer to a renewal may have arrived while the event loop was blocked.
-      if (this.state === "at_risk") await afterInput();
-      this.#notify();
-    }
-    this.#notify();
-  }
-
-  #notify() {
-    if (this.#entry.handOver) this.#asked.abort(new HandOver(this.name, this.#entry.handOver));
-    if (!this.#isSafe) this.#abort.abort(this.#loss());
-  }
-
-  /** Whether work may go on. A leader stops when it is asked to, so that priorities need no further code. */
-  get #isSafe() {
-    return this.state === "alive" && !(this.#entry.handOver && this.#request.mode === "CANDIDATE");
-  }
-
-  #loss() {
-    if (this.state === "alive" && this.#entry.handOver) return new HandOver(this.name, this.#entry.handOver);
-    const reason = this.#entry.lease.loss;
-    return new LockLost(`lock ${this.name} is ${reason ? `lost: ${reason}` : "at risk: a renewal is overdue"}`);
+  #announceHandOver() {
+    if (!this.#entry.handOver) return;
+    const { signal } = this.#asked;
+    if (!signal.aborted) this.#asked.abort(new HandOver(this.name, this.#entry.handOver));
+    // A leader stops when it is asked to, so that priorities need no further code.
+    if (this.#request.mode === "CANDIDATE") this.guard.stop(signal.reason);
   }
 
   get token() {
@@ -129,9 +118,7 @@ class Hold {
   }
 
   get signal() {
-    // A loop that never yields keeps the timers from running.
-    this.#notify();
-    return this.#abort.signal;
+    return this.guard.signal;
   }
 
   get handOver() {
@@ -139,40 +126,61 @@ class Hold {
     return this.#asked.signal;
   }
 
+  get runName() {
+    // The callbacks of some libraries lose their scope, which matters only among concurrent runs.
+    const [only = null] = this.#runs.size === 1 ? this.#runs : [];
+    return scopeOf(this)?.name ?? only;
+  }
+
   require() {
-    if (!this.#isSafe) throw this.#loss();
+    this.guard.require();
     return this.token;
   }
 
   /**
    * @template T
    * @param {import("../index.js").Work<T>} work
+   * @returns {Promise<T>}
    */
-  async run(work) {
-    this.uses++;
-    try {
-      this.require();
-      const result = await work(this);
-      if (this.state === "lost" && !this.#release) throw this.#loss();
-      return result;
-    } catch (error) {
-      // Node's own functions wrap the reason of a signal in an AbortError.
-      const isAbort = isError(error) && error.name === "AbortError" && error.cause instanceof LockLost;
-      throw isAbort ? error.cause : error;
-    } finally {
-      if (!--this.uses) await this.release();
+  run(work) {
+    return this.guard.use(() => work(this));
+  }
+
+  /** @type {Api["put"]} */
+  async put(key, value) {
+    checkName(key, "a key");
+    const { name } = this;
+    if (key.startsWith(`${name}/`) || key === `${name}.once/runs`) {
+      throw new TypeError(`key ${key} belongs to the queue or the runs of lock ${name}; use one such as ${name}.last`);
     }
+    this.#writer ??= new Writer(this.#queues.cluster, this.guard, async (condition, put) => {
+      if (await this.#entry.ifHeld([condition], [{ request_put: put }])) return true;
+      if (!(await this.#entry.ifHeld([], []))) this.guard.lose("its key is gone");
+      return false;
+    });
+    await this.#writer.put(key, value);
   }
 
   /** @type {Api["fence"]} */
   async fence(connection, options = {}) {
-    checkOptions(options, ["idle"]);
-    const entry = this.#entry;
-    const fence = new Fence(connection, this.require(), Math.ceil(millis(options.idle ?? entry.lease.ttl) / 1000));
-    return fence.raise(
-      entry.exclusiveName(),
-      async () => this.state !== "lost" && entry.ifHeld([], []).catch(() => false),
-    );
+    const fence = new Fence(this.#entry, this.#queues.cluster.settings, options);
+    this.require();
+    const dialect = await fence.dialectOf(executorOf(connection));
+    await fence.raise(dialect);
+    const close = () => dialect.close();
+    return { close, [Symbol.asyncDispose]: close };
+  }
+
+  /**
+   * @template T
+   * @param {object} database
+   * @param {import("../index.js").OptionsAndWork<import("../index.js").FenceOptions, never, T>} rest
+   * @returns {Promise<T>}
+   */
+  async transaction(database, ...rest) {
+    const [options, work] = optionsAndWork(rest);
+    const fence = new Fence(this.#entry, this.#queues.cluster.settings, options);
+    return new Transaction(this.guard, fence, database, work).run();
   }
 
   /** @type {Api["runOnce"]} */
@@ -186,8 +194,7 @@ class Hold {
       this.require();
       if (this.signal.aborted)
         throw new LockLost(`lock ${this.name} was at risk, which tells its work to stop; take it again`);
-      if (/Generator$/.test(Object(await work(this))[Symbol.toStringTag]))
-        throw new TypeError("the work is a generator, and has not run");
+      checkResult(await this.guard.asRun(() => runInScope(this, () => work(this), run)));
       this.signal.throwIfAborted();
       if (this.#heedsHandOver) this.handOver.throwIfAborted();
       await named.record();
@@ -197,25 +204,13 @@ class Hold {
     }
   }
 
-  /** @param {string} reason */
-  lose(reason) {
-    this.#entry.lease.end(reason);
-  }
-
-  /** Waits for the release only briefly; it goes on in the background. */
   release() {
-    this.#release ??= this.#entry.leave().finally(this.#ended);
-    return within(SILENCE_SECONDS, this.#release, () => {});
+    return this.guard.release();
   }
 
   /** `await using` reads this when its block begins. */
   get [Symbol.asyncDispose]() {
-    this.uses++;
-    return async () => {
-      const loss = this.state === "lost" && !this.#release && this.#loss();
-      if (!--this.uses) await this.release();
-      if (loss) throw loss;
-    };
+    return this.guard.beginBlock();
   }
 }
 

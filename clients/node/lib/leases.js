@@ -51,6 +51,7 @@ class Lease {
   #group;
   // The TTL counts from when the last acknowledged request was sent, since the cluster counts from a later time.
   #sent = Infinity;
+  #maxHoldEnd = Infinity;
 
   /** @param {number} ttl */
   constructor(ttl) {
@@ -67,6 +68,25 @@ class Lease {
     return this;
   }
 
+  /**
+   * Asks the cluster for a lease that no acquire grants.
+   * @param {import("./cluster.js").Cluster} cluster
+   * @param {number} [seconds]
+   */
+  async grant(cluster, seconds) {
+    const request = { ID: `${this.id}`, TTL: this.ttl };
+    const answer = await cluster.call("/v3/lease/grant", request, seconds).catch((error) => {
+      // An earlier attempt has granted it.
+      if (!String(error).includes("lease already exists")) throw error;
+    });
+    this.granted(Number(answer?.TTL ?? 0));
+  }
+
+  /** @param {number} seconds after which it counts as lost, and is no longer renewed */
+  limit(seconds) {
+    this.#maxHoldEnd = clock() + seconds;
+  }
+
   get #lifetime() {
     // The margin covers a clock that is slower than the cluster's.
     return this.ttl - Math.max(0.03, this.ttl / 100);
@@ -77,7 +97,9 @@ class Lease {
    * @returns {import("../index.js").State}
    */
   state() {
-    const age = clock() - this.#sent;
+    const now = clock();
+    const age = now - this.#sent;
+    if (now >= this.#maxHoldEnd && !this.loss) this.end("it was held for longer than maxHold");
     if (age >= this.#lifetime && !this.loss) this.end("its lease was not renewed in time");
     return this.loss ? "lost" : age >= (this.ttl * 2) / 3 ? "at_risk" : "alive";
   }
@@ -85,7 +107,8 @@ class Lease {
   /** Waits for a notification, or until the state changes with time. */
   async wait(seconds = Infinity) {
     const ageAtChange = this.state() === "alive" ? (this.ttl * 2) / 3 : this.#lifetime;
-    if (!this.loss) await this.changed.wait(Math.min(seconds, this.#sent + ageAtChange - clock()));
+    const change = Math.min(this.#sent + ageAtChange, this.#maxHoldEnd);
+    if (!this.loss) await this.changed.wait(Math.min(seconds, change - clock()));
   }
 
   /**

@@ -2,6 +2,7 @@
 "use strict";
 
 module.exports = {
+  asyncHooks: process.getBuiltinModule?.("node:async_hooks") ?? require("node:async_hooks"),
   crypto: process.getBuiltinModule?.("node:crypto") ?? require("node:crypto"),
   dns: process.getBuiltinModule?.("node:dns/promises") ?? require("node:dns/promises"),
   fs: process.getBuiltinModule?.("node:fs") ?? require("node:fs"),

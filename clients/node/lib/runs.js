@@ -8,15 +8,6 @@ const { clock, sleep } = require("./time.js");
 const RUNS_MAX = 64;
 const RETRY_SECONDS = 0.25;
 
-/** @type {typeof import("../index.js").runName} */
-function runName(period) {
-  const now = new Date();
-  if (period === "minute") return `${now.toISOString().slice(0, 16)}Z`;
-  if (period === "hour") return `${now.toISOString().slice(0, 13)}:00Z`;
-  if (period === "day") return new Date(+now - now.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
-  throw new RangeError(`the period must be minute, hour or day: ${period}`);
-}
-
 /** @param {string} line */
 function parse(line) {
   const [name = "", time = "", by] = line.split("\t");
@@ -98,4 +89,4 @@ class NamedRun {
   }
 }
 
-module.exports = { NamedRun, runName };
+module.exports = { NamedRun };

@@ -1,5 +1,6 @@
 // Reads the settings of a client from its arguments and from the variables LEASE_CLIENT_*.
 "use strict";
+const { checkOptions } = require("./arguments.js");
 const { textOf } = require("./errors.js");
 const { fs, tls } = require("./node.js");
 
@@ -11,15 +12,14 @@ const ARRAY = /^\[(?![0-9a-f:.]*:[0-9a-f.]*:[0-9a-f.]*\])(.*)\]$/is;
 const LINE_END = /[\n\r\u0085\u2028\u2029]/;
 const TEXTS = /** @type {const} */ (["name", "namespace", "user", "password", "cacert", "cert", "key"]);
 
-/**
- * Throws for an option that would otherwise be ignored.
- * @param {object} options
- * @param {readonly string[]} known
- */
-function checkOptions(options, known) {
-  if (typeof options !== "object") throw new TypeError(`expected an object with the options ${known.join(", ")}`);
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown) throw new TypeError(`unknown option ${unknown}; there are ${known.join(", ")}`);
+/** @param {boolean | undefined} option */
+function allowsUnfenced(option) {
+  const variable = "LEASE_CLIENT_ALLOW_UNFENCED_DATABASES";
+  const text = String(option ?? (process.env[variable]?.trim() || false)).toLowerCase();
+  if (text !== "true" && text !== "false") {
+    throw new TypeError(`allowUnfencedDatabases and ${variable} must be true or false: ${text}`);
+  }
+  return text === "true";
 }
 
 /** @param {string} word */
@@ -41,7 +41,7 @@ class Settings {
    * @param {import("../index.js").Options} options
    */
   constructor(endpoints, options) {
-    checkOptions(options, [...TEXTS, "timeout", "discoverMembers"]);
+    checkOptions(options, [...TEXTS, "timeout", "discoverMembers", "allowUnfencedDatabases"]);
     /** @param {typeof TEXTS[number]} name */
     const text = (name) => options[name] ?? process.env[`LEASE_CLIENT_${name.toUpperCase()}`] ?? "";
     // With a line end in it, members take the value of a lock for that of a candidate.
@@ -50,6 +50,7 @@ class Settings {
     this.user = text("user");
     this.password = text("password");
     this.discoversMembers = options.discoverMembers ?? true;
+    this.allowsUnfenced = allowsUnfenced(options.allowUnfencedDatabases);
     this.timeout = options.timeout ?? 10;
     if (!(this.timeout > 0)) throw new RangeError(`timeout must be more than 0 seconds: ${this.timeout}`);
     this.#files = { ca: text("cacert").trim(), cert: text("cert").trim(), key: text("key").trim() };
@@ -104,4 +105,4 @@ function readPem(path) {
   return text;
 }
 
-module.exports = { checkOptions, parseEndpoint, Settings };
+module.exports = { parseEndpoint, Settings };

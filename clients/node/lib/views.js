@@ -1,4 +1,4 @@
-// Reads holders, observes leaders and instances, and registers instances.
+// Reads holders, observes leaders, instances and keys, and registers instances.
 "use strict";
 const { SILENCE_SECONDS } = require("./attempts.js");
 const { decode, encode, expectUnavailable, under } = require("./cluster.js");
@@ -45,7 +45,8 @@ function leaderOf(entries) {
 }
 
 /** @param {Entries} entries */
-const instancesOf = (entries) => new Map(Array.from(entries, ([name, entry]) => [name, decode(entry.value)]));
+const valuesOf = (entries, prefix = "") =>
+  new Map(Array.from(entries, ([name, entry]) => [prefix + name, decode(entry.value)]));
 
 /** Repeats a step until it is closed. */
 class Repeater {
@@ -183,11 +184,7 @@ class Registration extends Repeater {
       this.#lease?.end("it was not granted");
       const lease = (this.#lease = this.#newLease());
       this.#isWritten = false;
-      const answer = await cluster.call("/v3/lease/grant", { ID: `${lease.id}`, TTL: lease.ttl }).catch((error) => {
-        // An earlier attempt has granted it.
-        if (!String(error).includes("lease already exists")) throw error;
-      });
-      lease.granted(Number(answer?.TTL ?? 0));
+      await lease.grant(cluster);
     }
     // A key that another instance has written stays: the two would overwrite each other for ever.
     if (this.#isWritten && (await cluster.call("/v3/kv/range", { key: this.#put.key, count_only: true })).count) return;
@@ -205,4 +202,4 @@ class Registration extends Repeater {
   }
 }
 
-module.exports = { findHolder, leaderOf, instancesOf, View, Registration };
+module.exports = { findHolder, leaderOf, valuesOf, View, Registration };

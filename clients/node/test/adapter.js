@@ -1,12 +1,17 @@
 // Lets the conformance suite drive this client; docs/use/locks.md lists the commands.
+import { appendFileSync } from "node:fs";
 import { createInterface } from "node:readline";
+import { setTimeout } from "node:timers/promises";
 import { connect, NotAcquired, runName } from "../lib/index.js";
 
 const NAME = process.env.LEASE_CLIENT_NAME;
 const holds = new Map();
+const leaderships = new Map();
+/** How the current work of each leadership is to end. */
+const endings = new Map();
 const views = {};
 const blocks = [];
-let connected, database, fence, run;
+let connected, database, fence, run, transaction;
 const client = () => (connected ??= connect(undefined, { discoverMembers: "ADAPTER_DISCOVERS" in process.env }));
 
 async function hold(mode, name, options) {
@@ -14,6 +19,18 @@ async function hold(mode, name, options) {
   if (mode === "permit") return locks.semaphore(name, 2, options);
   if (mode === "campaign") return locks.campaign(name, NAME, options);
   return locks[mode === "lock" ? mode : `${mode}Lock`](name, options);
+}
+
+async function leadersWork(hold, file) {
+  endings.delete(hold.name);
+  appendFileSync(file, `begin ${NAME} ${hold.token}\n`);
+  try {
+    for (; !endings.has(hold.name); await setTimeout(20)) hold.require();
+    if (endings.get(hold.name) === "throw") throw new Error("the work has failed");
+  } finally {
+    await setTimeout(300);
+    appendFileSync(file, `end ${NAME} ${hold.token}\n`);
+  }
 }
 
 const commands = {
@@ -37,6 +54,14 @@ const commands = {
     const request = holds.get(name).handOver.reason;
     return request ? `${request.reason} ${request.within ?? 0}` : "";
   },
+  async lead(name, ttl, file) {
+    const leadership = (await client()).lead(name, { ttl: Number(ttl) }, (hold) => leadersWork(hold, file));
+    leaderships.set(name, leadership);
+  },
+  "end-work": (name, how) => void endings.set(name, how),
+  unlead: (name) => leaderships.get(name).close(),
+  put: (name, key, ...words) => holds.get(name).put(key, words.join(" ")),
+  get: async (key) => (await (await client()).get(key)) ?? "",
   async register(service, ttl) {
     await (await client()).register(service, NAME, `at ${NAME}`, { ttl: Number(ttl) });
   },
@@ -72,7 +97,7 @@ const commands = {
   async connect(url) {
     database?.end().catch(() => {});
     const options = { host: "127.0.0.1", port: new URL(url).port, user: "test", database: "test" };
-    database = url.startsWith("mariadb")
+    database = /^(mariadb|mysql)/.test(url)
       ? await (await import("mysql2/promise")).createConnection(options)
       : new (await import("pg")).Client(options);
     database.on("error", () => {});
@@ -85,6 +110,21 @@ const commands = {
   },
   async fence(name) {
     fence = await holds.get(name).fence(database);
+  },
+  begin: (name) =>
+    new Promise((said, failed) => {
+      transaction = {};
+      const work = () =>
+        new Promise((success, failure) => {
+          Object.assign(transaction, { success, failure });
+          said();
+        });
+      transaction.ended = holds.get(name).transaction(database, work);
+      transaction.ended.catch(failed);
+    }),
+  async end(name, how) {
+    transaction[how](new Error("the work has failed"));
+    await transaction.ended;
   },
   async holder(name) {
     const found = await (await client()).holder(name);

@@ -1,7 +1,6 @@
 // Tests what is particular to Node, on the cluster at LEASE_CLIENT_ENDPOINTS. The conformance suite runs it.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
-import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import os from "node:os";
@@ -11,17 +10,9 @@ import { fileURLToPath } from "node:url";
 import { connect, LockLost } from "../lib/index.js";
 import { Settings } from "../lib/settings.js";
 import { startCluster } from "../lib/testing.js";
+import { withClient } from "./support.js";
 
 const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
-
-/** Runs a test with a client and a name of its own. */
-function withClient(title, body) {
-  test(title, async (t) => {
-    const client = await connect(undefined, { timeout: 30 });
-    t.after(client.close);
-    await body(client, `node-${randomUUID()}`, t);
-  });
-}
 
 test("the endpoints of all clients come last", (t) => {
   const { env } = process;

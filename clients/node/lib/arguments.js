@@ -1,0 +1,44 @@
+// Checks what callers pass.
+"use strict";
+
+/**
+ * Throws for an option that would otherwise be ignored.
+ * @param {object} options
+ * @param {readonly string[]} known
+ */
+function checkOptions(options, known) {
+  if (typeof options !== "object") throw new TypeError(`expected an object with the options ${known.join(", ")}`);
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown) throw new TypeError(`unknown option ${unknown}; there are ${known.join(", ")}`);
+}
+
+/** @param {string} name */
+function checkName(name, what = "a name") {
+  if (typeof name !== "string" || !name) throw new TypeError(`${what} must be a string that is not empty`);
+}
+
+/**
+ * Returns the last arguments of a call whose options may be left out.
+ * @template {object} Options
+ * @template {(argument: never) => unknown} Work
+ * @param {[Work] | [Options | undefined, Work]} rest
+ * @returns {[Partial<Options>, Work]}
+ */
+function optionsAndWork(rest) {
+  const [options = {}, work] = rest.length === 1 ? [undefined, rest[0]] : rest;
+  if (typeof work !== "function") throw new TypeError("the last argument must be the work, as a function");
+  return [options, work];
+}
+
+/**
+ * Returns the result of work, unless it shows that the work has not run.
+ * @template T
+ * @param {T} result
+ */
+function checkResult(result) {
+  if (/Generator$/.test(Object(result)[Symbol.toStringTag]))
+    throw new TypeError("the work is a generator, and has not run");
+  return result;
+}
+
+module.exports = { checkOptions, checkName, optionsAndWork, checkResult };

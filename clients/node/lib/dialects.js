@@ -1,0 +1,257 @@
+// Holds the fence's statements for each database. Drivers differ in their placeholders, so the statements contain their
+// values: numbers and hexadecimal digits.
+"use strict";
+const { StaleSnapshot, textOf, warn } = require("./errors.js");
+
+/**
+ * @typedef {(sql: string) => Promise<string>} Execute returns the first value of the result; empty if it has none
+ * @typedef {Postgres | MariaDb | MySql | Sqlite} Dialect
+ */
+
+const AUTO_COMMIT = "the fence needs a transaction, but the connection is in auto-commit mode";
+// An error frees the row at once, and fails all statements until the rollback.
+const ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$";
+// The limit of Linux.
+const KEEPALIVE_SECONDS_MAX = 32767;
+const NO_SAVEPOINT_ERRNO = 1305;
+
+/**
+ * @param {Execute} execute
+ * @param {string} lock
+ * @param {boolean} allowsUnfenced
+ * @returns {Promise<Dialect>}
+ */
+async function detectDialect(execute, lock, allowsUnfenced) {
+  const product = await execute("SELECT version()").catch(async (error) => {
+    if (await execute("SELECT sqlite_version()").catch(() => "")) return "SQLite";
+    throw error;
+  });
+  const hex = Buffer.from(lock).toString("hex");
+  if (product.startsWith("PostgreSQL")) return new Postgres(execute, hex);
+  if (product.includes("MariaDB")) return new MariaDb(execute, hex);
+  // These servers give a version of MySQL, but lock and time out differently.
+  if (parseInt(product) >= 8 && !/TiDB|Vitess|OceanBase/i.test(product)) return new MySql(execute, hex);
+  if (product !== "SQLite") {
+    throw new TypeError(`the fence needs PostgreSQL, MariaDB or MySQL 8, and plain rows; version() gave ${product}`);
+  }
+  if (allowsUnfenced) return new Sqlite(execute, hex);
+  throw new TypeError(
+    "SQLite cannot be fenced. For tests, set allowUnfencedDatabases or LEASE_CLIENT_ALLOW_UNFENCED_DATABASES=true",
+  );
+}
+
+/** Provides the steps that most databases share. An instance serves one fence. */
+class Standard {
+  /** Finds the session that blocks the fence. */
+  blockerQuery = "";
+
+  /**
+   * @param {Execute} execute
+   * @param {string} hex the name of the lock
+   */
+  constructor(execute, hex) {
+    this.execute = execute;
+    this.hex = hex;
+  }
+
+  /** The name of the lock as an expression. */
+  get name() {
+    return `x'${this.hex}'`;
+  }
+
+  /** Marks the current transaction for `takeMark`. */
+  async mark(savepoint = "leasehold_fence") {
+    await this.execute(`SAVEPOINT ${savepoint}`);
+  }
+
+  /** Returns whether the marked transaction is still open. */
+  async takeMark(savepoint = "leasehold_fence") {
+    try {
+      await this.execute(`RELEASE SAVEPOINT ${savepoint}`);
+      return true;
+    } catch (error) {
+      if (Object(error).errno === NO_SAVEPOINT_ERRNO || /does not exist|no such savepoint/.test(textOf(error))) {
+        return false;
+      }
+      throw error;
+    }
+  }
+
+  /** Returns whether the fence is known to be within a savepoint of an enclosing transaction. */
+  async isNested() {
+    return false;
+  }
+
+  /** Restores the settings of the session, or throws. */
+  async restore() {}
+
+  /** Restores the settings of the session after the transaction, or warns. */
+  async close() {}
+}
+
+class Sqlite extends Standard {
+  /** @param {bigint} token */
+  async raise(token) {
+    return token;
+  }
+}
+
+class Postgres extends Standard {
+  /** @override */
+  blockerQuery =
+    "SELECT pid, client_addr, state, query FROM pg_stat_activity " +
+    "WHERE pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity)";
+  #transaction = "";
+
+  /** @override */
+  get name() {
+    return `decode('${this.hex}', 'hex')`;
+  }
+
+  /**
+   * Returns the stored token. Each call writes the row, so that PostgreSQL refuses an older snapshot.
+   * @param {bigint} token
+   * @param {number} idle
+   */
+  async raise(token, idle) {
+    // A session that waits for the data of COPY is not idle. Only keepalives find that its client's host is gone.
+    this.#transaction = await this.execute(
+      `SELECT txid_current(), set_config('idle_in_transaction_session_timeout', '${idle}s', true),
+      set_config('tcp_user_timeout', '${idle}s', true), set_config('tcp_keepalives_interval', '1', true),
+      set_config('tcp_keepalives_idle', '${Math.min(idle, KEEPALIVE_SECONDS_MAX)}', true)`,
+    );
+    const stored = await this.execute(`
+      INSERT INTO leasehold_fence AS f (name, token, uses) SELECT ${this.name}, ${token}, 1
+      WHERE txid_current() = ${this.#transaction} ON CONFLICT (name)
+      DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1 RETURNING token::text`);
+    if (!stored) throw new TypeError(AUTO_COMMIT);
+    if (BigInt(stored) > token) await this.execute(ABORT).catch(() => {});
+    return BigInt(stored);
+  }
+
+  /**
+   * The transaction's ID serves as the mark.
+   * @override
+   */
+  async mark() {}
+
+  /** @override */
+  async takeMark() {
+    try {
+      return (await this.execute("SELECT txid_current()")) === this.#transaction;
+    } catch (cause) {
+      if (Object(cause).code !== "25P02") throw cause;
+      throw new TypeError("the work has ignored an error that aborted its transaction", { cause });
+    }
+  }
+
+  /** @override */
+  async isNested() {
+    const writer = await this.execute(`SELECT xmin::text FROM leasehold_fence WHERE name = ${this.name}`);
+    return BigInt(writer) !== BigInt.asUintN(32, BigInt(this.#transaction));
+  }
+}
+
+class MariaDb extends Standard {
+  /** @override */
+  blockerQuery =
+    "SELECT trx_mysql_thread_id, trx_started FROM information_schema.innodb_trx " +
+    "WHERE trx_id IN (SELECT blocking_trx_id FROM information_schema.innodb_lock_waits)";
+  idleVariable = "idle_write_transaction_timeout";
+  #replacesIdle = false;
+
+  async isAutoCommit() {
+    return (await this.execute("SELECT @@in_transaction OR NOT @@autocommit")) !== "1";
+  }
+
+  async isInTransaction() {
+    return (await this.execute("SELECT @@in_transaction")) === "1";
+  }
+
+  /**
+   * Returns the stored token. InnoDB accepts writes from an older snapshot, which only a plain read shows.
+   * @param {bigint} token
+   * @param {number} idle
+   */
+  async raise(token, idle) {
+    if (await this.isAutoCommit()) throw new TypeError(AUTO_COMMIT);
+    const { name, execute } = this;
+    this.#replacesIdle = true;
+    let isRaised = false;
+    try {
+      await execute(`SET @leasehold_idle = ${this.#ownIdle}, ${this.idleVariable} = ${idle}`);
+      // Locks the row without changing it. A locking read of a missing row would lock other names too.
+      await execute(
+        `INSERT INTO leasehold_fence (name, token, uses) VALUES (${name}, 0, 0) ON DUPLICATE KEY UPDATE uses = uses`,
+      );
+      const read = `SELECT CONCAT(token, ' ', uses) FROM leasehold_fence WHERE name = ${name}`;
+      const latest = await execute(`${read} FOR UPDATE`);
+      if (!latest) throw new RangeError("the name does not fit the column of leasehold_fence");
+      const stored = BigInt(latest.replace(/ .*/, ""));
+      if (stored > token) return stored;
+      if ((await execute(read)) !== latest)
+        throw new StaleSnapshot("the snapshot is older than the fence; repeat the transaction");
+      await execute(`UPDATE leasehold_fence SET token = ${token}, uses = uses + 1 WHERE name = ${name}`);
+      isRaised = true;
+      return token;
+    } finally {
+      if (!isRaised) {
+        // The row must not stay locked without the timeout.
+        await execute("ROLLBACK").catch((error) => warnOfCleanup("ROLLBACK", error));
+        await this.close();
+      }
+    }
+  }
+
+  /** The session keeps its own timeout in a variable, so that several fences can be closed in any order. */
+  get #ownIdle() {
+    return `COALESCE(@leasehold_idle, @@${this.idleVariable})`;
+  }
+
+  /** @override */
+  async restore() {
+    if (!this.#replacesIdle) return;
+    await this.execute(`SET ${this.idleVariable} = CAST(${this.#ownIdle} AS UNSIGNED), @leasehold_idle = NULL`);
+    this.#replacesIdle = false;
+  }
+
+  /** @override */
+  async close() {
+    if (!this.#replacesIdle) return;
+    if (await this.isInTransaction().catch(() => false))
+      warn("a fence was closed before its commit or rollback, so a paused holder can block its successor");
+    await this.restore().catch((error) => warnOfCleanup(`restoring ${this.idleVariable}`, error));
+  }
+}
+
+/** Replaces the variables that MySQL lacks. */
+class MySql extends MariaDb {
+  /** @override */
+  blockerQuery = "SELECT blocking_pid, blocking_trx_started FROM sys.innodb_lock_waits";
+  /** @override */
+  idleVariable = "wait_timeout";
+
+  /** @override */
+  async isAutoCommit() {
+    await this.mark("leasehold_probe");
+    return !(await this.takeMark("leasehold_probe"));
+  }
+
+  /**
+   * Finds only explicit transactions: without auto-commit, a savepoint always lasts.
+   * @override
+   */
+  async isInTransaction() {
+    return (await this.execute("SELECT @@autocommit")) === "1" && !(await this.isAutoCommit());
+  }
+}
+
+/**
+ * @param {string} step
+ * @param {unknown} error
+ */
+function warnOfCleanup(step, error) {
+  warn(`${step} failed, which is harmless only if the connection has ended: ${textOf(error)}`);
+}
+
+module.exports = { detectDialect, warnOfCleanup };

@@ -1,0 +1,160 @@
+// Writes keys under a lock or a plain lease.
+"use strict";
+const { checkName } = require("./arguments.js");
+const { encode, expectUnavailable } = require("./cluster.js");
+const { Refused, Unavailable } = require("./errors.js");
+const { Guard } = require("./guard.js");
+const { Lease } = require("./leases.js");
+const { clock, Slots } = require("./time.js");
+
+/**
+ * @typedef {import("./cluster.js").Cluster} Cluster
+ * @typedef {import("../index.js").Lease} Api
+ * @typedef {(condition: object, put: {key: string, value: string}) => Promise<boolean>} PutIf sends one transaction,
+ *   and returns whether it has written. It reports a loss to the guard
+ */
+
+/** Writes keys in the order of the calls, and retries through outages until its guard is lost. */
+class Writer {
+  #cluster;
+  #guard;
+  #putIf;
+  #turns = new Slots(1);
+
+  /**
+   * @param {Cluster} cluster
+   * @param {Guard} guard
+   * @param {PutIf} putIf
+   */
+  constructor(cluster, guard, putIf) {
+    this.#cluster = cluster;
+    this.#guard = guard;
+    this.#putIf = putIf;
+  }
+
+  /**
+   * @param {string} key
+   * @param {string} value
+   */
+  async put(key, value) {
+    checkName(key, "a key");
+    if (typeof value !== "string") throw new TypeError(`the value of key ${key} must be a string`);
+    await this.#turns.run(() => this.#write(encode(this.#cluster.settings.namespace + key), encode(value)));
+  }
+
+  /**
+   * @param {string} key
+   * @param {string} value
+   */
+  async #write(key, value) {
+    const isLost = () => this.#guard.state === "lost";
+    while (!isLost()) {
+      try {
+        const stored = (await this.#cluster.call("/v3/kv/range", { key, keys_only: true })).kvs?.[0];
+        // With this, an attempt that arrives late undoes no later put.
+        const unchanged = { key, target: "MOD", mod_revision: stored?.mod_revision ?? "0" };
+        if (!isLost() && (await this.#putIf(unchanged, { key, value }))) return;
+      } catch (error) {
+        if (!isLost()) expectUnavailable(error);
+      }
+    }
+    throw this.#guard.loss();
+  }
+}
+
+/**
+ * Keeps a lease that belongs to no lock.
+ * @implements {Api}
+ */
+class PlainLease {
+  #queues;
+  #lease;
+  #writer;
+
+  /**
+   * @param {import("./queue.js").Queues} queues
+   * @param {number} ttl
+   * @param {() => void} ended runs after the release
+   */
+  constructor(queues, ttl, ended) {
+    this.#queues = queues;
+    this.#lease = new Lease(ttl);
+    this.guard = new Guard({
+      title: "the lease",
+      lease: () => this.#lease,
+      leave: () => this.#revoke().finally(ended),
+    });
+    this.#writer = new Writer(queues.cluster, this.guard, this.#putIf);
+  }
+
+  /** If this fails, the caller must release. */
+  async grant() {
+    const { cluster, leases } = this.#queues;
+    for (const deadline = clock() + cluster.settings.timeout; ; this.#lease = new Lease(this.#lease.ttl)) {
+      await this.#lease.start(leases).grant(cluster, deadline - clock());
+      if (this.guard.isReleased) throw new Refused("the client is closed");
+      if (this.state === "alive") break;
+      this.#lease.end("it was granted too late");
+      if (clock() >= deadline) throw new Unavailable("no member granted a lease within two thirds of its TTL");
+    }
+    void this.guard.monitor();
+  }
+
+  /** @type {PutIf} */
+  #putIf = async (condition, put) => {
+    const request = { compare: [condition], success: [{ request_put: { ...put, lease: `${this.id}` } }] };
+    try {
+      return (await this.#queues.cluster.call("/v3/kv/txn", request)).succeeded ?? false;
+    } catch (error) {
+      if (error instanceof Refused && error.message.includes("lease not found")) this.guard.lose("it has ended");
+      throw error;
+    }
+  };
+
+  async #revoke() {
+    this.#lease.end("it was released");
+    this.#queues.rememberEnded(this.id);
+    await this.#queues.revoke([this.id]);
+  }
+
+  get id() {
+    return this.#lease.id;
+  }
+
+  get state() {
+    return this.guard.state;
+  }
+
+  get signal() {
+    return this.guard.signal;
+  }
+
+  require() {
+    this.guard.require();
+  }
+
+  /** @type {Api["put"]} */
+  put(key, value) {
+    return this.#writer.put(key, value);
+  }
+
+  /**
+   * @template T
+   * @param {(lease: Api) => T | Promise<T>} work
+   * @returns {Promise<T>}
+   */
+  run(work) {
+    return this.guard.use(() => work(this));
+  }
+
+  release() {
+    return this.guard.release();
+  }
+
+  /** `await using` reads this when its block begins. */
+  get [Symbol.asyncDispose]() {
+    return this.guard.beginBlock();
+  }
+}
+
+module.exports = { Writer, PlainLease };

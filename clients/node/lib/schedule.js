@@ -1,0 +1,116 @@
+// Names a run by its scheduled time. Times are seconds since 1970; a local time is counted as if its zone were UTC.
+"use strict";
+const { checkOptions } = require("./arguments.js");
+
+/** @typedef {(instant: number) => number} Zone returns the offset from UTC */
+
+const [MINUTE, HOUR, DAY, WEEK] = [60, 3600, 86_400, 604_800];
+const PERIODS = new Map(Object.entries({ minute: MINUTE, hour: HOUR, day: DAY, week: WEEK }));
+const DAYS = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+const FIRST_MONDAY = 4 * DAY;
+const EARLY_TIMER_SECONDS_MAX = 5;
+
+const secondsOf = (hours = "0", minutes = "0", seconds = "0") => +hours * HOUR + +minutes * MINUTE + +seconds;
+
+/** @type {(number: number, divisor: number) => number} */
+const modulo = (number, divisor) => ((number % divisor) + divisor) % divisor;
+
+/** @param {number} instant */
+const format = (instant) => new Date(instant * 1000).toISOString().replace(/(:00)?\.000Z$/, "Z");
+
+/** @type {typeof import("../index.js").runName} */
+function runName(period, options = {}) {
+  checkOptions(options, ["from", "zone", "now"]);
+  const { from, now = new Date() } = options;
+  const time = now?.getTime?.() / 1000;
+  if (Number.isNaN(time)) throw new TypeError(`now must be a valid Date: ${now}`);
+  const word = String(period).toLowerCase();
+  const [length, zone] = [parsePeriod(word), parseZone(options.zone)];
+  if (from === undefined && options.zone === undefined) {
+    const second = Math.floor(time);
+    if (word === "minute" || word === "hour") return format(second - modulo(second, length));
+    if (word === "day") return format(second + zone(second)).slice(0, 10);
+  }
+  const latest = Math.floor(time + Math.min(EARLY_TIMER_SECONDS_MAX, length / 10));
+  return format(scheduledBy(latest, length, parseStart(from, length), zone));
+}
+
+/** @param {string} text */
+function parsePeriod(text) {
+  const parts = /^(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?$/.exec(text) ?? [];
+  const length = PERIODS.get(text) ?? secondsOf(...parts.slice(1));
+  if (PERIODS.has(text) || DAY % length === 0) return length;
+  throw new RangeError(`the period must be minute, hour, day or week, or divide a day as 15m and 6h do: ${text}`);
+}
+
+/**
+ * Returns one of the scheduled local times.
+ * @param {string | undefined} text
+ * @param {number} period
+ */
+function parseStart(text, period) {
+  if (text === undefined) return FIRST_MONDAY;
+  const match = /^(?:([a-z]+) +)?([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(String(text).toLowerCase());
+  const day = DAYS.findIndex((name) => name === match?.[1] || name.slice(0, 3) === match?.[1]);
+  if (!match || (period === WEEK ? day < 0 : match[1])) {
+    const expected = period === WEEK ? 'a day and a time, such as "Mon 03:00"' : 'a time, such as "23:30"';
+    throw new RangeError(`for this period, from must be ${expected}: ${text}`);
+  }
+  return FIRST_MONDAY + Math.max(day, 0) * DAY + secondsOf(...match.slice(2));
+}
+
+/**
+ * @param {string | undefined} name
+ * @returns {Zone}
+ */
+function parseZone(name) {
+  if (name === undefined) return (instant) => -new Date(instant * 1000).getTimezoneOffset() * MINUTE;
+  // Node 20 takes no offset for a zone.
+  if (/^[+-](0\d|1[0-8]):[0-5]\d$/.test(name)) return () => offsetIn(name);
+  const formatter = new Intl.DateTimeFormat("en-US", { timeZone: name, timeZoneName: "longOffset" });
+  return (instant) => offsetIn(formatter.format(instant * 1000));
+}
+
+/** @param {string} text ends with an offset such as +05:30, or with none for UTC */
+function offsetIn(text) {
+  const [, sign, ...parts] = /([+-])(\d\d):(\d\d)(?::(\d\d))?$/.exec(text) ?? [];
+  return (sign === "-" ? -1 : 1) * secondsOf(...parts);
+}
+
+/**
+ * Returns the last scheduled instant that is not after the given one.
+ * @param {number} instant
+ * @param {number} period
+ * @param {number} start
+ * @param {Zone} zone
+ */
+function scheduledBy(instant, period, start, zone) {
+  const local = instant + zone(instant);
+  const elapsed = modulo(local - start, period);
+  // These periods go on through a change of the clocks.
+  if (HOUR % period === 0) return instant - elapsed;
+  let scheduled = local - elapsed;
+  // In a repeated hour, later local times have occurred already.
+  while (instantOf(scheduled + period, zone) <= instant) scheduled += period;
+  return instantOf(scheduled, zone);
+}
+
+/**
+ * Returns the first occurrence of a local time, or the end of the gap that contains it.
+ * @param {number} local
+ * @param {Zone} zone
+ */
+function instantOf(local, zone) {
+  const [before, after] = [zone(local - DAY), zone(local + DAY)];
+  const offset = [before, after].find((it) => zone(local - it) === it);
+  if (offset !== undefined) return local - offset;
+  let [low, high] = [local - after, local - before];
+  while (high - low > 1) {
+    const middle = Math.floor((low + high) / 2);
+    if (zone(middle) === before) low = middle;
+    else high = middle;
+  }
+  return high;
+}
+
+module.exports = { runName };
