@@ -4,8 +4,9 @@ import { call } from "./api.js";
 import { h, show } from "./dom.js";
 import { addressOf, isLongWait, isQueue, KINDS, LOCK_KINDS, troubleLabel, valueOf } from "./holds.js";
 import { labels } from "./partitions.js";
+import { jobRow, runsOf } from "./runs.js";
 import { status } from "./status.js";
-import { count, number, readable, visible } from "./text.js";
+import { count, number, readable, textOf, visible } from "./text.js";
 
 const PAGE = 50;
 const TYPING_MILLIS = 150;
@@ -89,7 +90,9 @@ export function open(root, argument, options, app) {
     }
     const groups = answer.groups ?? [];
     const sets = hasSets && after === null ? matching.slice(0, PAGE) : [];
-    const rows = [...groups.map((group) => row(group, troubled)), ...sets.map(partitionsRow)];
+    const mayBeJob = hasSets && after === null && asked.search !== "" && !groups.some((group) => textOf(group.name) === asked.search);
+    const job = (mayBeJob ? await runsOf(asked.search) : []).slice(0, 1).map((last) => jobRow(asked.search, last));
+    const rows = [...job, ...groups.map((group) => row(group, troubled)), ...sets.map(partitionsRow)];
     show(list, rows.length > 0 && h("ul", { class: "holds" }, heading(), rows));
     show(found, summary(rows, asked, answer.more));
     if (isSent && asked.search === search.value.trim()) {

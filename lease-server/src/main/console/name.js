@@ -5,6 +5,7 @@ import { confirm } from "./confirm.js";
 import { grid, h, show } from "./dom.js";
 import { askToHandOver, requestDetails } from "./handover.js";
 import { isQueue, KINDS, leaseLink, troubleLabel, valueOf } from "./holds.js";
+import { runsOf, runsTable } from "./runs.js";
 import { count, duration, joined, now, number, readable, time, visible } from "./text.js";
 
 /** A member pings a holder whose last renewal is older than this. */
@@ -42,6 +43,8 @@ export function open(root, name, options, app) {
       subject: name,
       time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     });
+    // The summary names the last run if the user may read the record.
+    const runs = why.summary?.includes("The last run") ? await runsOf(name) : [];
     const holds = why.holds ?? [];
     const ends = why.ends ?? [];
     const isOne = isQueue(why.kind);
@@ -64,6 +67,7 @@ export function open(root, name, options, app) {
         h("ol", { class: "queue" }, waiting.map(waiter)),
       ],
       why.count > holds.length && h("p", { class: "quiet" }, `Showing the first ${holds.length} of ${number(why.count)}.`),
+      runsTable(runs),
       timeline(ends, why, hasCard && summary));
   }
 

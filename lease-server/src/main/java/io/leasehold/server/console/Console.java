@@ -63,6 +63,7 @@ public final class Console implements HttpService {
           "dom.js",
           "events.js",
           "handover.js",
+          "runs.js",
           "holds.js",
           "leases.js",
           "locks.js",

@@ -268,7 +268,7 @@ class CommandConformanceIT {
       once() { $LEASECTL lock nightly --once monday -- sh -c "$1"; echo "exit $?"; }
       once 'exit 3'
       once 'trap "exit 0" TERM; kill $PPID; sleep 60 & wait'
-      once 'echo works'
+      once 'echo works on $LEASE_LOCK_RUN'
       once 'echo again'
       $LEASECTL lock nightly --once '' -- echo unnamed
       TZ=Pacific/Kiritimati $LEASECTL lock nightly --once-per day -- true
@@ -281,7 +281,7 @@ class CommandConformanceIT {
       exit 3
       Note: run monday was told to stop, and is not recorded
       exit 0
-      works
+      works on monday
       exit 0
       Skipped: run monday was done by RUNNER
       exit 0

@@ -147,6 +147,66 @@ class ConformanceIT {
   }
 
   @Test
+  void theWorkOfLeadersNeverOverlapsAndGoesOnAfterEachFault() {
+    Parallel.each(pairs, ConformanceIT::leadThroughFaults);
+  }
+
+  private static void leadThroughFaults(Pair pair) throws IOException {
+    String name = pair + "-lead";
+    LeaderLog log = new LeaderLog(home.resolve(name));
+    String lead = "lead %s %d %s".formatted(name, TTL.toSeconds(), log.file);
+    pair.client.run(lead);
+    log.awaitWorkOf(pair.client);
+    pair.rival.await("leader " + name, pair.client.name);
+    pair.rival.run(lead);
+    Runnable handOver = () -> assertThat(observer.handOver(name).request().isTold()).isTrue();
+    List<Runnable> faults =
+        List.of(
+            handOver,
+            () -> pair.client.run("end-work " + name + " return"),
+            () -> pair.client.run("end-work " + name + " throw"),
+            () -> pair.network.setDown(true));
+    for (Runnable fault : faults) {
+      awaitKeys(name, 2);
+      try {
+        fault.run();
+        log.awaitWorkOf(pair.rival);
+      } finally {
+        pair.network.setDown(false);
+      }
+      // The rival waits for its work when it leaves, and the client must have campaigned again.
+      awaitKeys(name, 2);
+      pair.rival.run("unlead " + name);
+      log.awaitWorkOf(pair.client);
+      pair.rival.run(lead);
+    }
+    pair.rival.run("unlead " + name);
+    assertThat(observer.breakLock(name)).isTrue();
+    log.awaitWorkOf(pair.client);
+    pair.client.run("unlead " + name);
+    log.assertNoOverlap();
+    awaitKeys(name, 0);
+  }
+
+  @Test
+  void onlyTheHolderPutsALastingKey() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          String lock = pair + "-put";
+          String put = "put " + lock + " " + lock;
+          pair.client.hold("lock", lock, SAFE_TTL);
+          assertThat(pair.client.ask("get " + lock + ".last")).isEmpty();
+          assertThat(pair.client.ask(put + "/last 1")).startsWith("error").contains(lock + ".last");
+          pair.client.run(put + ".last Februar", put + ".last März");
+          assertThat(observer.breakLock(lock)).isTrue();
+          assertThat(pair.client.ask(put + ".last April")).matches("error.*(LockLost|LeaseLost).*");
+          pair.client.run("release " + lock);
+          assertThat(pair.rival.ask("get " + lock + ".last")).isEqualTo("März");
+        });
+  }
+
+  @Test
   void readersShareAndWritersAndPermitsQueue() {
     Parallel.each(
         pairs,

@@ -210,6 +210,16 @@ final class ConsoleIT {
       browser.evaluate("location.hash = '#/locks'");
       browser.awaitText(".verdict", "has disconnected. It leads scheduler");
 
+      put(
+          member,
+          "backup.once/runs",
+          "tuesday\t2027-01-05T03:00:00Z\tweb-1\nmonday\t2027-01-04T03:00:00Z\t" + HOSTILE,
+          0);
+      browser.evaluate("location.hash = '#/locks?search=backup'");
+      browser.awaitText(".holds", "last run tuesday");
+      browser.evaluate("document.querySelector('.holds a').click()");
+      browser.awaitText(".runs", HOSTILE);
+
       put(member, "orders/instances/a", "partitions=2", leaseId);
       put(member, "orders/instances/" + HOSTILE, "partitions=2", standby);
       put(member, "orders/partitions/0/" + Long.toHexString(standby), "", standby);

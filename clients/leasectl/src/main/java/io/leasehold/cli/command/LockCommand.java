@@ -22,12 +22,11 @@ import io.leasehold.core.text.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +40,7 @@ final class LockCommand {
   private final Invocation call;
   private final String name;
   private final List<String> words;
-  private final @Nullable String runName;
+  private final RunFlags once;
   private final Thread waiting = Thread.currentThread();
 
   /** The first signal that arrived while there was no command to forward it to. */
@@ -54,7 +53,9 @@ final class LockCommand {
     this.call = call;
     this.name = name;
     this.words = words;
-    this.runName = runName(call, !words.isEmpty());
+    this.once =
+        RunFlags.read(
+            call.flags(), !words.isEmpty(), Instant.ofEpochMilli(call.clocks().wallMillis()));
   }
 
   static CliCommand command() {
@@ -73,7 +74,18 @@ final class LockCommand {
             "once",
             "",
             "name of this run, such as a date: skip the command if that run has succeeded"),
-        Flag.text("once-per", "", "as --once, with the current minute, hour or day as the name"));
+        Flag.text(
+            "once-per",
+            "",
+            "as --once, for each minute, hour, day, week, or part of a day such as 15m or 6h"),
+        Flag.text(
+            "from",
+            "",
+            "when a period of --once-per begins, such as 23:30, or 'Mon 03:00' for a week"),
+        Flag.text(
+            "zone",
+            "",
+            "time zone of --once-per, such as Europe/Berlin; this host's if not given"));
   }
 
   private static int run(Invocation call) throws InterruptedException {
@@ -94,10 +106,9 @@ final class LockCommand {
             arguments.subList(1, arguments.size()));
     Duration wait = waitMax(flags.text("wait"));
     Signals.hear(command::onSignal);
-    Duration period = flags.has("once-per") ? period(flags).getDuration() : null;
     try (LeaseClient client = call.client()) {
       LockWait.Taken taken =
-          new LockWait(client, call.clocks(), wait, period, call::note)
+          new LockWait(client, call.clocks(), wait, command.once.period(), call::note)
               .take(command.name, ttl)
               .orElseThrow(command::notAcquired);
       return command.held(taken.session(), taken.lock());
@@ -111,33 +122,6 @@ final class LockCommand {
       }
       return signal.exitCode();
     }
-  }
-
-  private static @Nullable String runName(Invocation call, boolean hasCommand) {
-    Flags flags = call.flags();
-    if (!flags.has("once") && !flags.has("once-per")) {
-      return null;
-    } else if (!hasCommand || (flags.has("once") && flags.has("once-per"))) {
-      throw CommandException.badArguments("give either --once or --once-per, and a command");
-    } else if (flags.has("once")) {
-      try {
-        return NamedRun.checkName(CommandException.requireUtf8(flags.text("once")));
-      } catch (IllegalArgumentException e) {
-        throw CommandException.badArguments("invalid --once: " + e.getMessage());
-      }
-    }
-    return NamedRun.nameOf(
-        period(flags),
-        Instant.ofEpochMilli(call.clocks().wallMillis()).atZone(ZoneId.systemDefault()));
-  }
-
-  private static ChronoUnit period(Flags flags) {
-    return switch (flags.text("once-per").toLowerCase(Locale.ROOT)) {
-      case "minute" -> ChronoUnit.MINUTES;
-      case "hour" -> ChronoUnit.HOURS;
-      case "day" -> ChronoUnit.DAYS;
-      default -> throw CommandException.badArguments("--once-per must be minute, hour or day");
-    };
   }
 
   private static @Nullable Duration waitMax(String wait) {
@@ -170,6 +154,7 @@ final class LockCommand {
 
   private int held(Session session, DistributedLock lock) throws InterruptedException {
     try {
+      String runName = once.name();
       if (runName != null) {
         return runOnce(session, lock, runName);
       }
@@ -253,14 +238,16 @@ final class LockCommand {
     String token = Long.toString(lock.fencingToken());
     long deadlineMillis = call.clocks().wallMillis() + lock.remaining().toMillis();
     Map<String, String> environment =
-        Map.of(
-            "ETCD_LOCK_KEY", key,
-            "ETCD_LOCK_REV", token,
-            "LEASE_LOCK_NAME", name,
-            "LEASE_LOCK_KEY", key,
-            "LEASE_LOCK_TOKEN", token,
-            "LEASE_LOCK_TTL", Long.toString(ttl.toSeconds()),
-            "LEASE_LOCK_DEADLINE", Long.toString(deadlineMillis));
+        new HashMap<>(
+            Map.of(
+                "ETCD_LOCK_KEY", key,
+                "ETCD_LOCK_REV", token,
+                "LEASE_LOCK_NAME", name,
+                "LEASE_LOCK_KEY", key,
+                "LEASE_LOCK_TOKEN", token,
+                "LEASE_LOCK_TTL", Long.toString(ttl.toSeconds()),
+                "LEASE_LOCK_DEADLINE", Long.toString(deadlineMillis)));
+    Optional.ofNullable(once.name()).ifPresent(run -> environment.put("LEASE_LOCK_RUN", run));
     Ending ending;
     try {
       GuardedCommand command =

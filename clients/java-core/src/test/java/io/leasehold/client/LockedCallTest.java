@@ -1,0 +1,230 @@
+package io.leasehold.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Status;
+import io.leasehold.client.SimulatedCluster.Way;
+import io.leasehold.client.sim.Request;
+import io.leasehold.client.sim.Request.Kind;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.event.Level;
+
+/**
+ * Tests {@link LeaseClient#withLock}, its asynchronous form, and what work can do with its hold.
+ */
+@Timeout(60)
+final class LockedCallTest {
+  private static final LockOptions DEFAULTS = LockOptions.defaults();
+  private static final Duration UNTIL_RISK = Duration.ofSeconds(7);
+  private static final Duration SOON = Duration.ofSeconds(20);
+
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
+  private final CompletableFuture<Hold> begun = new CompletableFuture<>();
+  private final CompletableFuture<String> stage = new CompletableFuture<>();
+
+  private LockedCall call(LockOptions options) {
+    return new LockedCall(cluster.core, "l", options);
+  }
+
+  private CompletableFuture<String> work(Hold hold) {
+    begun.complete(hold);
+    return stage;
+  }
+
+  private Hold take() throws InterruptedException {
+    return LeasedLocks.take(cluster.core, "l", SOON, DEFAULTS.ttl).orElseThrow();
+  }
+
+  private void awaitFree() {
+    cluster.passUntil("the lock is free", () -> cluster.queue("l/").isEmpty());
+  }
+
+  private void riskAndRecover() {
+    cluster.fallSilent();
+    cluster.pass(UNTIL_RISK);
+    cluster.speak();
+    cluster.pass(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void theLockIsReleasedAfterAResultAndAfterAnException() throws InterruptedException {
+    int keys = call(DEFAULTS).run(hold -> cluster.queue("l/").size());
+    assertThat(keys).isOne();
+    IOException failure = new IOException();
+    assertThatThrownBy(
+            () ->
+                call(DEFAULTS)
+                    .run(
+                        hold -> {
+                          throw failure;
+                        }))
+        .isSameAs(failure);
+    assertThat(call(DEFAULTS).runAsync(hold -> null))
+        .failsWithin(SOON)
+        .withThrowableThat()
+        .withMessageContaining("returned null");
+    assertThat(cluster.member.leaseCount()).isZero();
+  }
+
+  @Test
+  void aThreadDoesNotWaitForItself() {
+    assertThatThrownBy(() -> call(DEFAULTS).run(outer -> call(DEFAULTS).run(inner -> true)))
+        .hasMessageContaining("wait for itself");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SERVICE,0", "SERVICE,2", "RECIPE,0", "RECIPE,2", "SERVICE,30"})
+  void aBusyLockAndASilentClusterAreDifferentErrors(Way way, int seconds) {
+    cluster.network.hasLockService = way == Way.SERVICE;
+    cluster.member.put("l/other", "");
+    for (Class<? extends Throwable> error :
+        List.of(NotAcquiredException.class, UnavailableException.class)) {
+      var result = call(DEFAULTS.maxWait(Duration.ofSeconds(seconds))).runAsync(this::work);
+      cluster.passUntil("the wait ends", result::isDone);
+      assertThatThrownBy(result::join).hasCauseInstanceOf(error);
+      cluster.fallSilent();
+    }
+  }
+
+  @Test
+  void anErrorNamesWhatAProxySaid() {
+    cluster.always(
+        Kind.COMMIT, request -> request.fail(Status.UNAVAILABLE.withDescription("HTTP 503")));
+    assertThatThrownBy(() -> call(DEFAULTS.maxWait(Duration.ofMillis(500))).run(hold -> true))
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContaining("503");
+  }
+
+  @Test
+  void anEndlessWaitOutlastsAnOutage() {
+    cluster.fallSilent();
+    var unused = call(DEFAULTS).runAsync(this::work);
+    cluster.pass(Duration.ofMinutes(2));
+    cluster.speak();
+    cluster.passUntil("the work begins", begun::isDone);
+  }
+
+  @Test
+  void aCancelledWaiterLeavesTheQueue() {
+    cluster.member.put("l/other", "");
+    var result = call(DEFAULTS).runAsync(this::work);
+    assertThat(cluster.queue("l/")).hasSize(2);
+    result.cancel(true);
+    assertThat(cluster.queue("l/")).hasSize(1);
+  }
+
+  @Test
+  void cancelledWorkKeepsItsLockUntilItsStageEnds() {
+    var result = call(DEFAULTS).runAsync(this::work);
+    Hold hold = begun.join();
+    result.cancel(true);
+    cluster.pass(Duration.ofMinutes(1));
+    assertThat(hold.confirmHeld()).isTrue();
+    assertThat(stage.complete("done")).isTrue();
+    awaitFree();
+  }
+
+  @Test
+  void noTimeoutLeavesALockBehind() {
+    stage.complete("done");
+    for (int micros = 0; micros < 730; micros++) {
+      call(DEFAULTS)
+          .runAsync(this::work)
+          .completeOnTimeout("late", micros, TimeUnit.MICROSECONDS)
+          .join();
+    }
+    awaitFree();
+  }
+
+  @Test
+  void workIsInterruptedAtTheMaximumHold() throws Exception {
+    var result =
+        BackgroundCall.start(() -> call(DEFAULTS.maxHold(SOON)).run(hold -> work(hold).get()));
+    begun.join();
+    cluster.pass(SOON);
+    assertThat(result.failure(LeaseLostException.class)).hasMessageContaining("time is over");
+    awaitFree();
+  }
+
+  @Test
+  void asynchronousWorkLearnsOfARiskThatHasPassed() {
+    var result = call(DEFAULTS).runAsync(this::work);
+    Hold hold = begun.join();
+    riskAndRecover();
+    assertThatThrownBy(hold::requireHeld).hasMessageContaining("was at risk");
+    stage.complete("done");
+    assertThatThrownBy(result::join).hasCauseInstanceOf(LeaseLostException.class);
+  }
+
+  @Test
+  void aRiskLastsUntilTheEndOfItsRun() throws Exception {
+    Hold hold = take();
+    var run = BackgroundCall.start(() -> hold.runOnce("monday", held -> work(held).join()));
+    assertThat(begun.join().runName()).contains("monday");
+    riskAndRecover();
+    assertThatThrownBy(hold::requireHeld).hasMessageContaining("was at risk");
+    stage.complete("done");
+    run.failure(LeaseLostException.class);
+    assertThat(hold.runName()).isEmpty();
+    assertThat(hold.runOnce("monday", Hold::requireHeld)).isEmpty();
+  }
+
+  @Test
+  void aDroppedHoldWarnsAndStaysHeld() throws Exception {
+    take().close();
+    Bytes key = take().key();
+    cluster.awaitThat(
+        "a warning",
+        () -> {
+          System.gc();
+          cluster.pass(Duration.ofSeconds(1));
+          return !RecordedLogs.lines(Level.WARN, "dropped").isEmpty();
+        });
+    cluster.pass(SOON);
+    assertThat(RecordedLogs.lines(Level.WARN, "dropped"))
+        .singleElement()
+        .asString()
+        .contains(key.text());
+    assertThat(cluster.queue("l/")).hasSize(1);
+  }
+
+  @Test
+  void aDelayedPutDoesNotOverwriteALaterOne() throws Exception {
+    Hold hold = take();
+    CompletableFuture<Request> delayed = new CompletableFuture<>();
+    cluster
+        .script(Kind.COMMIT)
+        .add(
+            request -> {
+              delayed.complete(request);
+              request.fail(Status.UNAVAILABLE);
+            });
+    hold.put("l.last", "1");
+    cluster.loseAnswer(Kind.COMMIT);
+    hold.put("l.last", "2");
+    delayed.join().serveUnheard();
+    hold.close();
+    assertThat(cluster.core.keys().getPrefix("l")).isEqualTo(Map.of("l.last", "2"));
+  }
+
+  @Test
+  void theClusterRefusesThePutOfAHolderThatHasNotNoticedItsLoss() throws Exception {
+    Hold hold = take();
+    cluster.core.keys().put("l.last", "theirs");
+    cluster.before(Kind.COMMIT, () -> cluster.member.delete(hold.key().text()));
+    assertThatThrownBy(() -> hold.put("l.last", "ours")).isInstanceOf(LeaseLostException.class);
+    assertThat(cluster.core.keys().get("l.last")).contains("theirs");
+    assertThat(cluster.core.keys().delete("l.last")).isTrue();
+  }
+}

@@ -1,0 +1,59 @@
+package io.leasehold.cli.command;
+
+import io.leasehold.cli.flag.Flags;
+import io.leasehold.client.NamedRun;
+import io.leasehold.client.RunSchedule;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds what the flags of {@code lock} say about a command that runs once.
+ *
+ * @param name the name of the run; null if the command always runs
+ * @param period the value of {@code --once-per}; null if there is none
+ */
+record RunFlags(@Nullable String name, @Nullable Duration period) {
+
+  static RunFlags read(Flags flags, boolean hasCommand, Instant now) {
+    if (!flags.has("once-per") && (flags.has("from") || flags.has("zone"))) {
+      throw CommandException.badArguments("--from and --zone need --once-per");
+    } else if (!flags.has("once") && !flags.has("once-per")) {
+      return new RunFlags(null, null);
+    } else if (!hasCommand || (flags.has("once") && flags.has("once-per"))) {
+      throw CommandException.badArguments("give either --once or --once-per, and a command");
+    } else if (flags.has("once")) {
+      return new RunFlags(parse(flags, "once", NamedRun::checkName), null);
+    }
+    RunSchedule schedule = parse(flags, "once-per", RunSchedule::every);
+    if (flags.has("from")) {
+      schedule = parse(flags, "from", schedule::from);
+    }
+    if (flags.has("zone")) {
+      schedule = schedule.zone(parse(flags, "zone", RunFlags::zone));
+    }
+    return new RunFlags(schedule.runNameAt(now), schedule.period());
+  }
+
+  private static <T> T parse(Flags flags, String flag, Function<String, T> parser) {
+    try {
+      return parser.apply(CommandException.requireUtf8(flags.text(flag)));
+    } catch (IllegalArgumentException e) {
+      throw CommandException.badArguments("invalid --" + flag + ": " + e.getMessage());
+    }
+  }
+
+  /** Takes no offsets, since UTC+1 means opposite things in Java and in the variable TZ. */
+  private static ZoneId zone(String name) {
+    return ZoneId.getAvailableZoneIds().stream()
+        .filter(name.strip()::equalsIgnoreCase)
+        .findFirst()
+        .map(ZoneId::of)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "expected a time zone such as Europe/Berlin or UTC: \"" + name + "\""));
+  }
+}
