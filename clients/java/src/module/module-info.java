@@ -2,6 +2,7 @@
 open module io.leasehold.client {
   requires java.logging;
   requires java.naming;
+  requires transitive java.sql;
   requires jdk.unsupported;
   requires org.slf4j;
   requires static micrometer.core;

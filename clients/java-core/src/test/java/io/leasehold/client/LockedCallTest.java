@@ -225,6 +225,5 @@ final class LockedCallTest {
     cluster.before(Kind.COMMIT, () -> cluster.member.delete(hold.key().text()));
     assertThatThrownBy(() -> hold.put("l.last", "ours")).isInstanceOf(LeaseLostException.class);
     assertThat(cluster.core.keys().get("l.last")).contains("theirs");
-    assertThat(cluster.core.keys().delete("l.last")).isTrue();
   }
 }

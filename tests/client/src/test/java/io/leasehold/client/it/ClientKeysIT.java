@@ -27,6 +27,7 @@ import io.leasehold.sockets.HostPort;
 import io.leasehold.sockets.TcpRelay;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -220,5 +221,16 @@ final class ClientKeysIT extends WithClient {
       assertThat(events).isEmpty();
       assertThat(hold.isHeld()).isTrue();
     }
+  }
+
+  @Test
+  void textKeysAreWrittenListedAndDeleted() {
+    client.keys().put("text/b", "März");
+    client.keys().put("text/a", "");
+    assertThat(client.keys().getPrefix("text/"))
+        .containsExactly(Map.entry("text/a", ""), Map.entry("text/b", "März"));
+    assertThat(client.keys().delete("text/b")).isTrue();
+    assertThat(client.keys().delete("text/b")).isFalse();
+    assertThat(client.keys().get("text/b")).isEmpty();
   }
 }
