@@ -17,10 +17,9 @@ const env = {
   NODE_TEST_CONTEXT: undefined,
 };
 const run = (script) => execSync(`exec 2>&1; ${script}`, { cwd, env, encoding: "utf8", timeout: 150_000 });
-const [lock, , sandbox] = Array.from(
-  readFileSync(`${PACKAGE}README.md`, "utf8").matchAll(/```js\n(.*?)```/gs),
-  (it) => it[1],
-);
+const examples = Array.from(readFileSync(`${PACKAGE}README.md`, "utf8").matchAll(/```js\n(.*?)```/gs), (it) => it[1]);
+const [lock] = examples;
+const sandbox = examples.find((example) => example.includes("startCluster"));
 
 after(() => rmSync(cwd, { recursive: true }));
 cpSync(`${PACKAGE}test/hosts`, cwd, { recursive: true });

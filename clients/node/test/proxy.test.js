@@ -4,13 +4,15 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import http from "node:http";
 import { pipeline } from "node:stream";
+import { json } from "node:stream/consumers";
 import { describe, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { Attempts } from "../lib/attempts.js";
-import { connect, NotAcquired, Unavailable } from "../lib/index.js";
+import { connect, LockLost, NotAcquired, Unavailable } from "../lib/index.js";
 import { Lease } from "../lib/leases.js";
 import { Settings } from "../lib/settings.js";
 import { clock } from "../lib/time.js";
+import { until, warningsOf } from "./support.js";
 
 const [{ host, port }] = new Settings(undefined, {}).endpoints;
 const HANG = "hang";
@@ -20,7 +22,7 @@ function serve(proxy, request, response) {
   const { url: path, method, headers } = request;
   const call = path.split("/").at(-1);
   proxy.seen[call] = (proxy.seen[call] ?? 0) + 1;
-  const action = proxy.rule(call) || 0;
+  const action = proxy.rule(call, request) || 0;
   if (action === HANG) return;
   if (Array.isArray(action)) return response.writeHead(action[0]).end(JSON.stringify(action[1]));
   const passed = http.request({ host, port, path, method, headers }, async (answer) => {
@@ -29,6 +31,12 @@ function serve(proxy, request, response) {
   });
   response.on("close", () => response.writableEnded || passed.destroy());
   request.pipe(passed).on("error", () => response.destroy());
+}
+
+async function callMember(path, body) {
+  const answer = await fetch(`http://${host}:${port}${path}`, { method: "POST", body: JSON.stringify(body) });
+  assert.equal(answer.status, 200);
+  return answer.json();
 }
 
 /** Runs a test with a proxy, a client behind it, and a name of its own. */
@@ -41,7 +49,7 @@ function withProxy(title, { ports = 1, rule = () => 0, ...options }, body) {
     const endpoints = servers.map((server) => `127.0.0.1:${server.address().port}`);
     const client = await connect(endpoints, { discoverMembers: false, ...options });
     try {
-      await body(proxy, client, `node-${randomUUID()}`);
+      await body(proxy, client, `node-${randomUUID()}`, t);
     } finally {
       proxy.rule = () => 0;
       await client.close();
@@ -91,6 +99,63 @@ describe("behind a proxy", { concurrency: 4 }, () => {
     proxy.rule = () => [502, { message: "no upstream" }];
     await assert.rejects(client.lock(name, { wait: 2 }), /502.*no upstream/);
     assert.notEqual(hold.state, "alive");
+  });
+
+  withProxy("silence does not replace the error of a proxy", {}, async (proxy, client, name) => {
+    proxy.rule = (call) => call === "follow" && (proxy.seen.follow === 1 ? [503, "no upstream"] : HANG);
+    await assert.rejects(client.lock(name, { wait: 5 }), /503.*no upstream.*no answer within/);
+  });
+
+  withProxy("a wait in the queue names an outage", {}, async (proxy, client, name) => {
+    await client.lock(name, { ttl: 60 });
+    await assert.rejects(client.lock(name, { wait: 0 }), /not free within 0 s$/);
+    proxy.rule = (call) => call === "renewals" && [503, "no upstream"];
+    await assert.rejects(client.lock(name, { ttl: 6, wait: 3.5 }), {
+      name: "NotAcquired",
+      message: /503.*no upstream/,
+    });
+  });
+
+  for (const [kind, take] of Object.entries({
+    hold: (client, name) => client.lock(name, { ttl: 600 }),
+    lease: (client) => client.lease(600),
+  })) {
+    withProxy(`a delayed put of a ${kind} overwrites no later one`, {}, async (proxy, client, name) => {
+      const writer = await take(client, name);
+      let delayed;
+      proxy.rule = (call, request) => {
+        if (call !== "txn" || delayed) return 0;
+        delayed = json(request).finally(() => request.socket.destroy());
+        return HANG;
+      };
+      await Promise.all([writer.put(name, "first"), writer.put(name, "second")]);
+      await callMember("/v3/kv/txn", await delayed);
+      assert.equal(await client.get(name), "second");
+    });
+
+    withProxy(`the cluster refuses the put of a ${kind} that has ended meanwhile`, {}, async (proxy, client, name) => {
+      const writer = await take(client, name);
+      const queue = { key: btoa(`${name}/`), range_end: btoa(`${name}0`) };
+      proxy.rule = (call) => call === "txn" && [503, "down"];
+      const refused = assert.rejects(writer.put(name, "late"), LockLost);
+      await until(() => proxy.seen.txn);
+      if (kind === "hold") await callMember("/v3/kv/deleterange", queue);
+      else await callMember("/v3/lease/revoke", { ID: `${writer.id}` });
+      proxy.rule = () => 0;
+      await refused;
+      assert.equal(await client.get(name), null);
+    });
+  }
+
+  withProxy("a candidate reports refusals and outages, and leads after them", {}, async (proxy, client, name, t) => {
+    const warnings = warningsOf(t);
+    proxy.rule = (call) => /acquire|batch/.test(call) && [403, { error: "etcdserver: permission denied", code: 7 }];
+    const leadership = client.lead(name, { ttl: 2 }, (hold) => once(hold.signal, "abort"));
+    await until(() => /again in 1 s.*permission denied/.test(warnings.join()));
+    proxy.rule = () => [503, "no upstream"];
+    await until(() => /waits for the cluster.*no upstream/.test(warnings.join()));
+    proxy.rule = () => 0;
+    await until(() => leadership.isLeader);
   });
 
   withProxy("a wait names the refusal that it has repeated", {}, async (proxy, client, name) => {
