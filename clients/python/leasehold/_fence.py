@@ -20,6 +20,7 @@ _NAME_BYTES_MAX = 1024
 _IDLE_SECONDS_MAX = 24 * 24 * 3600
 # The limit of Linux.
 _KEEPALIVE_SECONDS_MAX = 32767
+_WARNING_TTLS = 2
 _AUTO_COMMIT = "the fence needs a transaction, but the connection is in auto-commit mode"
 _UNFENCED = (
     "SQLite cannot be fenced. For tests that check only the hold, connect with allow_unfenced_databases=True, "
@@ -83,7 +84,7 @@ class FenceSteps:
         raise LockLost(f"the lock is lost: {found}")
 
     async def _warn_about_blocker(self) -> None:
-        await asyncio.sleep(seconds := 2 * self._claim.ttl)
+        await asyncio.sleep(seconds := _WARNING_TTLS * self._claim.ttl)
         text = "the fence of lock %s has waited for %d s, perhaps for a paused holder. To find the blocker, run: %s"
         log.warning(text, self._claim.name, seconds, _FIND_BLOCKER[self.product])
 

@@ -229,14 +229,18 @@ class AsyncLeadership(BaseLeadership):
         async def work() -> None:
             await self._work(AsyncHold(self._core, claim))
 
-        task = spawn(work())
-        withdraw = claim.risk.notify_loop(lambda: claim.is_released or task.cancel())
+        def cancel() -> None:
+            if not is_cancelled and not claim.is_released:
+                task.cancel()
+
+        task, is_cancelled = spawn(work()), False
+        withdraw = claim.risk.notify_loop(cancel)
         while not task.done():
             try:
                 await asyncio.wait([task])
             except asyncio.CancelledError:
                 # The program cancels all its tasks. A second cancellation would interrupt the work's clean-up.
-                withdraw()
+                is_cancelled = True
                 self._stop()
         withdraw()
         return None if task.cancelled() else task.exception()

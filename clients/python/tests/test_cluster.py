@@ -157,7 +157,7 @@ class BlockingTest(unittest.TestCase):
         readme = (PACKAGE / "README.md").read_text("utf-8")
         with tempfile.TemporaryDirectory() as home:
             wheel = subprocess.check_output([sys.executable, PACKAGE / "backend.py", home], text=True).strip()
-            examples = re.findall(r"```python\n(.*?)```", readme, re.DOTALL)[:2]
+            examples = re.findall(r"```python\n(import .*?)```", readme, re.DOTALL)[:2]
             for example, line in zip(examples, ["backup orders", "leading with token"], strict=True):
                 command = [sys.executable, "-u", "-c", re.sub('"127.0.0.1:.*?"', repr(ENDPOINTS), example)]
                 with subprocess.Popen(command, cwd=home, env={"PYTHONPATH": wheel}, stdout=subprocess.PIPE) as run:

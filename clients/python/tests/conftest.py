@@ -1,0 +1,43 @@
+"""Provides the faults and waits that several tests need."""
+
+import os
+import time
+from unittest import mock
+
+import pytest
+
+from leasehold import _leases
+
+collect_ignore = [] if os.getenv("LEASE_TEST_DATABASES") else ["databases"]
+
+
+@pytest.fixture
+def client(leasehold_sandbox):
+    return leasehold_sandbox.client
+
+
+@pytest.fixture
+def until():
+    def wait(condition, pause=0.01):
+        deadline = time.monotonic() + 30
+        while not condition():
+            assert time.monotonic() < deadline
+            time.sleep(pause)
+
+    return wait
+
+
+@pytest.fixture
+def late_renewal():
+    """Renews a lock after 70 % of its TTL, so that it was at risk without the work having seen that."""
+
+    def renew_late(hold):
+        async def renew():
+            lease, now = hold._claim._entry.lease, _leases.clock()
+            with mock.patch.object(lease, "_sent", now - 0.7 * lease.ttl):
+                lease.renewed(now, lease.incarnation)
+
+        hold._core.submit(renew).get()
+        assert hold.state == "alive"
+
+    return renew_late

@@ -1,0 +1,31 @@
+"""Runs each test on each database in LEASE_TEST_DATABASES, with one account whose balance is 0."""
+
+import os
+from contextlib import closing
+
+import pytest
+from stacks import Database, run_sql
+
+URLS = os.environ["LEASE_TEST_DATABASES"].split()
+
+
+@pytest.fixture(scope="session", params=URLS, ids=lambda url: url.partition(":")[0])
+def server(request):
+    database = Database(request.param)
+    with closing(database.admin):
+        run_sql(database.admin, "CREATE TABLE IF NOT EXISTS python_account (id int PRIMARY KEY, balance int)")
+        yield database
+        run_sql(database.admin, "DROP TABLE python_account")
+
+
+@pytest.fixture
+def database(server):
+    run_sql(server.admin, "DELETE FROM python_account")
+    run_sql(server.admin, "INSERT INTO python_account VALUES (1, 0)")
+    return server
+
+
+@pytest.fixture
+def hold(client):
+    with client.lock("account", ttl=60) as hold:
+        yield hold

@@ -1,0 +1,147 @@
+"""Tests the cached entities and implicit transactions of SQLAlchemy."""
+
+import asyncio
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from unittest import mock
+
+import pytest
+import sqlalchemy
+from sqlalchemy import Column, Integer, orm
+from sqlalchemy.ext.asyncio import AsyncSession
+from stacks import DEPOSIT, run_sql
+
+import leasehold.aio
+
+
+class Account(orm.declarative_base()):
+    __tablename__ = "python_account"
+    id = Column(Integer, primary_key=True)
+    balance = Column(Integer)
+
+
+@pytest.fixture
+def engine(database):
+    yield (it := database.engine(future=True))
+    it.dispose()
+
+
+def test_100_deposits_count_although_the_account_was_read_before_the_lock(database, engine, client):
+    have_read = threading.Barrier(4, timeout=30)
+
+    def deposit(_):
+        with orm.Session(engine) as session:
+            account = session.get(Account, 1)
+            have_read.wait()
+            with client.lock("account") as hold, hold.transaction(session):
+                account.balance += 1
+
+    with ThreadPoolExecutor(4) as threads:
+        list(threads.map(deposit, range(100)))
+    assert database.balance == 100
+
+
+def test_an_asynchronous_session_refreshes_its_entities(database, client):
+    async def deposit(own, session, account):
+        async with session, own.lock("account") as hold, hold.transaction(session):
+            account.balance += 1
+
+    async def main():
+        engine = database.async_engine()
+        async with leasehold.aio.connect() as own:
+            for _ in range(2):
+                sessions = [AsyncSession(engine) for _ in range(4)]
+                await asyncio.gather(*[deposit(own, it, await it.get(Account, 1)) for it in sessions])
+        await engine.dispose()
+
+    asyncio.run(main())
+    assert database.balance == 8
+
+
+def test_entities_of_an_earlier_transaction_are_expired_too(database, engine, hold):
+    with orm.Session(engine, expire_on_commit=False) as session:
+        account = session.get(Account, 1)
+        session.commit()
+        run_sql(database.admin, DEPOSIT)
+        with hold.transaction(session), session.begin_nested():
+            account.balance += 1
+    assert database.balance == 2
+
+
+def test_a_run_that_was_at_risk_pays_once(database, engine, client, late_renewal):
+    def attempt(fault):
+        def pay():
+            with orm.Session(engine) as session, hold.transaction(session):
+                session.get(Account, 1).balance += 100
+                fault(hold)
+
+        with suppress(leasehold.LockLost), client.lock("account", ttl=60) as hold:
+            hold.run_once("january", pay)
+
+    attempt(late_renewal)
+    assert database.balance == 0
+    for _ in range(2):
+        attempt(lambda _: None)
+    assert database.balance == 100
+
+
+def assert_refused(hold, db, text):
+    with pytest.raises(ValueError, match=text), hold.transaction(db):
+        pytest.fail("the work ran")
+
+
+@pytest.mark.parametrize("is_first_use", [True, False])
+def test_earlier_changes_are_refused_and_kept(database, engine, hold, is_first_use):
+    if not is_first_use:
+        with hold.transaction(engine):
+            pass
+    with orm.Session(engine) as session:
+        session.get(Account, 1).balance += 1
+        assert_refused(hold, session, "changes from before the fence")
+        session.flush()
+        assert_refused(hold, session, "enclosing")
+        session.commit()
+    for open_ in (engine.connect, orm.sessionmaker(engine)):
+        with open_() as db:
+            with db.begin():
+                assert_refused(hold, db, "enclosing")
+            run_sql(db, DEPOSIT)
+            assert_refused(hold, db, "enclosing")
+            db.commit()
+    with engine.begin() as connection, orm.Session(connection) as session:
+        assert_refused(hold, session, "enclosing")
+    with engine.connect() as connection:
+        run_sql(connection, "SELECT * FROM python_account")
+        with hold.transaction(connection):
+            run_sql(connection, DEPOSIT)
+    assert database.balance == 4
+
+
+def test_a_transaction_that_may_have_written_is_joined(database, engine, hold):
+    with orm.Session(engine) as session, mock.patch("leasehold._sqlalchemy.has_written", return_value=None):
+        run_sql(session, DEPOSIT)
+        with hold.transaction(session):
+            run_sql(session, DEPOSIT)
+    assert database.balance == 2
+
+
+def test_a_session_cannot_commit_within_the_work(database, engine, hold):
+    with orm.Session(engine) as session:
+        with pytest.raises(leasehold.Error, match="must not commit"), hold.transaction(session):
+            session.get(Account, 1).balance += 100
+            session.commit()
+        session.get(Account, 1).balance += 1
+        session.commit()
+    assert database.balance == 1
+
+
+def test_sqlite_works_under_the_setting(client):
+    engine = sqlalchemy.create_engine("sqlite://")
+    Account.metadata.create_all(engine)
+    with leasehold.connect(allow_unfenced_databases=True) as lenient, orm.Session(engine) as session:
+        assert not session.get(Account, 1)
+        with lenient.lock("account") as hold, hold.transaction(session):
+            session.add(Account(id=1, balance=5))
+        session.rollback()
+        assert session.get(Account, 1).balance == 5
