@@ -13,7 +13,8 @@
   <description>Auto-configuration of the client for Spring Boot 3.5 and 4; lease-spring-boot-starter is what applications name</description>
 
   <properties>
-    <!-- That of the oldest supported Spring Boot. -->
+    <!-- Those of the oldest supported Spring Boot. -->
+    <hibernate.version>6.6.29.Final</hibernate.version>
     <micrometer.version>1.15.4</micrometer.version>
   </properties>
 
@@ -38,6 +39,18 @@
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
       <version>${spring-6.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <version>${spring-6.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>${hibernate.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

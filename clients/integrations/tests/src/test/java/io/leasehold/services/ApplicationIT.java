@@ -52,6 +52,9 @@ final class ApplicationIT {
                 "--leasehold.request-timeout=3s",
                 "--spring.application.name=shop",
                 "--spring.main.banner-mode=off",
+                "--spring.data.jpa.repositories.enabled=false",
+                "--spring.autoconfigure.exclude=org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration,"
+                    + "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration",
                 "--server.port=0",
                 "--server.address=127.0.0.1",
                 "--management.endpoints.web.exposure.include=*",

@@ -32,7 +32,7 @@ class Jobs {
     runs.incrementAndGet();
   }
 
-  @Locked(value = "reports", atMost = "1s")
+  @Locked(value = "reports", maxWait = "1s")
   public String answerIfFree() {
     return "done";
   }

@@ -6,20 +6,28 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.leasehold.client.Bytes;
+import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.harness.SqlServer;
+import io.leasehold.spring.boot.FencedTransactions;
+import io.leasehold.spring.boot.LeaseLocks;
 import io.leasehold.spring.boot.LeaseholdAutoConfiguration;
 import io.leasehold.spring.boot.Locked;
 import io.leasehold.spring.boot.LockedAutoConfiguration;
 import io.leasehold.testkit.LeaseholdCluster;
+import jakarta.persistence.EntityManagerFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,8 +35,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -77,6 +93,16 @@ final class ProtectedWorkIT {
     public void transactional(Runnable work) {
       work.run();
     }
+
+    @Locked(value = "books", fenced = true, maxIdle = "${idle:77s}", transactionManager = "books")
+    public void onlyBooks(Runnable work) {
+      work.run();
+    }
+
+    @Locked(value = "other", fenced = true)
+    public void underAnotherLock(Runnable work) {
+      work.run();
+    }
   }
 
   @EnableTransactionManagement(proxyTargetClass = true)
@@ -102,6 +128,75 @@ final class ProtectedWorkIT {
     @Scheduled(fixedRate = 1000)
     @Locked(value = "drifting", once = true)
     public void run() {}
+  }
+
+  /** Inherits jobs, and names one of them. */
+  public static class Heir extends Work {
+    @Override
+    @Scheduled(cron = "0 0 0 29 2 *", zone = "UTC")
+    @Locked(value = "leap", once = true, job = "${job}")
+    public void another(Runnable work) {
+      super.another(work);
+    }
+  }
+
+  /** Sets an attribute that would have no effect. */
+  public static class Unfenced {
+    @Locked(value = "idle", maxIdle = "1m")
+    public void run() {}
+  }
+
+  /** Sets two waits. */
+  public static class Undecided {
+    @Locked(value = "waits", maxWait = "1m", atMost = "2m")
+    public void run() {}
+  }
+
+  @Test
+  void contradictoryAttributesAreRefusedAtTheStart() {
+    Map.of(
+            Unfenced.class,
+            "fenced = true for maxIdle",
+            Undecided.class,
+            "either maxWait or atMost",
+            Work.class,
+            "maxIdle above 0")
+        .forEach(
+            (bean, message) ->
+                empty
+                    .withBean(bean)
+                    .withPropertyValues("idle=0s")
+                    .run(
+                        context ->
+                            assertThat(context).getFailure().hasStackTraceContaining(message)));
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void anInheritedJobIsReportedAndANamedOneKeepsItsRuns(CapturedOutput output) {
+    AtomicInteger runs = new AtomicInteger();
+    ApplicationContextRunner heir =
+        empty.withPropertyValues("leasehold.locks.prefix=heirs-").withBean("heir", Heir.class);
+    heir.withBean("work", Work.class)
+        .withPropertyValues("job=own")
+        .run(
+            context ->
+                context
+                    .getBeansOfType(Work.class)
+                    .values()
+                    .forEach(bean -> bean.another(runs::incrementAndGet)));
+    assertThat(runs).hasValue(2);
+    heir.withPropertyValues("job=Work.another")
+        .run(context -> context.getBean(Heir.class).another(runs::incrementAndGet));
+    assertThat(runs).as("a moved method under its former name").hasValue(2);
+    assertThat(output.getOut())
+        .contains("heir.once and work.once are both the job Work.once")
+        .containsOnlyOnce("are both the job");
+  }
+
+  @Test
+  void fencingNeedsNoJpa() throws Exception {
+    WithoutJpa.run(cluster.connectString());
   }
 
   @Test
@@ -150,7 +245,7 @@ final class ProtectedWorkIT {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"POSTGRESQL", "MARIADB"})
   void eachTransactionIsFencedAndAFailedFenceLeavesNothingBehind(SqlServer.Kind kind)
       throws Exception {
     try (SqlServer server = SqlServer.start(kind);
@@ -171,7 +266,7 @@ final class ProtectedWorkIT {
           () ->
               uses.addAll(database.queryForList("SELECT uses FROM leasehold_fence", Integer.class));
       application
-          .withBean(JdbcTransactionManager.class, () -> manager)
+          .withBean("books", JdbcTransactionManager.class, () -> manager)
           .withBean(Transactions.class)
           .run(
               context -> {
@@ -195,6 +290,10 @@ final class ProtectedWorkIT {
                 assertThatThrownBy(
                         () -> work.fenced(in.apply("REQUIRED", in.apply("REQUIRES_NEW", read))))
                     .hasMessageContaining("REQUIRES_NEW");
+
+                assertReentry(context, pool);
+                assertIdleTimes(context, kind, pool);
+                assertOnlyTheChosenManagerIsFenced(context);
 
                 database.update("UPDATE leasehold_fence SET token = token + 1000000");
                 Runnable plain = in.apply("REQUIRED", read);
@@ -220,5 +319,77 @@ final class ProtectedWorkIT {
             .isZero();
       }
     }
+  }
+
+  private static void assertReentry(ApplicationContext context, HikariDataSource pool) {
+    Work work = context.getBean(Work.class);
+    FencedTransactions transactions = context.getBean(FencedTransactions.class);
+    work.transactional(
+        () ->
+            work.transactional(
+                () -> {
+                  Hold hold = context.getBean(LeaseLocks.class).hold("books");
+                  transactions.run(hold, status -> assertThat(status.isNewTransaction()).isFalse());
+                  assertThatThrownBy(() -> work.underAnotherLock(() -> {}))
+                      .hasMessageContaining("within a transaction");
+                  assertThatThrownBy(() -> hold.transaction(pool, connection -> {}))
+                      .hasMessageContaining("FencedTransactions");
+                }));
+    assertThatThrownBy(() -> work.transactional(() -> new JdbcTemplate(pool).execute("COMMIT")))
+        .hasMessageContaining("inside the work");
+  }
+
+  private static void assertIdleTimes(
+      ApplicationContext context, SqlServer.Kind kind, HikariDataSource pool) throws Exception {
+    String query =
+        kind == SqlServer.Kind.MARIADB
+            ? "SELECT @@idle_write_transaction_timeout"
+            : "SELECT setting::int / 1000 FROM pg_settings WHERE name = 'idle_in_transaction_session_timeout'";
+    List<Integer> seconds = new ArrayList<>();
+    Runnable read = () -> seconds.addAll(new JdbcTemplate(pool).queryForList(query, Integer.class));
+    Work work = context.getBean(Work.class);
+    work.transactional(read);
+    work.onlyBooks(() -> work.transactional(read));
+
+    LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
+    jpa.setDataSource(pool);
+    jpa.setManagedTypes(PersistenceManagedTypes.of());
+    jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+    // The commit itself then returns the connection to the pool.
+    jpa.getJpaPropertyMap()
+        .put(
+            "hibernate.connection.handling_mode",
+            "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION");
+    jpa.afterPropertiesSet();
+    try (EntityManagerFactory factory = Objects.requireNonNull(jpa.getObject())) {
+      FencedTransactions patient =
+          new FencedTransactions(new JpaTransactionManager(factory))
+              .withMaxIdle(Duration.ofSeconds(88));
+      context
+          .getBean(LeaseClient.class)
+          .withLock("books", hold -> patient.run(hold, status -> read.run()));
+    }
+    read.run();
+    assertThat(seconds).containsExactly(10, 77, 88, 0);
+  }
+
+  private static void assertOnlyTheChosenManagerIsFenced(ApplicationContext context) {
+    JdbcTransactionManager manager =
+        new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+    context.getAutowireCapableBeanFactory().initializeBean(manager, "audit");
+    TransactionTemplate audit = new TransactionTemplate(manager);
+    Work work = context.getBean(Work.class);
+    TransactionTemplate books =
+        new TransactionTemplate(context.getBean(JdbcTransactionManager.class));
+    work.onlyBooks(
+        () ->
+            books.executeWithoutResult(
+                outer ->
+                    audit.executeWithoutResult(
+                        inner ->
+                            assertThatThrownBy(() -> work.fenced(() -> {}))
+                                .hasMessageContaining("within a transaction"))));
+    assertThatThrownBy(() -> work.fenced(() -> audit.executeWithoutResult(status -> {})))
+        .hasMessageContaining("allow-unfenced-databases");
   }
 }

@@ -18,10 +18,7 @@ import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringUtils;
 
-/**
- * Names the run of a method by the latest fire time of its {@code @Scheduled} crons, and by the
- * method, since several jobs may share a lock. Immutable.
- */
+/** Finds the latest fire time of a method's {@code @Scheduled} crons. Immutable. */
 final class CronRuns {
   /** A timer may fire this early, but by no more than a tenth of the period. */
   private static final Duration EARLY_MAX = Duration.ofSeconds(5);
@@ -67,12 +64,8 @@ final class CronRuns {
             + method);
   }
 
-  String nameAt(Instant now) {
-    return fireTimeAt(now)
-        + " "
-        + method.getDeclaringClass().getSimpleName()
-        + "."
-        + method.getName();
+  boolean isEnabled() {
+    return !crons.isEmpty();
   }
 
   String fireTimeAt(Instant now) {

@@ -1,14 +1,25 @@
 package io.leasehold.spring.boot;
 
 import io.leasehold.client.HeldWork;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Fences the transactions of some work. It keeps Spring's transaction classes optional. */
 interface Fencing {
   /**
-   * Returns the work with its transactions fenced. Call it on the work's thread, before the wait
-   * for the lock.
+   * Ensures that this thread may wait for a lock that it does not hold yet.
    *
-   * @throws IllegalStateException if a transaction is open already
+   * @throws IllegalStateException if a transaction is open
    */
-  <T> HeldWork<T> around(HeldWork<T> work);
+  void requireNoTransaction();
+
+  /**
+   * Returns the work with its transactions fenced.
+   *
+   * @param manager the name or qualifier of the only transaction manager to fence; empty for all
+   * @param maxIdle null for the hold's TTL
+   * @param outcomes receives how the work's transactions end
+   */
+  <T> HeldWork<T> around(
+      HeldWork<T> work, String manager, @Nullable Duration maxIdle, TransactionOutcomes outcomes);
 }

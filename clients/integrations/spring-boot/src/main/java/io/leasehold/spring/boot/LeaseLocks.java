@@ -2,12 +2,16 @@ package io.leasehold.spring.boot;
 
 import io.leasehold.client.DistributedLock;
 import io.leasehold.client.HeldWork;
+import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.Session;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Runs work under distributed locks. The thread is interrupted when its lock is at risk, a third of
@@ -25,6 +29,11 @@ public final class LeaseLocks implements AutoCloseable {
   private final Session session;
   private final String prefix;
   private final ObservationRegistry observations;
+
+  /** The holds of the work in progress. */
+  private final Map<Holder, Hold> holds = new ConcurrentHashMap<>();
+
+  private record Holder(Thread thread, String lock) {}
 
   /**
    * Creates an instance without waiting for the cluster.
@@ -52,7 +61,7 @@ public final class LeaseLocks implements AutoCloseable {
           while (!isTaken(lock, ENDLESS, observation)) {
             // A lifetime is over.
           }
-          return runAndRelease(lock, work);
+          return runAndRelease(name, lock, work);
         });
   }
 
@@ -70,10 +79,15 @@ public final class LeaseLocks implements AutoCloseable {
           DistributedLock lock = session.lock(prefix + name);
           boolean isTaken = isTaken(lock, wait, observation);
           if (isTaken) {
-            Object unused = runAndRelease(lock, work);
+            Object unused = runAndRelease(name, lock, work);
           }
           return isTaken;
         });
+  }
+
+  /** As {@link #tryRun}, and without a timeout as {@link #run}. */
+  boolean runWithin(String name, Optional<Duration> wait, HeldWork<?> work) throws Exception {
+    return tryRun(name, wait.orElse(ENDLESS), work);
   }
 
   private Observation observation(String name) {
@@ -90,13 +104,58 @@ public final class LeaseLocks implements AutoCloseable {
     return isTaken;
   }
 
-  private static <T> T runAndRelease(DistributedLock lock, HeldWork<T> work) throws Exception {
+  private <T> T runAndRelease(String name, DistributedLock lock, HeldWork<T> work)
+      throws Exception {
     try {
-      return lock.runWhileHeld(work);
+      return lock.runWhileHeld(hold -> runWith(name, hold, work));
     } finally {
       // If losing the lock affected the work, an exception was already thrown.
       boolean unused = lock.release();
     }
+  }
+
+  private <T> T runWith(String name, Hold hold, HeldWork<T> work) throws Exception {
+    Holder holder = new Holder(Thread.currentThread(), name);
+    holds.putIfAbsent(holder, hold);
+    try {
+      return work.run(hold);
+    } finally {
+      // After a re-entry, the outer call's hold remains.
+      holds.remove(holder, hold);
+    }
+  }
+
+  boolean isHeldHere(String name) {
+    return holds.containsKey(new Holder(Thread.currentThread(), name));
+  }
+
+  /**
+   * Returns the hold of a lock under which this thread works, as in a {@link Locked} method.
+   *
+   * @throws IllegalMonitorStateException if this thread does not have the lock
+   */
+  public Hold hold(String name) {
+    Hold hold = holds.get(new Holder(Thread.currentThread(), name));
+    if (hold == null) {
+      throw new IllegalMonitorStateException("this thread does not have the lock " + name);
+    }
+    return hold;
+  }
+
+  /**
+   * Returns the name of the run that this thread does under a lock. For a {@link Locked#once}
+   * method, it is the fire time and the job, such as {@code 2027-01-01T03:00Z payout}.
+   *
+   * @throws IllegalMonitorStateException if this thread does not have the lock
+   * @throws IllegalStateException if no run is in progress
+   */
+  public String runName(String name) {
+    return hold(name)
+        .runName()
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "no run is in progress under the lock " + name + "; set once = true"));
   }
 
   /**

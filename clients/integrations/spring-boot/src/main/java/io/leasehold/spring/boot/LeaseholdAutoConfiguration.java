@@ -79,6 +79,10 @@ public final class LeaseholdAutoConfiguration {
             .namespace(properties.namespace())
             .requestTimeout(properties.requestTimeout())
             .connectTimeout(properties.connectTimeout());
+    Boolean allowsUnfenced = properties.allowUnfencedDatabases();
+    if (allowsUnfenced != null) {
+      LeaseClient.Builder unused = builder.allowUnfencedDatabases(allowsUnfenced);
+    }
     SslBundle bundle = connection.getSslBundle();
     if (bundle != null) {
       LeaseClient.Builder unused = builder.tls(bundle.createSslContext());

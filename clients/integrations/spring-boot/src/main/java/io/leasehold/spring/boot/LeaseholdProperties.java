@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.style.ToStringCreator;
 
@@ -21,6 +22,8 @@ import org.springframework.core.style.ToStringCreator;
  * @param connectTimeout How long connecting to one member may take.
  * @param ssl TLS.
  * @param locks Locks that methods run under.
+ * @param allowUnfencedDatabases Whether fenced transactions accept H2 and SQLite, where they check
+ *     only the hold. For tests.
  */
 @ConfigurationProperties("leasehold")
 public record LeaseholdProperties(
@@ -32,9 +35,35 @@ public record LeaseholdProperties(
     @DefaultValue("10s") Duration requestTimeout,
     @DefaultValue("2s") Duration connectTimeout,
     @DefaultValue Ssl ssl,
-    @DefaultValue Locks locks) {
+    @DefaultValue Locks locks,
+    @Nullable Boolean allowUnfencedDatabases) {
+  @ConstructorBinding
   public LeaseholdProperties {
     endpoints = List.copyOf(endpoints);
+  }
+
+  /** Creates settings that leave {@code allowUnfencedDatabases} to the client's default. */
+  public LeaseholdProperties(
+      List<String> endpoints,
+      @Nullable String name,
+      String namespace,
+      @Nullable String username,
+      @Nullable String password,
+      Duration requestTimeout,
+      Duration connectTimeout,
+      Ssl ssl,
+      Locks locks) {
+    this(
+        endpoints,
+        name,
+        namespace,
+        username,
+        password,
+        requestTimeout,
+        connectTimeout,
+        ssl,
+        locks,
+        null);
   }
 
   /** Returns all settings but the password. */
@@ -49,6 +78,7 @@ public record LeaseholdProperties(
         .append("connectTimeout", connectTimeout)
         .append("ssl", ssl)
         .append("locks", locks)
+        .append("allowUnfencedDatabases", allowUnfencedDatabases)
         .toString();
   }
 

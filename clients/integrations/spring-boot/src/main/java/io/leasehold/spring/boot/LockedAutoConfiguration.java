@@ -1,10 +1,13 @@
 package io.leasehold.spring.boot;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.transaction.PlatformTransactionManager;
 
 /**
  * Registers the support for {@link Locked} and {@link Partitioned} methods unconditionally, so that
@@ -14,12 +17,7 @@ import org.springframework.context.annotation.Configuration;
 public final class LockedAutoConfiguration {
   @Bean
   static LockedPostProcessor lockedPostProcessor(ConfigurableListableBeanFactory beans) {
-    return new LockedPostProcessor(
-        new LockedInterceptor(
-            beans.getBeanProvider(LeaseLocks.class),
-            beans.getBeanProvider(Fencing.class),
-            beans::resolveEmbeddedValue),
-        beans);
+    return new LockedPostProcessor(beans);
   }
 
   @Bean
@@ -33,8 +31,15 @@ public final class LockedAutoConfiguration {
     private Transactions() {}
 
     @Bean
-    static TransactionFences leaseholdTransactionFences() {
-      return new TransactionFences();
+    static TransactionFences leaseholdTransactionFences(ConfigurableListableBeanFactory beans) {
+      return new TransactionFences(beans);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    static FencedTransactions leaseholdFencedTransactions(
+        ObjectProvider<PlatformTransactionManager> manager) {
+      return FencedTransactions.lazy(manager::getObject);
     }
   }
 }

@@ -1,55 +1,45 @@
 package io.leasehold.spring.boot;
 
-import static java.util.Objects.requireNonNull;
-
 import io.leasehold.client.HeldWork;
-import io.leasehold.client.LeaseLostException;
-import io.leasehold.client.LossReason;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.util.StringValueResolver;
 
 /** Runs methods that are {@link Locked} under their locks. Any thread. */
 final class LockedInterceptor implements MethodInterceptor {
-  private static final Log LOG = LogFactory.getLog(Locked.class);
-
   /** Resolved when a method is called, since a post-processor is created before other beans. */
   private final ObjectProvider<LeaseLocks> locks;
 
   private final ObjectProvider<Fencing> fencing;
-  private final StringValueResolver placeholders;
-  private volatile boolean areJobsInterrupted;
+  private final UnaryOperator<String> placeholders;
+  private final Shutdown shutdown;
 
   LockedInterceptor(
       ObjectProvider<LeaseLocks> locks,
       ObjectProvider<Fencing> fencing,
-      StringValueResolver placeholders) {
+      UnaryOperator<String> placeholders,
+      Shutdown shutdown) {
     this.fencing = fencing;
     this.locks = locks;
     this.placeholders = placeholders;
+    this.shutdown = shutdown;
   }
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    Method method = methodOf(call);
-    Locked locked =
-        requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, Locked.class));
-    String name = resolve(locked.value());
-    String atMost = resolve(locked.atMost());
+    LockedMethod method = new LockedMethod(methodOf(call), placeholders);
+    String name = method.lock();
     if (isLazy(call.getMethod())) {
       throw new IllegalStateException(
           "@Locked does not support " + call.getMethod() + ": its work runs after it has returned");
@@ -65,34 +55,29 @@ final class LockedInterceptor implements MethodInterceptor {
           result.set(proceed(call));
           return true;
         };
-    if (locked.fenced()) {
-      work = fencing().around(work);
+    if (method.isFenced() && !available.isHeldHere(name)) {
+      fencing().requireNoTransaction();
     }
-    if (locked.once()) {
-      work =
-          once(
-              name,
-              new CronRuns(method, this::resolve).nameAt(InstantSource.system().instant()),
-              work);
+    if (method.isOnce()) {
+      new JobRun(available, shutdown, method, outcomes -> withFence(method, work, outcomes))
+          .perform();
+      return null;
     }
-    if (atMost.isBlank()) {
-      boolean unused = available.run(name, work);
-    } else {
-      Duration wait = DurationStyle.detectAndParse(atMost);
-      boolean hasRun = available.tryRun(name, wait, work);
-      if (!hasRun && call.getMethod().getReturnType() != void.class) {
-        throw new LockBusyException(name, wait);
-      }
+    Optional<Duration> maxWait = method.maxWait();
+    boolean hasRun =
+        available.runWithin(name, maxWait, withFence(method, work, new TransactionOutcomes()));
+    if (!hasRun && call.getMethod().getReturnType() != void.class) {
+      throw new LockBusyException(name, maxWait.orElseThrow());
     }
     return result.get();
   }
 
-  /** Refuses a method whose attributes cannot be honoured, when its bean is created. */
-  void check(Method method) {
-    Locked locked = AnnotatedElementUtils.findMergedAnnotation(method, Locked.class);
-    if (locked != null && locked.once()) {
-      var unused = new CronRuns(method, this::resolve);
-    }
+  private HeldWork<Boolean> withFence(
+      LockedMethod method, HeldWork<Boolean> work, TransactionOutcomes outcomes) {
+    return method.isFenced()
+        ? fencing()
+            .around(work, method.transactionManager(), method.maxIdle().orElse(null), outcomes)
+        : work;
   }
 
   private Fencing fencing() {
@@ -100,29 +85,6 @@ final class LockedInterceptor implements MethodInterceptor {
         () -> {
           throw new IllegalStateException("@Locked(fenced = true) needs spring-jdbc");
         });
-  }
-
-  /** Notes that the scheduler interrupts its jobs, so that one that returns may be unfinished. */
-  void jobsAreInterrupted() {
-    areJobsInterrupted = true;
-  }
-
-  private HeldWork<Boolean> once(String lock, String run, HeldWork<Boolean> work) {
-    HeldWork<Boolean> undisturbed =
-        hold -> {
-          Boolean result = work.run(hold);
-          if (areJobsInterrupted) {
-            throw new LeaseLostException(
-                "the shutdown interrupted run " + run + ", so it is not recorded",
-                LossReason.CLOSED);
-          }
-          return result;
-        };
-    return hold -> {
-      hold.runOnce(run, undisturbed)
-          .ifPresent(earlier -> LOG.info(lock + " is skipped: " + earlier));
-      return true;
-    };
   }
 
   /** Returns whether a method is reactive, or a suspending function of Kotlin. */
@@ -145,13 +107,10 @@ final class LockedInterceptor implements MethodInterceptor {
         call.getMethod(), bean == null ? null : AopUtils.getTargetClass(bean));
   }
 
-  private String resolve(String text) {
-    return requireNonNull(placeholders.resolveStringValue(text));
-  }
-
   private static @Nullable Object proceed(MethodInvocation call) throws Exception {
     try {
-      return call.proceed();
+      // A used invocation would skip the inner advice, so a retry would have no transaction.
+      return ((ProxyMethodInvocation) call).invocableClone().proceed();
     } catch (Exception | Error e) {
       throw e;
     } catch (Throwable e) {

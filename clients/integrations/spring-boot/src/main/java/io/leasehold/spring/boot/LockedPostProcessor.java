@@ -1,6 +1,8 @@
 package io.leasehold.spring.boot;
 
 import java.io.Serial;
+import java.lang.reflect.Method;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
@@ -9,7 +11,11 @@ import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.util.ReflectionUtils;
@@ -19,7 +25,7 @@ import org.springframework.util.ReflectionUtils;
  * transactions, and inside their asynchronous execution.
  */
 final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
-    implements DestructionAwareBeanPostProcessor {
+    implements DestructionAwareBeanPostProcessor, ApplicationListener<ContextClosedEvent> {
   @Serial private static final long serialVersionUID = 1;
 
   /**
@@ -29,11 +35,17 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
   private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 1;
 
   private final transient ConfigurableListableBeanFactory beans;
-  private final transient LockedInterceptor interceptor;
+  private final transient Shutdown shutdown = new Shutdown();
+  private final transient JobNames jobs = new JobNames();
 
-  LockedPostProcessor(LockedInterceptor interceptor, ConfigurableListableBeanFactory beans) {
+  LockedPostProcessor(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
-    this.interceptor = interceptor;
+    LockedInterceptor interceptor =
+        new LockedInterceptor(
+            beans.getBeanProvider(LeaseLocks.class),
+            beans.getBeanProvider(Fencing.class),
+            this::resolve,
+            shutdown);
     setBeforeExistingAdvisors(true);
     setProxyTargetClass(true);
     setOrder(ORDER);
@@ -47,12 +59,36 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
   public Object postProcessAfterInitialization(Object bean, String beanName) {
     if (bean instanceof ExecutorConfigurationSupport || isEligible(AopUtils.getTargetClass(bean))) {
       Stream.of(ReflectionUtils.getUniqueDeclaredMethods(AopUtils.getTargetClass(bean)))
-          .forEach(interceptor::check);
+          .forEach(method -> check(beanName, method));
       for (String locks : beans.getBeanNamesForType(LeaseLocks.class, false, false)) {
         beans.registerDependentBean(locks, beanName);
       }
     }
     return super.postProcessAfterInitialization(bean, beanName);
+  }
+
+  /** Refuses a method whose attributes cannot be honoured. */
+  private void check(String beanName, Method method) {
+    if (AnnotatedElementUtils.hasAnnotation(method, Locked.class)) {
+      LockedMethod locked = new LockedMethod(method, this::resolve);
+      locked.check();
+      if (locked.isOnce() && locked.schedule().isEnabled()) {
+        jobs.add(locked.lock(), locked.job(), beanName, method);
+      }
+    }
+  }
+
+  private String resolve(String text) {
+    return Objects.requireNonNull(beans.resolveEmbeddedValue(text));
+  }
+
+  /** The events of child contexts arrive here too. */
+  @Override
+  public void onApplicationEvent(ContextClosedEvent event) {
+    if (event.getApplicationContext() instanceof ConfigurableApplicationContext context
+        && context.getBeanFactory().equals(beans)) {
+      shutdown.begin();
+    }
   }
 
   @Override
@@ -67,7 +103,7 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     if (!(bean instanceof ExecutorConfigurationSupport
         && Boolean.TRUE.equals(
             new DirectFieldAccessor(bean).getPropertyValue("waitForTasksToCompleteOnShutdown")))) {
-      interceptor.jobsAreInterrupted();
+      shutdown.interruptJobs();
     }
   }
 }

@@ -1,0 +1,134 @@
+package io.leasehold.spring.boot;
+
+import io.leasehold.client.HeldWork;
+import io.leasehold.client.Hold;
+import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LossReason;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
+/**
+ * Performs one run of a {@code once} method, and retries a fenced method that its lock has stopped
+ * before any commit. The caller's thread.
+ */
+final class JobRun {
+  private static final Log LOG = LogFactory.getLog(Locked.class);
+
+  /** Ends a job that endangers its own lock each time, for example by exhausting the heap. */
+  private static final int ATTEMPTS_MAX = 10;
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private final LeaseLocks locks;
+  private final Shutdown shutdown;
+  private final LockedMethod method;
+  private final Function<TransactionOutcomes, HeldWork<Boolean>> body;
+  private final String name;
+
+  JobRun(
+      LeaseLocks locks,
+      Shutdown shutdown,
+      LockedMethod method,
+      Function<TransactionOutcomes, HeldWork<Boolean>> body) {
+    this.locks = locks;
+    this.shutdown = shutdown;
+    this.method = method;
+    this.body = body;
+    this.name = method.runNameAt(InstantSource.system().instant());
+  }
+
+  void perform() throws Exception {
+    // A lock that an outer call holds cannot be taken anew.
+    boolean canRetry = method.isFenced() && !locks.isHeldHere(method.lock());
+    for (int number = 1; ; number++) {
+      Attempt attempt = new Attempt(number > 1);
+      try {
+        attempt.run();
+        return;
+      } catch (Exception e) {
+        if (!canRetry || number == ATTEMPTS_MAX || shutdown.hasBegun() || !attempt.isVetoed(e)) {
+          throw e;
+        }
+        LOG.warn("run " + name + " has committed nothing, and is retried: " + e);
+        // The interrupt by which the lock stopped the method may still be pending.
+        boolean unused = Thread.interrupted();
+        if (shutdown.beginsWithin(RETRY_DELAY)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Takes the lock once, and notes how far the method gets. */
+  private final class Attempt {
+    private final TransactionOutcomes outcomes = new TransactionOutcomes();
+    private final HeldWork<Boolean> work = body.apply(outcomes);
+    private final boolean isRetry;
+    private boolean hasBegun;
+    private boolean hasReturned;
+    private boolean wasAtRisk;
+
+    Attempt(boolean isRetry) {
+      this.isRetry = isRetry;
+    }
+
+    void run() throws Exception {
+      // A retry waits out the outage, since the other instances may have skipped the run by now.
+      boolean unused =
+          locks.runWithin(
+              method.lock(),
+              isRetry ? Optional.empty() : method.maxWait(),
+              hold -> {
+                hold.runOnce(name, this::callMethod)
+                    .ifPresent(earlier -> LOG.info(method.lock() + " is skipped: " + earlier));
+                return true;
+              });
+    }
+
+    private boolean callMethod(Hold hold) throws Exception {
+      if (isRetry && shutdown.hasBegun()) {
+        throw stoppedByShutdown();
+      }
+      hasBegun = true;
+      try {
+        boolean unused = work.run(hold);
+        hasReturned = true;
+      } finally {
+        wasAtRisk = wasAtRisk(hold);
+      }
+      if (shutdown.areJobsInterrupted()) {
+        throw stoppedByShutdown();
+      }
+      return true;
+    }
+
+    boolean isVetoed(Exception failure) {
+      if (!hasBegun) {
+        return failure instanceof LeaseLostException lost && lost.reason() != LossReason.CLOSED;
+      }
+      // A method that has returned without any rollback has done its work by other means.
+      return wasAtRisk
+          && !outcomes.mayHaveCommitted()
+          && (!hasReturned || outcomes.hasRolledBack());
+    }
+  }
+
+  /** Asks the hold, since the method's exception may be about another lock, or hide the cause. */
+  private static boolean wasAtRisk(Hold hold) {
+    try {
+      long unused = hold.requireHeld();
+      return false;
+    } catch (LeaseLostException e) {
+      return e.reason() != LossReason.CLOSED;
+    }
+  }
+
+  private LeaseLostException stoppedByShutdown() {
+    return new LeaseLostException(
+        "the shutdown interrupted run " + name + ", so it is not recorded", LossReason.CLOSED);
+  }
+}

@@ -1,0 +1,6 @@
+package io.leasehold.bank;
+
+import org.springframework.data.jpa.repository.JpaRepository;
+
+/** Stores accounts. */
+interface Accounts extends JpaRepository<Account, Long> {}

@@ -1,0 +1,280 @@
+package io.leasehold.bank;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.leasehold.harness.SqlServer;
+import io.leasehold.spring.boot.Locked;
+import io.leasehold.testkit.LeaseholdCluster;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.annotation.Configurations;
+import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.context.request.ServletWebRequest;
+
+/**
+ * Tests fenced methods with Spring Data JPA, Hibernate and open-in-view, in Spring Boot's default
+ * settings.
+ */
+@Timeout(120)
+@Tag("tools")
+final class FencedJpaIT {
+  @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
+
+  /** Their packages differ between the versions of Spring Boot. */
+  private static final String CONFIGURATIONS =
+      ".*\\.(Ssl|Leasehold|Locked|DataSource|JdbcTemplate|HibernateJpa|(Data)?JpaRepositories|Transaction)AutoConfiguration";
+
+  private static final AnnotationConfigApplicationContext context =
+      new AnnotationConfigApplicationContext();
+  private static @Nullable SqlServer server;
+
+  private final Accounts accounts = context.getBean(Accounts.class);
+  private final Bank bank = context.getBean(Bank.class);
+  private final JdbcTemplate database = context.getBean(JdbcTemplate.class);
+  private final EntityManager entities = context.getBean(EntityManager.class);
+
+  /** Runs what it is given. */
+  @AutoConfigurationPackage
+  public static class Bank {
+    @Locked(value = "accounts", fenced = true)
+    @Transactional
+    public void inTransaction(Runnable work) {
+      work.run();
+    }
+
+    @Locked(value = "accounts", fenced = true)
+    public void fenced(Runnable work) {
+      work.run();
+    }
+
+    @Scheduled(cron = "0 0 0 29 2 *", zone = "UTC")
+    @Locked(value = "payout", fenced = true, once = true)
+    @Transactional
+    public void once(Runnable work) {
+      work.run();
+    }
+  }
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = SqlServer.start(SqlServer.Kind.POSTGRESQL);
+    TestPropertyValues.of(
+            "leasehold.endpoints=" + cluster.connectString(),
+            "spring.datasource.url=jdbc:" + server.url(),
+            "spring.jpa.hibernate.ddl-auto=update")
+        .applyTo(context);
+    Class<?>[] configurations =
+        ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+            .filter(name -> name.matches(CONFIGURATIONS))
+            .map(name -> ClassUtils.resolveClassName(name, null))
+            .toArray(Class<?>[]::new);
+    context.register(Bank.class);
+    context.register(Configurations.getClasses(AutoConfigurations.of(configurations)));
+    context.refresh();
+  }
+
+  @AfterAll
+  static void stop() {
+    context.close();
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @BeforeEach
+  void openAccount() {
+    database.execute("TRUNCATE account CASCADE; INSERT INTO account (id, balance) VALUES (1, 0)");
+  }
+
+  @Test
+  void concurrentDepositsAllCountAfterTheControllerHasLookedUpTheAccount() throws Exception {
+    Runnable controller =
+        () -> {
+          assertThat(accounts.findById(1L)).isPresent();
+          bank.inTransaction(() -> account().deposit(1));
+        };
+    // More requests than the pool's 10 connections, which open-in-view keeps while they wait.
+    ExecutorService requests = Executors.newFixedThreadPool(16);
+    try {
+      for (Future<?> response :
+          requests.invokeAll(
+              Collections.nCopies(100, Executors.callable(() -> inRequest(controller))))) {
+        response.get();
+      }
+    } finally {
+      requests.shutdownNow();
+    }
+    assertThat(balance()).isEqualTo(100);
+  }
+
+  @Test
+  void aJobThatIgnoresASilentClusterPaysOnce() {
+    AtomicInteger attempts = new AtomicInteger();
+    Runnable payout =
+        () -> {
+          account().deposit(100);
+          if (attempts.incrementAndGet() == 1) {
+            cluster.pause(cluster.member(1));
+            while (!Thread.interrupted()) {
+              LockSupport.park();
+            }
+            CompletableFuture.runAsync(() -> cluster.resume(cluster.member(1))).join();
+          }
+        };
+    Throwable failure = catchThrowable(() -> bank.once(payout));
+    bank.once(payout);
+    assertThat(balance()).isEqualTo(100);
+    assertThat(failure).as("the first instance has retried").isNull();
+    assertThat(attempts).hasValue(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void proxiesCollectionsAndVersionsAreRefreshedAndStayManaged(boolean loadsChildFirst) {
+    database.execute(
+        "INSERT INTO card (id, version, spent, account_id) VALUES (1, 0, 0, 1), (2, 0, 0, 1)");
+    inRequest(
+        () -> {
+          Account proxy = accounts.getReferenceById(1L);
+          if (loadsChildFirst) {
+            assertThat(entities.find(Card.class, 2L)).isNotNull();
+          }
+          assertThat(proxy.cards()).hasSize(2);
+          assertThat(proxy.tags()).isEmpty();
+          Card card = entities.find(Card.class, 1L);
+          assertThat(accounts.count()).as("a transaction resets the lock modes").isOne();
+          database.execute(
+              """
+          UPDATE account SET balance = 10;
+          UPDATE card SET spent = 10, version = 1;
+          DELETE FROM card WHERE id = 2;
+          INSERT INTO card (id, version, spent, account_id) VALUES (3, 0, 0, 1);
+          INSERT INTO account_tags (account_id, tags) VALUES (1, 'gold')
+          """);
+          bank.inTransaction(
+              () -> {
+                assertThat(account()).isSameAs(proxy).isSameAs(card.account);
+                assertThat(proxy.cards())
+                    .extracting(each -> each.id)
+                    .containsExactlyInAnyOrder(1L, 3L);
+                assertThat(proxy.tags()).containsExactly("gold");
+                assertThat(entities.find(Card.class, 2L)).isNull();
+                proxy.deposit(1);
+                proxy.tags().add("new");
+                card.spent++;
+              });
+        });
+    assertThat(balance()).isEqualTo(11);
+    assertThat(database.queryForList("SELECT spent FROM card ORDER BY id", Integer.class))
+        .containsExactly(11, 0);
+    assertThat(database.queryForList("SELECT tags FROM account_tags", String.class))
+        .containsExactlyInAnyOrder("gold", "new");
+  }
+
+  @Test
+  void aDeletedAccountIsGoneWhileItsMovedCardStaysManaged() {
+    database.execute(
+        "INSERT INTO card (id, version, spent, account_id) VALUES (1, 0, 0, 1), (2, 0, 0, 1)");
+    inRequest(
+        () -> {
+          assertThat(accounts.getReferenceById(1L).cards()).hasSize(2);
+          Card card = entities.find(Card.class, 1L);
+          database.execute(
+              """
+          INSERT INTO account (id, balance) VALUES (2, 0);
+          UPDATE card SET account_id = 2;
+          DELETE FROM card WHERE id = 2;
+          DELETE FROM account WHERE id = 1
+          """);
+          bank.inTransaction(
+              () -> {
+                assertThat(accounts.findById(1L)).isEmpty();
+                card.spent++;
+              });
+        });
+    assertThat(database.queryForList("SELECT spent FROM card", Integer.class)).containsExactly(1);
+  }
+
+  @Test
+  void changesFromBeforeTheFenceAreRefused() {
+    List<Runnable> changes =
+        List.of(() -> account().deposit(5), () -> account().tags().add("gold"));
+    for (Runnable change : changes) {
+      inRequest(
+          () -> {
+            change.run();
+            assertThatThrownBy(() -> bank.inTransaction(() -> account().deposit(1)))
+                .hasMessageContaining("changed before the fence");
+          });
+    }
+    assertThat(balance()).isZero();
+  }
+
+  @Test
+  void aChangeBetweenTwoTransactionsOfOneMethodIsSaved() {
+    inRequest(
+        () -> {
+          assertThat(account().balance()).isZero();
+          database.execute("UPDATE account SET balance = 10");
+          bank.fenced(
+              () -> {
+                Account account = account();
+                account.deposit(1);
+                accounts.save(account);
+              });
+        });
+    assertThat(balance()).isEqualTo(11);
+  }
+
+  private Account account() {
+    return accounts.findById(1L).orElseThrow();
+  }
+
+  private @Nullable Integer balance() {
+    return database.queryForObject("SELECT balance FROM account", Integer.class);
+  }
+
+  /** Runs a controller within the interceptor that Spring Boot adds to Spring MVC. */
+  private static void inRequest(Runnable controller) {
+    OpenEntityManagerInViewInterceptor view = new OpenEntityManagerInViewInterceptor();
+    view.setEntityManagerFactory(context.getBean(EntityManagerFactory.class));
+    ServletWebRequest request = new ServletWebRequest(new MockHttpServletRequest());
+    view.preHandle(request);
+    try {
+      controller.run();
+    } finally {
+      view.afterCompletion(request, null);
+    }
+  }
+}
