@@ -82,8 +82,8 @@ export interface Client extends AsyncDisposable {
   withLock<T>(name: string, work: Work<T>): Promise<T>;
   withLock<T>(name: string, options: LockOptions | undefined, work: Work<T>): Promise<T>;
   /**
-   * Campaigns until it is closed, and runs the work whenever this candidate leads. A risk, a hand-over and the close ask
-   * the work to stop. If the work ends unasked, the candidate warns, resigns, and backs off for 1 to 10 seconds.
+   * Campaigns until it is closed, and runs the work whenever this candidate leads. A risk, a hand-over and the close
+   * ask the work to stop. If the work ends unasked, the candidate warns, resigns, and backs off for 1 to 10 seconds.
    */
   lead(name: string, ...rest: OptionsAndWork<LeadOptions, Hold, unknown>): Leadership;
   /** Takes a lease, and renews it until it is released. The TTL is in seconds; 10 by default. */
@@ -169,8 +169,8 @@ export interface Hold extends AsyncDisposable {
    */
   put(key: string, value: string): Promise<void>;
   /**
-   * Begins a transaction, raises the fence, runs the work, and commits. Rolls back if the work throws, and with LockLost
-   * if the lock was at risk meanwhile. Refuses an enclosing transaction.
+   * Begins a transaction, raises the fence, runs the work, and commits. Rolls back if the work throws, and with
+   * LockLost if the lock was at risk meanwhile. Refuses an enclosing transaction.
    */
   transaction<Tx, T>(database: SqlAdapter<Tx>, ...rest: OptionsAndWork<FenceOptions, Tx, T>): Promise<T>;
   transaction<D extends SqlConnection, T>(
@@ -232,8 +232,8 @@ export interface ScheduleOptions {
 }
 
 /**
- * Names a run by its latest scheduled time, in UTC. Without `from` and `zone`, a day is named by the local date. Call it
- * before you wait for the lock.
+ * Names a run by its latest scheduled time, in UTC. Without `from` and `zone`, a day is named by the local date.
+ * Call it before you wait for the lock.
  */
 export function runName(period: Period, options?: ScheduleOptions): string;
 
