@@ -36,6 +36,8 @@ final class DeployedClientIT extends WithClient {
       try (LeaseClient client = LeaseClient.builder(endpoints).requestTimeout(time).build()) {
         client.tryHoldAsync("app", time, time).get().orElseThrow();
         client.holder("app").orElseThrow();
+        client.<java.sql.SQLException>withLock("app-work", hold -> {});
+        client.lead("app-lead", hold -> Thread.sleep(60_000));
         client.campaign("app-leader", "me", time, event -> {});
         client.cache("app", entries -> {});
       }
