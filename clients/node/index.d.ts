@@ -78,7 +78,7 @@ export type OptionsAndWork<O, Argument, T> =
 
 /** Takes locks and registers instances. One client serves a whole process. */
 export interface Client extends AsyncDisposable {
-  /** Waits for a lock, and runs work under it as {@link Hold.run} does. After a risk, `require()` keeps failing. */
+  /** Waits for a lock, and runs work under it as {@link Hold.run} does. */
   withLock<T>(name: string, work: Work<T>): Promise<T>;
   withLock<T>(name: string, options: LockOptions | undefined, work: Work<T>): Promise<T>;
   /**
