@@ -7,7 +7,16 @@ from importlib import import_module
 from typing import Any
 
 from ._members import log
-from ._sql import HAS_WRITTEN_ON_POSTGRES, execute, first_value, is_async, is_in_mysql_transaction, product_of
+from ._sql import (
+    HAS_WRITTEN_ON_POSTGRES,
+    driver_connection,
+    execute,
+    first_value,
+    is_async,
+    is_in_mysql_transaction,
+    product_of,
+    query_on,
+)
 from ._stacks import DISCARDED, ENCLOSING, Stack
 
 # The states of libpq within a transaction: active, idle and failed.
@@ -60,22 +69,21 @@ class DbApiStack(Stack):
         return connection
 
     async def _is_in_transaction(self) -> bool:
-        connection = self._connection
-        if self._is_psycopg:
+        connection = driver_connection(self._connection)
+        if hasattr(connection, "pgconn"):
             return connection.pgconn.transaction_status in _IN_TRANSACTION
         if hasattr(connection, "get_transaction_status"):
             return connection.get_transaction_status() in _IN_TRANSACTION
-        product = await product_of(self.query)
+        product = await product_of(query := query_on(connection))
         if product == "SQLite":
             # With autocommit=False, sqlite3 always has an open transaction.
             return getattr(connection, "in_transaction", False) and getattr(connection, "autocommit", None) is not False
         if product == "PostgreSQL":
-            return await self.query(HAS_WRITTEN_ON_POSTGRES) == "1"
-        return await is_in_mysql_transaction(self.query, product)
+            return await query(HAS_WRITTEN_ON_POSTGRES) == "1"
+        return await is_in_mysql_transaction(query, product)
 
     def _disable_autocommit(self, ends: AsyncExitStack) -> None:
-        # An attribute must be set on the driver's connection, and not on the proxy of SQLAlchemy's pool.
-        connection = getattr(self._connection, "dbapi_connection", self._connection)
+        connection = driver_connection(self._connection)
         if getattr(connection, "autocommit", None) is True:
             connection.autocommit = False
             ends.callback(self._or_close, lambda: setattr(connection, "autocommit", True))

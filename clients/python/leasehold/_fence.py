@@ -12,7 +12,17 @@ from ._errors import Error, LockLost, Refused, StaleSnapshot
 from ._locks import Claim
 from ._members import log
 from ._settings import Duration, whole_seconds
-from ._sql import Connection, Product, Query, execute, is_async, is_in_mysql_transaction, product_of
+from ._sql import (
+    Connection,
+    Product,
+    Query,
+    driver_connection,
+    execute,
+    is_async,
+    is_in_mysql_transaction,
+    product_of,
+    query_on,
+)
 from ._tasks import run_blocking
 
 _NAME_BYTES_MAX = 1024
@@ -122,8 +132,15 @@ class FenceSteps:
 
     async def _limit_idle_time_on_mysql(self, restore_later: Callable[[str], None]) -> None:
         query = self._query
-        if await query("SELECT @@autocommit") == "1" and not await is_in_mysql_transaction(query, self.product):
-            raise ValueError(_AUTO_COMMIT)
+        if await query("SELECT @@autocommit") == "1":
+            # A savepoint lasts only within a transaction.
+            await query("SAVEPOINT leasehold_probe")
+            try:
+                await query("RELEASE SAVEPOINT leasehold_probe")
+            except Exception as e:
+                if "leasehold_probe" in str(e):
+                    raise ValueError(_AUTO_COMMIT) from None
+                raise
         timeout = "idle_write_transaction_timeout" if self.product == "MariaDB" else "wait_timeout"
         # The session keeps its own timeout in a variable, so that several fences can be closed in any order.
         original = f"CAST(COALESCE(@leasehold_idle, @@{timeout}) AS UNSIGNED)"
@@ -173,12 +190,9 @@ class Fence:
     """Is a raised fence. Close it after the commit or rollback, before the connection returns to its pool."""
 
     def __init__(self, core: Core, claim: Claim, connection: Connection, idle: Duration | None) -> None:
-        async def query(sql: str) -> str:
-            return execute(connection, sql)
-
         self._restores: list[str] = []
-        self._query = query
-        self._steps = FenceSteps(core, claim, idle, query, is_blocking=True)
+        self._connection = connection
+        self._steps = FenceSteps(core, claim, idle, query_on(connection), is_blocking=True)
         if not hasattr(connection, "cursor") or is_async(connection):
             raise TypeError(
                 f"the fence needs one blocking DB-API connection, and no pool: {type(connection).__name__}; "
@@ -195,7 +209,7 @@ class Fence:
 
     def _execute_unless_ended(self, sql: str) -> None:
         try:
-            run_blocking(self._query(sql))
+            execute(self._connection, sql)
         except Exception as e:
             log.warning("%s failed, which is harmless only if the connection has ended: %r", sql, e)
 
@@ -203,7 +217,8 @@ class Fence:
         """Restore the session's idle timeout on MariaDB and MySQL."""
         if self._restores:
             with suppress(Exception):
-                if run_blocking(is_in_mysql_transaction(self._query, self._steps.product)):
+                query = query_on(driver_connection(self._connection))
+                if run_blocking(is_in_mysql_transaction(query, self._steps.product)):
                     log.warning(
                         "a fence was closed before its commit or rollback, so a paused holder can block its successor"
                     )

@@ -26,6 +26,13 @@ def is_async(connection: object) -> bool:
     return inspect.iscoroutinefunction(getattr(connection, "commit", None) or getattr(connection, "close", None))
 
 
+def driver_connection(connection: Any) -> Any:
+    """Unwrap a pool's proxy. That of DBUtils reconnects after a rejected statement, which loses the transaction."""
+    while type(connection).__module__.startswith("dbutils."):
+        connection = connection._con
+    return getattr(connection, "dbapi_connection", connection)
+
+
 def first_value(rows: Rows) -> str:
     """Return the first value of a statement's result; empty if it has none."""
     for row in rows or []:
@@ -38,6 +45,13 @@ def execute(connection: Connection, sql: str) -> str:
     with closing(connection.cursor()) as cursor:
         cursor.execute(sql)
         return first_value(cursor.fetchall() if cursor.description else None)
+
+
+def query_on(connection: Connection) -> Query:
+    async def query(sql: str) -> str:
+        return execute(connection, sql)
+
+    return query
 
 
 async def product_of(query: Query) -> Product:

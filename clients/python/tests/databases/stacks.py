@@ -109,6 +109,7 @@ def pool_of_psycopg_or_mysqlclient(database):
 def django_connection(database):
     if not django.conf.settings.configured:
         django.conf.settings.configure()
+        django.setup()
     settings = {name.replace("database", "name").upper(): value for name, value in database.options.items()}
     settings["ENGINE"] = "django.db.backends." + ("postgresql" if database.is_postgres else "mysql")
     django.db.connections["default"] = django.db.ConnectionHandler({"default": settings})["default"]

@@ -70,6 +70,18 @@ def test_an_enclosing_transaction_is_refused_and_left_open(database, stack, hold
     assert database.balance == 1
 
 
+@on(stacks.autocommit)
+def test_the_bare_fence_needs_a_transaction_and_restores_the_session(database, stack, hold):
+    db, _ = stack
+    with pytest.raises(ValueError, match="auto-commit"):
+        hold.fence(db)
+    run_sql(db, "BEGIN")
+    with hold.fence(db):
+        assert run_sql(db, database.idle_query) == [(60,)]
+        run_sql(db, "COMMIT")
+    assert run_sql(db, database.idle_query) == database.default_idle
+
+
 @on(stacks.django_connection)
 def test_django_knows_the_transaction(database, stack, hold):
     db, balances = stack[0], []
