@@ -114,6 +114,21 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <!-- japicmp mistakes an added attribute with a default for an abstract method. Delete these lines once the baseline has them. -->
+            <excludes combine.children="append">
+              <exclude>io.leasehold.spring.boot.Locked#job()</exclude>
+              <exclude>io.leasehold.spring.boot.Locked#maxIdle()</exclude>
+              <exclude>io.leasehold.spring.boot.Locked#maxWait()</exclude>
+              <exclude>io.leasehold.spring.boot.Locked#transactionManager()</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>
