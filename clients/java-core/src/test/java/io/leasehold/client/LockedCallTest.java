@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -225,5 +227,25 @@ final class LockedCallTest {
     cluster.before(Kind.COMMIT, () -> cluster.member.delete(hold.key().text()));
     assertThatThrownBy(() -> hold.put("l.last", "ours")).isInstanceOf(LeaseLostException.class);
     assertThat(cluster.core.keys().get("l.last")).contains("theirs");
+  }
+
+  @Test
+  void nestedWorkIsInterruptedOnce() throws Exception {
+    Hold hold = take();
+    AtomicInteger interrupts = new AtomicInteger();
+    FutureTask<?> nested =
+        new FutureTask<>(
+            () -> hold.runWhileHeld(() -> hold.runOnce("monday", held -> work(held).join())));
+    new Thread(nested) {
+      @Override
+      public void interrupt() {
+        interrupts.incrementAndGet();
+      }
+    }.start();
+    begun.join();
+    riskAndRecover();
+    stage.complete("done");
+    assertThatThrownBy(nested::get).hasCauseInstanceOf(LeaseLostException.class);
+    assertThat(interrupts).hasValue(1);
   }
 }

@@ -6,6 +6,8 @@ import io.leasehold.client.internal.cluster.ClientContext;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a task while a lock, permit or leadership is held, and interrupts it when the lease is at
@@ -21,9 +23,13 @@ public final class GuardedWork {
    *     the work itself can know how far it got, whatever it returned or threw
    */
   public static <T> T run(HeldKey held, Callable<T> work) throws Exception {
-    Interrupter interrupter = new Interrupter(held.core(), Thread.currentThread());
-    Runnable alarm = interrupter::interrupt;
-    held.addAlarm(alarm);
+    // Nested work shares the interrupt. A second one would hit its clean-up.
+    Interrupter enclosing = Interrupter.ofThisThread(held);
+    Interrupter interrupter =
+        enclosing == null ? new Interrupter(held.core(), Thread.currentThread()) : enclosing;
+    Predicate<Boolean> finish =
+        enclosing == null ? interrupter::stop : isNoticed -> interrupter.hasInterrupted();
+    held.addAlarm(interrupter);
     CompletableFuture<Void> end = new CompletableFuture<>();
     held.addWork(end, Thread.currentThread()::equals);
     T result;
@@ -33,7 +39,7 @@ public final class GuardedWork {
       }
       result = work.call();
     } catch (Exception e) {
-      boolean wasInterrupted = interrupter.stop(e instanceof InterruptedException);
+      boolean wasInterrupted = finish.test(e instanceof InterruptedException);
       if (e instanceof LeaseLostException || !(wasInterrupted || held.isLost())) {
         throw e;
       }
@@ -45,11 +51,13 @@ public final class GuardedWork {
       lost.addSuppressed(e);
       throw lost;
     } finally {
-      boolean unused = interrupter.stop(false);
-      held.removeAlarm(alarm);
+      boolean unused = finish.test(false);
+      if (enclosing == null) {
+        held.removeAlarm(interrupter);
+      }
       held.endWork(end);
     }
-    if (interrupter.stop(false)) {
+    if (finish.test(false)) {
       throw held.notSafe("the work was interrupted");
     }
     if (held.isLost()) {
@@ -62,7 +70,7 @@ public final class GuardedWork {
    * Interrupts a thread at most once, and not after it was stopped. Clears its own interrupt if the
    * work has not noticed it, and preserves external interrupts.
    */
-  private static final class Interrupter {
+  private static final class Interrupter implements Runnable {
     /** Interval for polling whether the work has noticed the interrupt. */
     private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
 
@@ -79,7 +87,24 @@ public final class GuardedWork {
       this.thread = thread;
     }
 
-    synchronized void interrupt() {
+    /** Returns the one that is still to interrupt this thread for a key; null if there is none. */
+    static @Nullable Interrupter ofThisThread(HeldKey held) {
+      for (Runnable alarm : held.alarms()) {
+        if (alarm instanceof Interrupter other
+            && other.thread.equals(Thread.currentThread())
+            && !other.hasInterrupted()) {
+          return other;
+        }
+      }
+      return null;
+    }
+
+    synchronized boolean hasInterrupted() {
+      return hasInterrupted;
+    }
+
+    @Override
+    public synchronized void run() {
       // Work that releases its own key continues.
       if (!isStopped && !hasInterrupted && !Thread.currentThread().equals(thread)) {
         hasInterrupted = true;

@@ -309,6 +309,10 @@ public final class HeldKey {
     alarms.add(alarm);
   }
 
+  Iterable<Runnable> alarms() {
+    return alarms;
+  }
+
   void removeAlarm(Runnable alarm) {
     boolean unused = alarms.remove(alarm);
   }
