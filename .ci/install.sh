@@ -114,6 +114,24 @@ need_node() {
     from_conda 'nodejs>=20.5' || failed+=("no Node")
 }
 
+# Debian has no MySQL, and its mysqld is a link to MariaDB.
+need_mysql() {
+  local program
+  while read -r program; do
+    [ -e "${program%/*}/mariadbd" ] || return 0
+  done < <(type -ap mysqld)
+  # The server runs as nobody.
+  from_conda mysql-server=8.4 && chmod a+x "${unpacked[-1]}" || failed+=("no MySQL")
+}
+
+# Debian has SQLAlchemy 1.4. This provides version 2 in a folder for PYTHONPATH.
+need_sqlalchemy_2() {
+  from_conda python=3.11 sqlalchemy=2.0 || { failed+=("no SQLAlchemy 2"); return; }
+  export LEASE_TEST_SQLALCHEMY_2=${unpacked[-1]}
+  ln -s "$LEASE_TEST_SQLALCHEMY_2"/env/lib/python3.11/site-packages/{sqlalchemy,typing_extensions.py} \
+    "$LEASE_TEST_SQLALCHEMY_2"
+}
+
 need_fault_injection() {
   need gcc gcc "faults of clocks, disks and packets"
   [ -e /usr/include/dlfcn.h ] || install_package libc6-dev "faults of clocks and disks" || failed+=("no libc6-dev")
@@ -157,10 +175,13 @@ install_for_tools() {
   need_daemon haproxy "the tests behind a load balancer"
   [ -d /usr/lib/postgresql ] || install_package postgresql "the tests with PostgreSQL" || failed+=("no postgresql")
   [ -x /usr/sbin/mariadbd ] || install_package mariadb-server-core "the tests with MariaDB" || failed+=("no MariaDB")
-  local module
-  for module in etcd etcd3 pytest freezegun celery django gunicorn gevent eventlet fastapi uvicorn psycopg2 pymysql; do
-    /usr/bin/python3 -c "import $module" 2>/dev/null || install_package "python3-$module" "the tests with it" ||
-      failed+=("no python3-$module")
+  need_mysql
+  local module package
+  for module in etcd etcd3 pytest freezegun celery django gunicorn gevent eventlet fastapi uvicorn \
+    psycopg2 psycopg psycopg_pool asyncpg pymysql MySQLdb aiomysql sqlalchemy; do
+    package=python3-$(tr '[:upper:]_' '[:lower:]-' <<<"$module")
+    /usr/bin/python3 -c "import $module" 2>/dev/null || install_package "$package" "the tests with it" ||
+      failed+=("no $package")
   done
   need_node
   (cd clients/node && npm install --no-audit --no-fund) || failed+=("npm install")
@@ -180,6 +201,8 @@ install_for_long() {
   install_for_tools
   need_packaging
   need_daemon nginx "the tests behind a load balancer"
+  need_sqlalchemy_2
+  need ip iproute2 "a host that vanishes"
   need patroni patroni "the test with Patroni"
   need systemd-nspawn systemd-container "machines to install on"
   need xfs_io xfsprogs "power cuts and full disks"

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks the work of Java, Python and Node hosts under faults: money that they move, and runs of a
- * schedule.
+ * Checks the work of Java, JPA, Python and Node hosts under faults: money that they move, and runs
+ * of a schedule.
  */
 @Tag("long")
 @Timeout(1800)
@@ -50,16 +50,18 @@ final class BankIT {
   @EnumSource
   void onlyTheFenceLosesNoUpdate(Protection protection) throws Exception {
     try (SqlServer database = SqlServer.start(SqlServer.Kind.POSTGRESQL);
-        FaultyHosts run = new FaultyHosts(home, Duration.ZERO)) {
+        FaultyHosts run = new FaultyHosts(home, languages(protection), Duration.ZERO)) {
       database.execute(
           """
           CREATE TABLE account AS SELECT id, 0 AS balance, 0::bigint AS fence FROM generate_series(0, 2) id;
           CREATE TABLE booking (account int, amount int, host text)""");
+      // Hibernate takes long to start, and must not miss the faults.
+      Parallel.each(run.hosts, host -> host.client.run("connect " + database.url()));
       AtomicInteger amounts = new AtomicInteger();
       Parallel.each(
           run.hosts,
           host -> {
-            for (boolean isConnected = false; run.faults() < FAULTS; ) {
+            for (boolean isConnected = true; run.faults() < FAULTS; ) {
               if (!isConnected) {
                 host.client.run("connect " + database.url());
               }
@@ -72,11 +74,22 @@ final class BankIT {
       System.out.printf(
           "bank, %s: %s transfers, %s wrong balances; %s%n",
           protection, database.execute("SELECT count(*) / 2 FROM booking"), wrong, run);
-      assertThat(database.execute("SELECT count(DISTINCT host) FROM booking")).isEqualTo("3");
+      assertThat(database.execute("SELECT count(DISTINCT host) FROM booking"))
+          .isEqualTo(Integer.toString(run.hosts.size()));
       assertThat(wrong.equals("0"))
           .as("no update is lost")
           .isEqualTo(protection == Protection.FENCE);
     }
+  }
+
+  /** The controls have no JPA host, whose cache would lose updates even without a fault. */
+  private static List<Adapter.Language> languages(Protection protection) {
+    List<Adapter.Language> languages = new ArrayList<>(Adapter.Language.own());
+    if (protection == Protection.FENCE) {
+      languages.add(
+          new Adapter.Language("jpa", "ADAPTER_USES_JPA=1 " + languages.get(0).command()));
+    }
+    return languages;
   }
 
   /**
@@ -86,9 +99,14 @@ final class BankIT {
   private static boolean transfer(FaultyHosts.Host host, Protection protection, int amount) {
     long token = host.lock();
     Adapter client = host.client;
-    client.run("sql BEGIN");
-    boolean isFenced =
-        protection != Protection.FENCE || client.ask("fence " + FaultyHosts.LOCK).equals("ok");
+    boolean isFenced = protection == Protection.FENCE;
+    String begun = client.ask(isFenced ? "begin " + FaultyHosts.LOCK : "sql BEGIN");
+    if (!begun.equals("ok")) {
+      System.out.println(client.name + ": " + begun);
+      return host.finish("transfer " + amount, () -> false);
+    }
+    String commit = isFenced ? "end " + FaultyHosts.LOCK + " success" : "sql COMMIT";
+    String rollback = isFenced ? "end " + FaultyHosts.LOCK + " failure" : "sql ROLLBACK";
     List<String> writes = new ArrayList<>();
     new TreeMap<>(Map.of(amount % 3, -amount, (amount + 1) % 3, amount))
         .forEach(
@@ -106,16 +124,15 @@ final class BankIT {
         "transfer " + amount,
         () -> {
           boolean isWritten =
-              isFenced
-                  && writes.stream()
-                      .allMatch(sql -> client.ask("sql " + sql + " RETURNING 1").equals("1"));
-          return client.ask(isWritten ? "sql COMMIT" : "sql ROLLBACK").equals("ok") && isWritten;
+              writes.stream()
+                  .allMatch(sql -> client.ask("sql " + sql + " RETURNING 1").equals("1"));
+          return client.ask(isWritten ? commit : rollback).equals("ok") && isWritten;
         });
   }
 
   @Test
   void eachRunIsRecordedOnceAndNoneStartsAfterThat() {
-    try (FaultyHosts run = new FaultyHosts(home, SKEW);
+    try (FaultyHosts run = new FaultyHosts(home, Adapter.Language.own(), SKEW);
         LeaseClient observer = LeaseClient.connect(run.cluster.endpoints())) {
       Bytes key = Bytes.of(FaultyHosts.LOCK + ".once/runs");
       Consumer<String> starts =

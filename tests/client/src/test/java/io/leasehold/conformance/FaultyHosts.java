@@ -55,8 +55,7 @@ final class FaultyHosts implements AutoCloseable {
   private int stepsToFault = 5;
 
   /** The clock of each host is {@code skew} behind that of the one before. */
-  FaultyHosts(Path home, Duration skew) {
-    List<Adapter.Language> languages = Adapter.Language.own();
+  FaultyHosts(Path home, List<Adapter.Language> languages, Duration skew) {
     assumeTrue(HostPrograms.works("faketime", "--version"), "faketime is not installed");
     cluster = LoopbackCluster.start(home);
     hosts =

@@ -1,25 +1,36 @@
 package io.leasehold.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.zaxxer.hikari.HikariDataSource;
+import io.leasehold.client.HeldWork;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.SqlFence;
+import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.SqlServer;
 import io.leasehold.harness.SqlServer.Kind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +50,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("tools")
 final class FenceConformanceIT {
   private static final Duration TTL = Duration.ofMinutes(1);
+  private static final String PYTEST =
+      Adapter.PYTHON
+          + " -B -m pytest -p no:cacheprovider -p leasehold.pytest_plugin tests/databases";
 
   @AutoClose private static LoopbackCluster cluster;
   @AutoClose private static LeaseClient rival;
@@ -78,7 +92,10 @@ final class FenceConformanceIT {
 
   @AfterParameterizedClassInvocation
   static void stopDatabase() {
-    database.close();
+    if (database != null) {
+      database.close();
+      database = null;
+    }
   }
 
   @BeforeEach
@@ -258,5 +275,194 @@ final class FenceConformanceIT {
               "fence " + lock,
               "sql COMMIT");
         });
+  }
+
+  private static String insert(String name) {
+    return "sql INSERT INTO work VALUES ('" + name + "')";
+  }
+
+  private static String rowsOf(String name) throws Exception {
+    return database.execute("SELECT count(*) FROM work WHERE name = '" + name + "'");
+  }
+
+  @Test
+  void aTransactionCommitsOnlyIfItsWorkReturns() {
+    Parallel.each(
+        clients,
+        client -> {
+          String lock = lockOf(client, "commit");
+          long token = client.hold("lock", lock, TTL);
+          client.run("begin " + lock, insert(lock));
+          assertThat(rowsOf(lock)).isEqualTo("0");
+          client.run("end " + lock + " success");
+          assertNoIdleTimeout(client);
+          assertThat(
+                  database.execute(
+                      "SELECT token FROM leasehold_fence WHERE name = 'team''s/" + lock + "'"))
+              .isEqualTo(Long.toString(token));
+
+          client.run("begin " + lock, insert(lock));
+          assertThat(client.ask("end " + lock + " failure")).startsWith("error");
+          assertNoIdleTimeout(client);
+          assertThat(rowsOf(lock)).isEqualTo("1");
+        });
+  }
+
+  @Test
+  void aTransactionSurvivesAHandOverButNotALoss() {
+    Parallel.each(
+        clients,
+        client -> {
+          String lock = lockOf(client, "veto");
+          client.hold("lock", lock, TTL);
+          client.run("begin " + lock, insert(lock));
+          var unused = rival.handOver("team's/" + lock).reason("deploy").request();
+          client.await("asked " + lock, "deploy.*");
+          client.run("end " + lock + " success", "begin " + lock, insert(lock));
+          assertThat(rival.breakLock("team's/" + lock)).isTrue();
+          client.await("state " + lock, "lost.*");
+          assertThat(client.ask("end " + lock + " success")).matches("error \\S*Lost.*");
+          assertThat(client.ask("begin " + lock)).matches("error \\S*Lost.*");
+          assertNoIdleTimeout(client);
+          assertThat(rowsOf(lock)).isEqualTo("1");
+        });
+  }
+
+  @Test
+  void aTransactionRefusesAnEnclosingOneAndACommitInside() {
+    Parallel.each(
+        clients,
+        client -> {
+          String lock = lockOf(client, "nested");
+          client.hold("lock", lock, TTL);
+          client.run("sql BEGIN", insert(lock));
+          assertThat(client.ask("begin " + lock)).startsWith("error").contains("transaction");
+          assertThat(rowsOf(lock)).isEqualTo("0");
+          client.run("sql COMMIT");
+          assertThat(rowsOf(lock)).isEqualTo("1");
+
+          for (String ending : List.of("sql COMMIT", "sql ROLLBACK")) {
+            client.run("begin " + lock, ending);
+            assertThat(client.ask("end " + lock + " success"))
+                .startsWith("error")
+                .contains("commit");
+            assertNoIdleTimeout(client);
+          }
+        });
+  }
+
+  /**
+   * Follows the manual's recipe, for a job that loses its lock between its commit and its record.
+   */
+  @Test
+  void aTransactionWithAUniqueRowRunsExactlyOnce() throws Exception {
+    List<String> manual = Files.readAllLines(Distribution.ROOT.resolve("docs/use/protect.md"));
+    List<String> recipe =
+        manual.stream().filter(line -> line.matches("(CREATE|INSERT) .*job_run.*")).toList();
+    database.execute(recipe.get(0));
+    String claim = recipe.get(kind == Kind.POSTGRESQL ? 1 : 2);
+    String job = kind + "-payout";
+    AtomicInteger attempts = new AtomicInteger();
+    try (HikariDataSource pool = Databases.pool(database.url())) {
+      HeldWork<Boolean> payOut =
+          hold -> {
+            hold.transaction(
+                pool,
+                connection -> {
+                  try (PreparedStatement statement = connection.prepareStatement(claim)) {
+                    statement.setString(1, job);
+                    statement.setString(2, hold.runName().orElseThrow());
+                    if (statement.executeUpdate() == 1) {
+                      SqlServer.execute(connection, "INSERT INTO work VALUES ('" + job + "')");
+                    }
+                  }
+                });
+            return attempts.incrementAndGet() == 1 && rival.breakLock(job);
+          };
+      assertThatThrownBy(() -> rival.withLock(job, hold -> hold.runOnce("monday", payOut)))
+          .isInstanceOf(LeaseLostException.class);
+      for (String run : List.of("monday", "monday", "tuesday")) {
+        rival.withLock(job, hold -> hold.runOnce(run, payOut));
+      }
+    }
+    assertThat(attempts).as("Monday's duplicate is recorded as a success").hasValue(3);
+    assertThat(rowsOf(job)).isEqualTo("2");
+  }
+
+  @Test
+  @Tag("long")
+  void aBlockedSuccessorPrintsAQueryThatFindsTheBlocker(@TempDir Path logs) throws Exception {
+    Map<String, String> variables =
+        Map.of("JAVA_TOOL_OPTIONS", "-Dslf4j.provider=" + WarningsOnStandardError.class.getName());
+    Duration ttl = Duration.ofSeconds(3);
+    for (Adapter.Language language : Adapter.Language.own()) {
+      Path log = logs.resolve(language.name());
+      var logging = new Adapter.Language(language.name(), language.command() + " 2>'" + log + "'");
+      try (Adapter client = new Adapter(logging, "blocked", cluster.endpoints(), variables);
+          Connection blocker = database.connect()) {
+        String lock = lockOf(client, "");
+        client.run("connect " + database.url());
+        client.hold("lock", lock, ttl);
+        client.run("begin " + lock, "end " + lock + " success");
+        blocker.setAutoCommit(false);
+        SqlServer.execute(
+            blocker, "UPDATE leasehold_fence SET uses = 0 WHERE name = '" + lock + "'");
+
+        long begun = System.nanoTime();
+        FutureTask<String> waiting = new FutureTask<>(() -> client.ask("begin " + lock));
+        new Thread(waiting).start();
+        Conditions.await(
+            "a warning of " + client,
+            Adapter.SOON,
+            () -> Files.readString(log).matches("(?s).*SELECT.*\\n"));
+        assertThat(Duration.ofNanos(System.nanoTime() - begun))
+            .isGreaterThan(ttl.multipliedBy(2).minusMillis(100));
+        String warning = Files.readString(log);
+        String query =
+            warning.substring(warning.indexOf("SELECT")).lines().findFirst().orElseThrow();
+        String ownId =
+            kind == Kind.POSTGRESQL ? "SELECT pg_backend_pid()" : "SELECT CONNECTION_ID()";
+        String foundId = kind == Kind.POSTGRESQL ? "SELECT pid FROM (" + query + ") found" : query;
+        assertThat(database.execute(foundId))
+            .as(warning)
+            .isEqualTo(SqlServer.execute(blocker, ownId));
+
+        blocker.rollback();
+        assertThat(waiting.get()).isEqualTo("ok");
+        client.run("end " + lock + " success");
+        assertThat(Files.readString(log)).containsOnlyOnce(query);
+      }
+    }
+  }
+
+  @Test
+  void pythonAndNodePassTheTestsOfTheirLibraries() {
+    Parallel.each(
+        List.of(
+            Map.entry("python", PYTEST), Map.entry("node", "node --test test/databases.test.js")),
+        suite -> runSuite(suite.getKey(), suite.getValue()));
+  }
+
+  @Test
+  @Tag("long")
+  void pythonPassesThemWithSqlAlchemy2() {
+    assumeTrue(
+        System.getenv("LEASE_TEST_SQLALCHEMY_2") != null,
+        "needs SQLAlchemy 2, as .ci/install.sh provides it");
+    runSuite("python", "PYTHONPATH=$LEASE_TEST_SQLALCHEMY_2 " + PYTEST);
+  }
+
+  private static void runSuite(String client, String command) {
+    Map<String, String> variables =
+        Map.of("LEASE_TEST_ENDPOINTS", cluster.endpoints(), "LEASE_TEST_DATABASES", database.url());
+    System.out.println(
+        HostPrograms.run(Adapter.CLIENTS.resolve(client), variables, List.of("sh", "-c", command)));
+  }
+
+  @Nested
+  final class InJava extends JavaTransactionCases {
+    InJava() {
+      super(rival, database, kind);
+    }
   }
 }
