@@ -25,7 +25,7 @@ public final class SqlFence implements AutoCloseable {
    * As {@link #raise(Hold, Connection, Duration)}, with the hold's TTL as the longest idle time.
    */
   public static SqlFence raise(Hold hold, Connection connection) throws SQLException {
-    return raiseOn(connection, new Fence(hold, hold.held(), null));
+    return raiseOn(connection, new Fence(hold.held(), null));
   }
 
   /**
@@ -41,7 +41,7 @@ public final class SqlFence implements AutoCloseable {
    */
   public static SqlFence raise(Hold hold, Connection connection, Duration idleMax)
       throws SQLException {
-    return raiseOn(connection, new Fence(hold, hold.held(), idleMax));
+    return raiseOn(connection, new Fence(hold.held(), idleMax));
   }
 
   private static SqlFence raiseOn(Connection connection, Fence fence) throws SQLException {

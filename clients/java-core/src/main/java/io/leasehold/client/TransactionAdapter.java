@@ -101,7 +101,7 @@ public final class TransactionAdapter<T> {
   @SuppressWarnings(
       "unchecked") // Only the work throws a checked exception other than SQLException.
   <R, E extends Exception> R run(Hold hold, TransactionWork<T, R, E> work) throws SQLException, E {
-    Fence fence = new Fence(hold, hold.held(), maxIdle);
+    Fence fence = new Fence(hold.held(), maxIdle);
     long unused = hold.requireHeld();
     try {
       return EnclosingTransactions.runAlone(() -> runner.run(fence, work));

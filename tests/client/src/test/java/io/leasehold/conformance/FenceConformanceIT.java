@@ -2,7 +2,6 @@ package io.leasehold.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.leasehold.client.HeldWork;
@@ -12,7 +11,6 @@ import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.SqlFence;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
-import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.SqlServer;
 import io.leasehold.harness.SqlServer.Kind;
@@ -50,9 +48,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("tools")
 final class FenceConformanceIT {
   private static final Duration TTL = Duration.ofMinutes(1);
-  private static final String PYTEST =
-      Adapter.PYTHON
-          + " -B -m pytest -p no:cacheprovider -p leasehold.pytest_plugin tests/databases";
 
   @AutoClose private static LoopbackCluster cluster;
   @AutoClose private static LeaseClient rival;
@@ -436,27 +431,15 @@ final class FenceConformanceIT {
   }
 
   @Test
+  @Tag("long")
   void pythonAndNodePassTheTestsOfTheirLibraries() {
-    Parallel.each(
-        List.of(
-            Map.entry("python", PYTEST), Map.entry("node", "node --test test/databases.test.js")),
-        suite -> runSuite(suite.getKey(), suite.getValue()));
+    Parallel.each(LibrarySuite.all(), suite -> suite.run(cluster, database));
   }
 
   @Test
   @Tag("long")
   void pythonPassesThemWithSqlAlchemy2() {
-    assumeTrue(
-        System.getenv("LEASE_TEST_SQLALCHEMY_2") != null,
-        "needs SQLAlchemy 2, as .ci/install.sh provides it");
-    runSuite("python", "PYTHONPATH=$LEASE_TEST_SQLALCHEMY_2 " + PYTEST);
-  }
-
-  private static void runSuite(String client, String command) {
-    Map<String, String> variables =
-        Map.of("LEASE_TEST_ENDPOINTS", cluster.endpoints(), "LEASE_TEST_DATABASES", database.url());
-    System.out.println(
-        HostPrograms.run(Adapter.CLIENTS.resolve(client), variables, List.of("sh", "-c", command)));
+    LibrarySuite.withSqlAlchemy2().run(cluster, database);
   }
 
   @Nested

@@ -174,6 +174,12 @@ final class TransactionConformanceIT {
     }
   }
 
+  /** The long tests repeat this on each database. */
+  @Test
+  void pythonAndNodePassTheTestsOfTheirLibraries() {
+    Parallel.each(LibrarySuite.all(), suite -> suite.run(cluster, database));
+  }
+
   private static LeaseClient allowingUnfenced() {
     return LeaseClient.builder()
         .endpoints(List.of(cluster.endpoints()))

@@ -1,7 +1,6 @@
 package io.leasehold.client.internal.sql;
 
 import io.leasehold.client.Bytes;
-import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.RefusedException;
@@ -26,7 +25,6 @@ public final class Fence {
   /** Below the limits of all databases. */
   private static final long IDLE_SECONDS_MAX = Duration.ofDays(24).toSeconds();
 
-  private final Hold hold;
   private final HeldKey held;
   private final Bytes lock;
   private final Duration ttl;
@@ -41,8 +39,7 @@ public final class Fence {
    *
    * @param maxIdle null for the hold's TTL
    */
-  public Fence(Hold hold, HeldKey held, @Nullable Duration maxIdle) {
-    this.hold = hold;
+  public Fence(HeldKey held, @Nullable Duration maxIdle) {
     this.held = held;
     lock = held.core().namespace().inside(held.exclusiveName());
     require(lock.size() <= NAME_BYTES_MAX, "a name of at most " + NAME_BYTES_MAX + " bytes");
@@ -69,7 +66,8 @@ public final class Fence {
     dialect = database;
     session.requireTransaction(database);
     String name = database.literal(HexFormat.of().formatHex(lock.toArray()));
-    long token = hold.requireHeld();
+    held.requireSafe();
+    long token = held.fencingToken();
     database.mark();
     long patienceSeconds = 2 * Math.min(ttl.toSeconds(), IDLE_SECONDS_MAX);
     Future<?> warning =
