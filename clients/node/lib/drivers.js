@@ -11,6 +11,7 @@
  */
 
 const ENCLOSED = "hold.transaction cannot run within another transaction, since it must commit its own";
+const WORK_ENDED = "the work of this transaction has ended, so the statement would not be fenced; await it in the work";
 const SERVER_STATUS_IN_TRANS = 1;
 
 /** @type {WeakSet<object>} the connections that serve a transaction */
@@ -69,6 +70,10 @@ async function borrow(database) {
   );
 }
 
+function refuseRelease() {
+  throw new TypeError("the work must not release its connection, which hold.transaction still needs for the commit");
+}
+
 /** Uses a connection for one transaction. Listens for its errors meanwhile, which would otherwise end the process. */
 class Session {
   #isFromPool;
@@ -109,6 +114,30 @@ class Session {
     }
     this.#hasBegun = true;
     await this.execute("START TRANSACTION");
+  }
+
+  /**
+   * Lends the connection until the work has ended. A branch of a rejected Promise.all may go on after that.
+   * @template T
+   * @param {(tx: unknown) => T | PromiseLike<T>} work
+   */
+  async lend(work) {
+    let hasEnded = false;
+    /** @type {(name: string, ...args: unknown[]) => unknown} */
+    const send = (name, ...args) =>
+      hasEnded ? Promise.reject(new TypeError(WORK_ENDED)) : Object(this.connection)[name](...args);
+    const tx = new Proxy(this.connection, {
+      get(connection, name) {
+        const member = Reflect.get(connection, name);
+        if (member && name === "release") return refuseRelease;
+        return member && (name === "query" || name === "execute") ? send.bind(null, name) : member;
+      },
+    });
+    try {
+      return await work(tx);
+    } finally {
+      hasEnded = true;
+    }
   }
 
   async #isInTransaction() {

@@ -89,12 +89,13 @@ class Guard {
   /**
    * Throws after a risk since the mark, or within the current run. A request to stop does not count.
    * @param {number} mark a former value of `risks`
+   * @param {ErrorOptions} [options]
    */
-  requireNoRiskSince(mark) {
+  requireNoRiskSince(mark, options) {
     const loss = this.#check();
-    if (loss) throw loss;
+    if (loss) throw options ? new LockLost(loss.message, options) : loss;
     if (this.risks > mark || (this.#openRuns && this.risks > this.#risksBeforeRuns)) {
-      throw new LockLost(`${this.#subject.title} was at risk during this work, which must stop`);
+      throw new LockLost(`${this.#subject.title} was at risk during this work, which must stop`, options);
     }
   }
 
@@ -129,6 +130,25 @@ class Guard {
     } finally {
       if (!--this.uses) await this.release();
     }
+  }
+
+  /**
+   * Waits for a request, but throws as soon as the lease is lost.
+   * @param {Promise<void>} request
+   */
+  async unlessLost(request) {
+    const lease = this.#subject.lease();
+    let isSettled = false;
+    const wake = () => {
+      isSettled = true;
+      lease.changed.notify();
+    };
+    request.then(wake, wake);
+    while (!isSettled) {
+      if (this.state === "lost") throw this.loss();
+      await lease.wait();
+    }
+    await request;
   }
 
   /** Begins an `await using` block, and returns the function that ends it. */

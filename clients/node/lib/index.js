@@ -103,7 +103,10 @@ class Client {
   /** @type {Api["get"]} */
   get = async (key) => {
     checkName(key, "a key");
-    const stored = (await this.#cluster.call("/v3/kv/range", { key: encode(this.#key(key)) })).kvs?.[0];
+    // The work of a leader may read and save its state while the close waits for it.
+    if (!this.#leaderships.size) this.#requireOpen();
+    const request = { key: encode(this.#cluster.settings.namespace + key) };
+    const stored = (await this.#cluster.call("/v3/kv/range", request)).kvs?.[0];
     return stored ? decode(stored.value) : null;
   };
 

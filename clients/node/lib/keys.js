@@ -39,7 +39,8 @@ class Writer {
   async put(key, value) {
     checkName(key, "a key");
     if (typeof value !== "string") throw new TypeError(`the value of key ${key} must be a string`);
-    await this.#turns.run(() => this.#write(encode(this.#cluster.settings.namespace + key), encode(value)));
+    const write = () => this.#write(encode(this.#cluster.settings.namespace + key), encode(value));
+    await this.#turns.run(() => this.#guard.unlessLost(write()));
   }
 
   /**

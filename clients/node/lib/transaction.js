@@ -3,7 +3,7 @@
 const { checkResult } = require("./arguments.js");
 const { warnOfCleanup } = require("./dialects.js");
 const { adapterExecutorOf, borrow, ENCLOSED, isAdapter } = require("./drivers.js");
-const { withoutAbortError } = require("./errors.js");
+const { LockLost, withoutAbortError } = require("./errors.js");
 const { runInScope, scopeOf } = require("./scopes.js");
 
 /**
@@ -22,6 +22,7 @@ class Transaction {
   #database;
   #work;
   #risksAtStart;
+  #mayHaveCommitted = false;
 
   /**
    * @param {import("./guard.js").Guard} guard
@@ -33,7 +34,7 @@ class Transaction {
     this.#guard = guard;
     this.#fence = fence;
     this.#database = database;
-    this.#work = work;
+    this.#work = /** @type {(tx: unknown) => T | PromiseLike<T>} */ (work);
     this.#risksAtStart = guard.risks;
   }
 
@@ -44,7 +45,10 @@ class Transaction {
     try {
       return await (isAdapter(this.#database) ? this.#runOnAdapter(this.#database) : this.#runOnDriver());
     } catch (error) {
-      throw withoutAbortError(error);
+      const failure = withoutAbortError(error);
+      // A pause ends both the lock and the connection, and callers handle the former.
+      if (!this.#mayHaveCommitted && !(failure instanceof LockLost)) this.#requireNoRisk({ cause: failure });
+      throw failure;
     }
   }
 
@@ -57,8 +61,8 @@ class Transaction {
       await session.begin();
       dialect = await this.#fence.dialectOf(session.execute);
       await this.#fence.raise(dialect);
-      const result = await this.#runWork(dialect, session.connection);
-      this.#requireNoRisk();
+      const result = await this.#runWork(dialect, () => session.lend(this.#work));
+      this.#allowCommit();
       await session.execute("COMMIT");
       isCommitted = true;
       return result;
@@ -80,7 +84,7 @@ class Transaction {
         isRunning = true;
         return (attempt = this.#runWithin(adapter, tx).finally(() => (isRunning = false)));
       });
-      if (isRunning) throw new TypeError(ENDED_EARLY);
+      if (isRunning) this.#reportEarlyEnd();
     } finally {
       // knex returns as soon as the work commits or rolls back. The lock must outlast the work.
       await attempt?.catch(() => {});
@@ -99,7 +103,7 @@ class Transaction {
     try {
       await this.#fence.raise(dialect);
       if (await dialect.isNested()) throw new TypeError(ENCLOSED);
-      result = await this.#runWork(dialect, tx);
+      result = await this.#runWork(dialect, () => this.#work(tx));
     } finally {
       // After the commit, the connection is out of reach. Only MariaDB and MySQL have a setting to restore.
       await dialect.restore().catch(async (error) => {
@@ -107,31 +111,37 @@ class Transaction {
         await dialect.execute("KILL CONNECTION_ID()").catch(() => {});
       });
     }
-    this.#requireNoRisk();
+    this.#allowCommit();
     return result;
   }
 
   /**
    * Runs the work, and ensures that the fenced transaction is still open after it.
    * @param {Dialect} dialect
-   * @param {unknown} tx
+   * @param {() => T | PromiseLike<T>} work
    */
-  async #runWork(dialect, tx) {
+  async #runWork(dialect, work) {
     await dialect.mark();
     // The pool or the fence may have waited.
     this.#requireNoRisk();
-    const result = checkResult(await runInScope(this.#database, () => this.#work(/** @type {never} */ (tx))));
-    const isOpen = await dialect.takeMark().catch((error) => {
-      // A pause ends both the lock and the connection, and callers handle the former.
-      this.#requireNoRisk();
-      throw error;
-    });
-    if (!isOpen) throw new TypeError(ENDED_EARLY);
+    const result = checkResult(await runInScope(this.#database, work));
+    if (!(await dialect.takeMark())) this.#reportEarlyEnd();
     return result;
   }
 
-  #requireNoRisk() {
-    this.#guard.requireNoRiskSince(this.#risksAtStart);
+  #reportEarlyEnd() {
+    this.#mayHaveCommitted = true;
+    throw new TypeError(ENDED_EARLY);
+  }
+
+  #allowCommit() {
+    this.#requireNoRisk();
+    this.#mayHaveCommitted = true;
+  }
+
+  /** @param {ErrorOptions} [options] */
+  #requireNoRisk(options) {
+    this.#guard.requireNoRiskSince(this.#risksAtStart, options);
   }
 }
 

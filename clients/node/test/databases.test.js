@@ -135,7 +135,37 @@ function testDatabase({ protocol, hostname, port, pathname, searchParams }) {
     }
   }
 
+  withStack("pool", "the work cannot release its connection", async ({ payThen, payments }) => {
+    await assert.rejects(
+      payThen((tx) => tx.release()),
+      /must not release/,
+    );
+    assert.equal(await payments(), 0);
+  });
+
   for (const stack of ["pool", "knex pool"]) {
+    withStack(stack, "a statement that outlasts the work is refused", async ({ transaction, pay, payments }) => {
+      const kept = [];
+      await transaction((tx) => kept.push(tx));
+      await assert.rejects(
+        transaction((tx) => kept.push(tx) && assert.fail("broken")),
+        /broken/,
+      );
+      for (const tx of kept) await assert.rejects(pay(tx), /has ended|already complete/);
+      assert.equal(await payments(), 0);
+    });
+
+    withStack(stack, "a pause that also ends the session is reported as the loss", async ({ hold, payThen, pay }) => {
+      const pause = async (tx) => {
+        const id = await sessionOf(tx);
+        await passThroughRisk(hold);
+        await ask(admin, kill(id));
+        await untilEnded(id);
+        await pay(tx);
+      };
+      await assert.rejects(payThen(pause), (error) => error instanceof LockLost && error.cause instanceof Error);
+    });
+
     withStack(stack, "a risk vetoes the commit, and a hand-over does not", async ({ hold, payThen, ...it }) => {
       await assert.rejects(
         payThen(() => passThroughRisk(hold)),

@@ -167,3 +167,12 @@ withClient("a closed standby leaves the queue, and work may close its leadership
   await leadership;
   await client.lead(name, () => setImmediate().then(client.close));
 });
+
+withClient("a leader's work can read keys while its client is closing", async (client, name) => {
+  const { hold, end } = await leadByHand(client, name).term(0);
+  const closed = client.close();
+  await hold.put(`${name}.last`, "saved");
+  assert.equal(await client.get(`${name}.last`).finally(end), "saved");
+  await closed;
+  await assert.rejects(client.get(name), { name: "Refused", message: /closed/ });
+});

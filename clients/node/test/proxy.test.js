@@ -147,6 +147,14 @@ describe("behind a proxy", { concurrency: 4 }, () => {
     });
   }
 
+  withProxy("an unanswered put ends with its lock", { timeout: 600 }, async (proxy, client, name) => {
+    const hold = await client.lock(name, { maxHold: 1 });
+    proxy.rule = (call) => call === "range" && HANG;
+    let failure;
+    hold.put(name, "late").catch((error) => (failure = error));
+    await until(() => failure instanceof LockLost);
+  });
+
   withProxy("a candidate reports refusals and outages, and leads after them", {}, async (proxy, client, name, t) => {
     const warnings = warningsOf(t);
     proxy.rule = (call) => /acquire|batch/.test(call) && [403, { error: "etcdserver: permission denied", code: 7 }];

@@ -145,6 +145,11 @@ class Core:
         self._resources.discard(resource)
         return self._end(resource.close)
 
+    def end_views(self) -> None:
+        for resource in list(self._resources):
+            if isinstance(resource, Observer):
+                self.end(resource)
+
     def registrar(self, service: str, instance: str, value: str, ttl: Duration) -> Registrar:
         if not instance:
             raise ValueError("an instance needs a name")

@@ -181,9 +181,9 @@ class FenceSteps:
         if current != self._transaction_id:
             raise Error(ENDED_EARLY)
 
-    def require_no_risk(self) -> None:
+    def require_no_risk(self, cause: Exception | None = None) -> None:
         if self._claim.has_risk_since(self._mark):
-            raise self._claim.risk_error()
+            raise self._claim.risk_error() from cause
 
 
 class Fence:

@@ -39,6 +39,8 @@ def candidate(
         raise ValueError("a candidate's value must not be empty")
     if not isinstance(priority, int):
         raise TypeError(f"the priority must be an integer: {priority!r}")
+    if priority < 0:
+        raise ValueError(f"the priority must be 0 or more: {priority}")
     text = value or core.cluster.settings.name or f"process {os.getpid()} on {socket.gethostname()}"
     return lambda: Claim(core.locks, "CANDIDATE", name, ttl, text).with_priority(priority, priority_after)
 
@@ -163,6 +165,9 @@ def stop_leaderships(cores: Cores) -> tuple[list[Result[None]], bool]:
     leaderships = cores.leaderships()
     for leadership in leaderships:
         leadership._stop()
+    if leaderships:
+        # Work that waits for a view would never notice the stop.
+        leaderships[0]._core.end_views()
     own = next((it for it in leaderships if it._is_called_by_work), None)
     if own:
         own._client_to_close = cores

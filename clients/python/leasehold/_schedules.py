@@ -7,7 +7,7 @@ import math
 import re
 from bisect import bisect_left
 from datetime import datetime, timedelta, timezone, tzinfo
-from zoneinfo import ZoneInfo
+from zoneinfo import ZoneInfo, available_timezones
 
 _HOUR = 3600
 _DAY = 24 * _HOUR
@@ -74,9 +74,16 @@ def _parse_zone(zone: str | tzinfo | None) -> tzinfo | None:
     try:
         if zone.startswith(("+", "-")):
             return datetime.strptime(zone, "%z").tzinfo
-        return timezone.utc if zone in ("UTC", "Z") else ZoneInfo(zone.strip())
+        return timezone.utc if zone.upper() in ("UTC", "Z") else _named_zone(zone.strip())
     except (KeyError, ValueError, OSError):
         raise ValueError(f"unknown time zone {zone!r}; use a name of tzdata, such as 'Europe/Berlin'") from None
+
+
+def _named_zone(name: str) -> ZoneInfo:
+    try:
+        return ZoneInfo(name)
+    except KeyError:
+        return ZoneInfo({it.lower(): it for it in available_timezones()}[name.lower()])
 
 
 def _offset(instant: int, zone: tzinfo | None) -> int:

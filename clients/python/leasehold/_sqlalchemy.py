@@ -48,6 +48,20 @@ def _is_explicit(owner: Any) -> bool:
     return not hasattr(owner, "rollback")
 
 
+def _can_continue(connection: Any) -> bool:
+    """Return whether a transaction has no old snapshot. On PostgreSQL, a rollback would undo each SET."""
+    if connection.dialect.name != "postgresql":
+        return False
+    return query(connection, "SHOW transaction_isolation") == "read committed"
+
+
+def _default_bind(session: Any) -> Any:
+    try:
+        return session.get_bind()
+    except exc.UnboundExecutionError:
+        raise ValueError("the session has no default database; give it the one to fence with bind=") from None
+
+
 class SqlAlchemyStack(Stack):
     """Drives the blocking session or connection, which an asynchronous one wraps."""
 
@@ -56,6 +70,7 @@ class SqlAlchemyStack(Stack):
         self._owner = tx if self._is_blocking else await tx.run_sync(lambda owner: owner)
         self._session: Any = self._owner if isinstance(self._owner, Session) else None
         self._connection: Any = None
+        self._options: dict[str, object] = {}
         self._cached = self._loaded_attributes() if self._session is not None and not self._is_blocking else []
         ends.push_async_callback(self._call, self._restore_own_connection)
         self._transaction = await self._call(self._begin)
@@ -64,11 +79,15 @@ class SqlAlchemyStack(Stack):
         if self._session is None:
             self._connection = self._owner
         else:
-            self._connection = await self._call(self._session.connection)
+            self._connection = await self._call(partial(self._session.connection, execution_options=self._options))
             event.listen(self._session, "before_commit", self._refuse_commit)
             ends.callback(event.remove, self._session, "before_commit", self._refuse_commit)
         track_writes(self._connection.engine)
         return tx
+
+    @property
+    def source(self) -> object:
+        return self._connection.engine.pool
 
     async def _open(self, ends: AsyncExitStack) -> Any:
         db = self._db
@@ -93,11 +112,19 @@ class SqlAlchemyStack(Stack):
             writes = [has_written(connection) for connection in connections]
             if True in writes:
                 raise ValueError(ENCLOSING)
-            if None in writes:
-                # A rollback might lose writes. The fence detects a snapshot that is too old.
+            if None in writes or all(map(_can_continue, connections)):
+                # A rollback might lose writes or settings. The fence detects a snapshot that is too old.
                 return owner.get_transaction()
+            if self._session is not None:
+                self._options = self._options_of_transaction()
             owner.rollback()
         return owner.begin()
+
+    def _options_of_transaction(self) -> dict[str, object]:
+        """Return the options that a session loses with its connection, such as a tenant's schema_translate_map."""
+        defaults = self._session.get_bind().get_execution_options()
+        options = self._session.connection().get_execution_options()
+        return {name: value for name, value in options.items() if defaults.get(name) != value}
 
     def _connections_of_clean_session(self) -> list[Any]:
         session, transaction = self._session, self._session.get_transaction()
@@ -108,7 +135,7 @@ class SqlAlchemyStack(Stack):
             raise ValueError(ENCLOSING)
         entries = set(transaction._connections.values()) if transaction else set()
         own = [it for it, _, commits, *_ in entries if commits and not it.in_nested_transaction()]
-        bind = session.get_bind()
+        bind = _default_bind(session)
         if isinstance(bind, Connection) and bind.in_transaction() and bind not in own:
             raise ValueError(ENCLOSING)
         return [entry[0] for entry in entries]

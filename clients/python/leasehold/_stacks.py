@@ -35,6 +35,11 @@ class Stack(ABC):
     async def query(self, sql: str) -> str:
         """Run a statement in the transaction, and return its first value."""
 
+    @property
+    def source(self) -> object:
+        """Where the connection of the open transaction comes from, as far as that is known."""
+        return self._db
+
     async def after_fence(self) -> None:
         """Drop what was cached before the fence."""
         return

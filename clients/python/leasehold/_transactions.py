@@ -9,8 +9,10 @@ from typing import Generic, Protocol, TypeVar
 
 from ._core import Core
 from ._dbapi import DbApiStack
+from ._errors import LockLost
 from ._fence import FenceSteps
 from ._locks import Claim
+from ._members import log
 from ._settings import Duration
 from ._stacks import ENCLOSING, AdapterStack, DjangoStack, Stack, TransactionAdapter
 from ._tasks import run_blocking
@@ -61,8 +63,11 @@ class Transaction(Generic[T_co]):
         stack = self._stack = _stack_of(self._db)(self._db, is_blocking)
         fence = self._fence = FenceSteps(self._core, self._claim, self._idle, stack.query, is_blocking)
         try:
-            self._refuse_nesting(threading.get_ident() if is_blocking else asyncio.current_task())
+            caller = threading.get_ident() if is_blocking else asyncio.current_task()
+            self._refuse_nesting(caller, self._db)
             tx: T_co = await stack.begin(self._ends)
+            if stack.source is not self._db:
+                self._refuse_nesting(caller, stack.source)
             await fence.raise_fence(stack.restore_later)
             await fence.mark_transaction()
             await stack.after_fence()
@@ -72,9 +77,9 @@ class Transaction(Generic[T_co]):
             raise
         return tx
 
-    def _refuse_nesting(self, caller: object) -> None:
+    def _refuse_nesting(self, caller: object, db: object) -> None:
         # On a second connection of a pool, the caller would wait for its own fence.
-        if (key := (caller, id(self._db))) in self._claim.transactions:
+        if (key := (caller, id(db))) in self._claim.transactions:
             raise ValueError(ENCLOSING)
         self._claim.transactions.add(key)
         self._ends.callback(self._claim.transactions.discard, key)
@@ -93,8 +98,14 @@ class Transaction(Generic[T_co]):
         await self._ends.aclose()
 
     async def _roll_back(self, failure: BaseException) -> None:
-        # Even if the library suppresses the failure, the caller must learn that nothing was committed.
-        await self._ends.__aexit__(type(failure), failure, failure.__traceback__)
+        try:
+            # Even if the library suppresses the failure, the caller must learn that nothing was committed.
+            await self._ends.__aexit__(type(failure), failure, failure.__traceback__)
+        except Exception as e:
+            log.warning("the rollback failed, which is harmless only if the connection has ended: %r", e)
+        # A pause ends both the lock and the connection, and callers handle the former.
+        if isinstance(failure, Exception) and not isinstance(failure, LockLost):
+            self._fence.require_no_risk(cause=failure)
 
     def __enter__(self) -> T_co:
         return run_blocking(self._begin(is_blocking=True))

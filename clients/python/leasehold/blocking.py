@@ -211,7 +211,7 @@ class Client(_Closing, BaseClient):
         return View(self._cores, service_prefix(service), instances_of)._started()
 
     def close(self) -> None:
-        """Stop the work of lead and wait for it. Then end all locks, leases, registrations and views."""
+        """End all views, stop the work of lead and wait for it. Then end all locks, leases and registrations."""
         ends, closes_client = stop_leaderships(self._cores)
         for end in ends:
             end.wait()

@@ -104,3 +104,16 @@ def test_a_task_is_cancelled_once_and_cleans_up_as_the_leader(client, end):
 
     assert asyncio.run(asyncio.wait_for(main(), 30)) == cleaned
     assert not client.holder("job")
+
+
+def test_a_negative_priority_fails_at_the_call(client):
+    with pytest.raises(ValueError, match="priority"):
+        client.lead("job", print, priority=-1)
+
+
+def test_closing_the_client_ends_work_that_waits_for_a_view(client):
+    own, seen = leasehold.connect(), Queue()
+    leadership = own.lead("job", lambda _: [seen.put(values) for values in own.view("workers/")])
+    seen.get(timeout=30)
+    threading.Thread(target=own.close, daemon=True).start()
+    assert leadership.wait(10) and not client.holder("job")

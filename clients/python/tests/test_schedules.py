@@ -37,3 +37,8 @@ def test_a_run_is_named_by_its_scheduled_time(period, start, zone, now, name):
     if start and zone:
         with system_zone(zone):
             assert leasehold.run_name(period, start=start, now=now) == name
+
+
+@pytest.mark.parametrize(("zone", "name"), [("europe/berlin", "2026-12-31T23:00Z"), ("utc", "2027-01-01T00:00Z")])
+def test_the_case_of_a_zone_is_ignored(zone, name):
+    assert leasehold.run_name("day", zone=zone, now=datetime.fromisoformat("2027-01-01T12:00+00:00")) == name

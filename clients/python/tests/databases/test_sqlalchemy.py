@@ -145,3 +145,38 @@ def test_sqlite_works_under_the_setting(client):
             session.add(Account(id=1, balance=5))
         session.rollback()
         assert session.get(Account, 1).balance == 5
+
+
+def test_the_options_and_settings_of_an_implicit_transaction_stay(database, engine, hold):
+    tenant = {"tenant": "acme"}
+    with orm.Session(engine) as session:
+        session.connection(execution_options={"schema_translate_map": tenant})
+        if database.is_postgres:
+            run_sql(session, "SET LOCAL search_path = acme, public")
+        with hold.transaction(session):
+            assert session.connection().get_execution_options().get("schema_translate_map") == tenant
+            if database.is_postgres:
+                assert run_sql(session, "SHOW search_path") == [("acme, public",)]
+
+
+def test_an_older_snapshot_ends_and_its_isolation_level_stays(database, engine, hold):
+    with orm.Session(engine) as session:
+        session.connection(execution_options={"isolation_level": "REPEATABLE READ"})
+        account = session.get(Account, 1)
+        run_sql(database.admin, DEPOSIT)
+        with hold.transaction(session):
+            assert session.connection().get_isolation_level() == "REPEATABLE READ"
+            account.balance += 1
+    assert database.balance == 2
+
+
+def test_a_second_session_of_the_engine_is_refused_within_the_work(database, engine, hold):
+    with orm.Session(engine) as session, hold.transaction(session, idle=5):
+        run_sql(session, DEPOSIT)
+        for inner in (engine, orm.sessionmaker(engine)):
+            assert_refused(hold, inner, "enclosing")
+    assert database.balance == 1
+
+
+def test_a_session_needs_a_default_database(engine, hold):
+    assert_refused(hold, orm.sessionmaker(binds={Account: engine}), "bind=")

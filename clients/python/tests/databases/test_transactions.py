@@ -138,3 +138,11 @@ def test_a_blocked_fence_says_how_to_find_the_blocker(database, stack, hold, unt
             # InnoDB refreshes its tables only after 100 ms without a read.
             until(lambda: any(blocker in row for row in run_sql(database.admin, query)), pause=0.15)
         waiter.result()
+
+
+@on(stacks.psycopg2_or_pymysql)
+def test_a_failure_after_a_risk_is_reported_as_the_loss(database, stack, hold, late_renewal):
+    with pytest.raises(leasehold.LockLost) as loss:
+        deposit(hold, stack[0], lambda tx: (late_renewal(hold), run_sql(tx, "no SQL")))
+    assert isinstance(loss.value.__cause__, stack[0].Error)
+    assert database.balance == 0
