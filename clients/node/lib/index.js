@@ -73,7 +73,7 @@ class Client {
   withLock = async (name, ...rest) => {
     const [options, work] = optionsAndWork(rest);
     const hold = await this.#hold("EXCLUSIVE", name, options);
-    return hold.run(work);
+    return hold.guard.use(() => work(hold));
   };
 
   /** @type {Api["lead"]} */
