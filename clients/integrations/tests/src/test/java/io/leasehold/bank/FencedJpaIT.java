@@ -257,6 +257,41 @@ final class FencedJpaIT {
     assertThat(balance()).isEqualTo(11);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMethodMayChangeAnEntityBeforeItsFirstTransaction(boolean isCached) {
+    inRequest(
+        () -> {
+          if (isCached) {
+            assertThat(account().balance()).isZero();
+          }
+          database.execute("UPDATE account SET balance = 10");
+          bank.fenced(
+              () -> {
+                Account account = accounts.findFirstByOrderById();
+                account.deposit(1);
+                accounts.save(account);
+              });
+        });
+    assertThat(balance()).isEqualTo(11);
+  }
+
+  @Test
+  void aConvertedAttributeWithoutEqualsIsRefusedOnlyIfItHasChanged() {
+    database.execute("INSERT INTO customer (id, notes) VALUES (1, 'old')");
+    inRequest(
+        () -> {
+          Customer customer = entities.find(Customer.class, 1L);
+          database.execute("UPDATE customer SET notes = 'new'");
+          bank.inTransaction(() -> customer.notes.append(" fenced"));
+          customer.notes.append(" unfenced");
+          assertThatThrownBy(() -> bank.inTransaction(() -> {}))
+              .hasMessageContaining("changed before the fence");
+        });
+    assertThat(database.queryForObject("SELECT notes FROM customer", String.class))
+        .isEqualTo("new fenced");
+  }
+
   private Account account() {
     return accounts.findById(1L).orElseThrow();
   }

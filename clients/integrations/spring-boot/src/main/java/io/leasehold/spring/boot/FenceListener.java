@@ -18,7 +18,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Applies a thread's {@link FenceScope} to each transaction of one manager. Any thread. */
 record FenceListener(AbstractPlatformTransactionManager manager)
     implements TransactionExecutionListener {
-  /** Names the empty transaction that precedes a read-only one. */
+  /** Names the empty transaction that only raises the fence. */
   private static final String FENCE_ONLY = "leasehold.fence";
 
   /**
@@ -58,10 +58,15 @@ record FenceListener(AbstractPlatformTransactionManager manager)
               + " with two databases, set the transactionManager of @Locked");
     } else if (status.isReadOnly() && !scope.isCommittedIn(manager)) {
       // It cannot write the fence, so an empty transaction does that before it reads.
-      TransactionTemplate empty = new TransactionTemplate(manager);
-      empty.setName(FENCE_ONLY);
-      empty.executeWithoutResult(unused -> {});
+      commitFence(manager);
     }
+  }
+
+  /** Raises this thread's fences in an empty transaction. */
+  static void commitFence(AbstractPlatformTransactionManager manager) {
+    TransactionTemplate empty = new TransactionTemplate(manager);
+    empty.setName(FENCE_ONLY);
+    empty.executeWithoutResult(unused -> {});
   }
 
   @Override

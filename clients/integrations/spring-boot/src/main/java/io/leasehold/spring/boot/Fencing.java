@@ -1,8 +1,6 @@
 package io.leasehold.spring.boot;
 
 import io.leasehold.client.HeldWork;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /** Fences the transactions of some work. It keeps Spring's transaction classes optional. */
 interface Fencing {
@@ -16,10 +14,7 @@ interface Fencing {
   /**
    * Returns the work with its transactions fenced.
    *
-   * @param manager the name or qualifier of the only transaction manager to fence; empty for all
-   * @param maxIdle null for the hold's TTL
    * @param outcomes receives how the work's transactions end
    */
-  <T> HeldWork<T> around(
-      HeldWork<T> work, String manager, @Nullable Duration maxIdle, TransactionOutcomes outcomes);
+  <T> HeldWork<T> around(HeldWork<T> work, LockedMethod method, TransactionOutcomes outcomes);
 }

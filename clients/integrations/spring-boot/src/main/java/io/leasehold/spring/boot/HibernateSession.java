@@ -2,6 +2,7 @@ package io.leasehold.spring.boot;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.hibernate.ConnectionReleaseMode;
@@ -15,6 +16,8 @@ import org.hibernate.event.internal.EvictVisitor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.RefreshContext;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
+import org.hibernate.type.Type;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.ResourceTransactionManager;
@@ -47,6 +50,7 @@ final class HibernateSession implements OrmSession {
 
   @Override
   public void refreshEntities() {
+    loadedEntities().forEach(HibernateSession::markEqualColumnsClean);
     if (session.isDirty()) {
       throw new IllegalStateException(
           "an entity was changed before the fence, so the change may rest on stale data; change it within the fenced transaction");
@@ -66,6 +70,31 @@ final class HibernateSession implements OrmSession {
     }
     existing.forEach(this::refresh);
     deleted.forEach(this::detach);
+  }
+
+  /**
+   * Hibernate regards a converted attribute without {@code equals} as changed, unless its snapshot
+   * is the same object. The refresh takes a new snapshot.
+   */
+  private static void markEqualColumnsClean(Cached cached) {
+    Object[] snapshot = cached.entry().getLoadedState();
+    if (snapshot == null) {
+      // The entity is read-only.
+      return;
+    }
+    EntityPersister persister = cached.entry().getPersister();
+    Object[] values = persister.getValues(cached.entity());
+    Type[] types = persister.getPropertyTypes();
+    for (int i = 0; i < types.length; i++) {
+      // A lazy attribute has a placeholder of another class.
+      if (types[i] instanceof BasicType<?> type
+          && Stream.of(snapshot[i], values[i]).allMatch(type.getReturnedClass()::isInstance)
+          && Objects.deepEquals(
+              type.convertToRelationalValue(snapshot[i]),
+              type.convertToRelationalValue(values[i]))) {
+        snapshot[i] = values[i];
+      }
+    }
   }
 
   private void refresh(Cached cached) {

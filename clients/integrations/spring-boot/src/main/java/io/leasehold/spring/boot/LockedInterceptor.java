@@ -74,10 +74,7 @@ final class LockedInterceptor implements MethodInterceptor {
 
   private HeldWork<Boolean> withFence(
       LockedMethod method, HeldWork<Boolean> work, TransactionOutcomes outcomes) {
-    return method.isFenced()
-        ? fencing()
-            .around(work, method.transactionManager(), method.maxIdle().orElse(null), outcomes)
-        : work;
+    return method.isFenced() ? fencing().around(work, method, outcomes) : work;
   }
 
   private Fencing fencing() {

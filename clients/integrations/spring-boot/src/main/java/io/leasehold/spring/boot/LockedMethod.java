@@ -49,6 +49,10 @@ final class LockedMethod {
     }
   }
 
+  Method reflected() {
+    return method;
+  }
+
   String lock() {
     return placeholders.apply(locked.value());
   }

@@ -30,7 +30,7 @@ interface OrmSession {
         }
       };
 
-  /** Returns the session of the transaction that a manager has begun on this thread. */
+  /** Returns a manager's session on this thread: that of its transaction, or of open-in-view. */
   static OrmSession of(AbstractPlatformTransactionManager manager) {
     return HAS_HIBERNATE ? HibernateSession.of(manager) : NONE;
   }
