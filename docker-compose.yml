@@ -4,7 +4,7 @@
 # Stop all of these: docker compose --profile tls --profile monitoring down
 #
 # The client ports 2379, 22379 and 32379 are published on loopback only, because the members accept any client. Set
-# LEASEHOLD_BIND to publish them on another address. See docs/run/deployment.md.
+# LEASEHOLD_BIND to publish them on another address. See docs/run/compose.md.
 
 x-cluster: &cluster
   LEASEHOLD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380

@@ -2,8 +2,11 @@
 services:
   member:
     image: ${LEASEHOLD_IMAGE:-leasehold:local}
+    # The building member provides the image.
+    pull_policy: never
     environment:
-      LEASEHOLD_INITIAL_CLUSTER_TOKEN: compose
+      # A restore sets a new one in .env; see docs/run/compose.md.
+      LEASEHOLD_INITIAL_CLUSTER_TOKEN: ${LEASEHOLD_INITIAL_CLUSTER_TOKEN:-compose}
       # A published port does not arrive on the container's loopback.
       LEASEHOLD_OPEN_CONSOLE: "true"
       # Set to true for one start of a member that has lost its volume; see docs/run/members.md.
@@ -24,6 +27,7 @@ services:
   building-member:
     extends:
       service: member
+    pull_policy: if_not_present
     build:
       context: ..
       dockerfile: deploy/Dockerfile

@@ -16,7 +16,9 @@ x-member: &member
     - no-new-privileges:true
 x-cluster: &cluster
   LEASEHOLD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380
-  LEASEHOLD_INITIAL_CLUSTER_TOKEN: compose
+  # leasehold-compose sets these two when it restores or recovers the cluster.
+  LEASEHOLD_INITIAL_CLUSTER_TOKEN: ${LEASEHOLD_INITIAL_CLUSTER_TOKEN:-compose}
+  LEASEHOLD_REPLACE_MEMBER: ${LEASEHOLD_REPLACE_MEMBER:-false}
   # A published port does not arrive on the container's loopback.
   LEASEHOLD_OPEN_CONSOLE: "true"
 

@@ -10,6 +10,10 @@ const RANGES_MAX = 12;
 /** Up to so many partitions, the picture has room for their numbers. */
 const NUMBERED_MAX = 512;
 
+/** Owners range from green to violet, because red and yellow mean trouble. */
+const HUE_FIRST = 90;
+const HUE_LAST = 290;
+
 export function open(root, name) {
   const answer = h("div");
 
@@ -52,24 +56,32 @@ export function labels(set) {
   ].filter(Boolean).flatMap((label) => [label, " "]);
 }
 
+/** Returns a function that names an instance. A name that ends with a lease ID gives way to its process's name or host. */
+function labeller(set) {
+  const generated = set.instances.filter((instance) => instance.display_name && /[0-9a-f]{12}$/.test(instance.name));
+  const known = new Map(generated.map((instance) => [instance.name, instance.display_name]));
+  return (name) => visible(known.get(name) ?? name);
+}
+
 function details(set) {
+  const label = labeller(set);
   const instances = set.instances.map((instance, i) => [
-    [coloured(h("span", { class: "owner" }), i), " ", h("b", {}, visible(instance.name)), " ",
-      instance.display_name !== instance.name && h("small", {}, visible(instance.display_name ?? "")), " ",
+    [coloured(h("span", { class: "owner" }), i), " ", h("b", {}, label(instance.name)), " ",
+      h("small", {}, visible([instance.name, instance.display_name].find((name) => visible(name ?? "") !== label(instance.name)) ?? "")), " ",
       instance.count !== set.count ? pill("bad", `refused: expects ${count(instance.count, "partition")}`) : instance.is_away && pill("", "away")],
     number(instance.held?.length ?? 0),
     ranges(set, instance.held ?? []),
     leaseLink(instance),
   ]);
   const moves = set.moves?.map((move) => [
-    move.from ? visible(move.from) : pill("late", "unowned"),
-    [visible(move.to ?? "no instance"), move.is_reserved && h("small", {}, " if it returns in time")],
+    move.from ? label(move.from) : pill("late", "unowned"),
+    [label(move.to ?? "no instance"), move.is_reserved && h("small", {}, " if it returns in time")],
     number(move.partitions.length),
     ranges(set, move.partitions),
   ]);
   return [
     h("p", { class: "summary" }, `${count(set.count, "partition")}, ${count(set.present ?? 0, "instance")} present. `, labels(set)),
-    picture(set),
+    picture(set, label),
     (moves || set.asked) && h("p", { class: "summary" }, "A dashed square is moving or asked to, and an empty one is unowned."),
     moves && h("section", {}, h("h2", {}, "Unowned or moving"), grid(["From", "To", "Count", "Partitions"], moves)),
     h("h2", {}, "Instances"),
@@ -77,21 +89,21 @@ function details(set) {
   ];
 }
 
-/** Gives an element the colour of an instance. The golden angle keeps neighbours apart. */
+/** Gives an element the colour of an instance. The golden ratio keeps neighbours apart. */
 function coloured(element, instance) {
-  element.style.setProperty("--hue", 210 + instance * 137.5);
+  element.style.setProperty("--hue", HUE_FIRST + ((0.6 + instance * 0.618) % 1) * (HUE_LAST - HUE_FIRST));
   return element;
 }
 
 /** Draws a square for each partition, in the colour of its owner. The tables say the same in words. */
-function picture(set) {
+function picture(set, label) {
   const owners = new Map(set.instances.flatMap((instance, i) => (instance.held ?? []).map((partition) => [partition, i])));
   const moves = new Map(set.moves?.flatMap((move) => move.partitions.map((partition) => [partition, move])));
   const asked = new Set(set.asked);
   const isNumbered = set.count <= NUMBERED_MAX;
   const squares = Array.from({ length: set.count }, (_, partition) => {
     const [owner, move] = [owners.get(partition), moves.get(partition)];
-    const title = `${partition}: ${visible(set.instances[owner]?.name ?? move?.from ?? "unowned")}${move?.to ? `, moving to ${visible(move.to)}` : ""}`;
+    const title = `${partition}: ${label(set.instances[owner]?.name ?? move?.from ?? "unowned")}${move?.to ? `, moving to ${label(move.to)}` : ""}`;
     const square = h("span", { class: `${owner === undefined ? "" : "owner"} ${move || asked.has(partition) ? "moving" : ""}`, title }, isNumbered && partition);
     return coloured(square, owner ?? 0);
   });

@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.log.CommandLog;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,8 @@ public interface ReplicatedLog extends CommandLog {
   boolean transferLeadership(String member);
 
   /**
-   * Starts a leadership transfer to another member; does nothing if this member is not the leader.
+   * Transfers leadership to any other voter, and waits until that leads, for {@code timeout} at
+   * most. Does nothing if this member is not the leader, or the timeout is zero. Blocks.
    */
-  void transferLeadership();
+  void resign(Duration timeout);
 }

@@ -212,7 +212,7 @@ class ReplicaTest {
     String former = cluster.awaitLeader();
     Replica replica = cluster.replica(former);
     long term = replica.log().leadership().term();
-    replica.log().transferLeadership();
+    replica.log().resign(LocalCluster.PATIENCE);
     String next = cluster.awaitLeaderOtherThan(former);
     assertThat(replica.log().isCertainlyLeader(term)).isFalse();
     assertThat(cluster.replica(next).log().leadership().term()).isGreaterThan(term);

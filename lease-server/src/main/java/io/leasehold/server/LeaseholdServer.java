@@ -47,7 +47,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -313,7 +312,8 @@ public final class LeaseholdServer implements AutoCloseable {
     }
     log.info("stopping");
     clientPort.stopServing();
-    resign(transferMax);
+    // Before clients are disconnected, so that they find a leader elsewhere.
+    engine.replica().log().resign(transferMax);
     clientPort.stopAccepting();
     services.endStreams();
     // Fail requests that still wait for the engine while their connections are open.
@@ -332,33 +332,6 @@ public final class LeaseholdServer implements AutoCloseable {
     log.info("stopped");
   }
 
-  /** Transfers leadership before disconnecting clients, so that they find a leader elsewhere. */
-  private void resign(Duration timeout) {
-    Replica replica = engine.replica();
-    if (timeout.isZero()
-        || !replica.log().leadership().isLeader()
-        || replica.log().voters().size() < 2) {
-      return;
-    }
-    CountDownLatch isTransferred = new CountDownLatch(1);
-    replica
-        .log()
-        .onLeadershipChange(
-            leadership -> {
-              if (!leadership.isLeader() && leadership.leader() != null) {
-                isTransferred.countDown();
-              }
-            });
-    replica.log().transferLeadership();
-    try {
-      if (!isTransferred.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-        log.warn("no other member took over within {} s", timeout.toSeconds());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   /** Updates the serving status, unless the member is stopping: then the status is final. */
   private void updateServing(Leadership leadership) {
     if (!isStopping.get()) {
@@ -368,7 +341,7 @@ public final class LeaseholdServer implements AutoCloseable {
 
   private void logReady(String leader, int port) {
     UnsecuredPorts.warn(config, services.checksPermissions());
-    if (config.clientPort().listenUrls().stream().anyMatch(HttpUrl::isWildcard)) {
+    if (config.clientPort().guessesAdvertisedHost()) {
       log.info(
           "advertising {} to clients; set --advertise-client-urls to change that",
           config.clientPort().advertisedUrls().stream()

@@ -226,14 +226,16 @@ final class UpCommand {
     return lines.toString();
   }
 
-  private void suggestCommands(String leasectl) {
+  private void suggestCommands(String leasectl) throws IOException {
     String indent = " ".repeat("Try:       ".length());
     commands.say("Try:       " + leasectl + credentials("client") + " lease grant 10");
     if (cluster.tls().isPresent()) {
       commands.say(indent + "That is the user root. The user app has the keys below app/:");
       commands.say(indent + leasectl + credentials("app") + " put app/greeting hello");
     }
-    commands.say(indent + line.suggest("kill leader") + " && " + line.suggest("status"));
+    // A smaller cluster does not survive the loss of a member.
+    String kill = cluster.numbers().size() < 3 ? "" : line.suggest("kill leader") + " && ";
+    commands.say(indent + kill + line.suggest("status"));
   }
 
   private String credentials(String user) {

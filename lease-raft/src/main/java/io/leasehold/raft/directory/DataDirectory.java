@@ -512,6 +512,17 @@ public final class DataDirectory implements AutoCloseable {
             + " under [Service]";
       }
     }
-    return " not writable; change its owner, or choose another data directory";
+    return " not writable; make " + ownUser() + " its owner, or choose another data directory";
+  }
+
+  /**
+   * Prefers the number, because a container's user has no name on the host that owns its mounts.
+   */
+  private static String ownUser() {
+    try {
+      return "UID " + Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+    } catch (IOException | UnsupportedOperationException e) {
+      return "user " + System.getProperty("user.name");
+    }
   }
 }

@@ -273,7 +273,13 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   }
 
   @Override
-  public void transferLeadership() {
+  public void resign(Duration timeout) {
+    if (!timeout.isZero() && leadership().isLeader() && raft.voters.names().size() > 1) {
+      leader.transfer.resign(raft.voters.others(), raft.leadership, timeout);
+    }
+  }
+
+  private void transferLeadership() {
     boolean unused = leader.transfer.start(raft.voters.others());
   }
 
@@ -289,9 +295,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    if (!transferMax.isZero() && leadership().isLeader() && raft.voters.names().size() > 1) {
-      leader.transfer.resign(raft.voters.others(), raft.leadership, transferMax);
-    }
+    resign(transferMax);
     stop();
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
  * Holds the settings of the client port and its connections.
  *
  * @param listenUrls at least one
+ * @param guessesAdvertisedHost whether an address of this machine has replaced a wildcard in them
  * @param callsMax concurrent gRPC calls on one connection
  * @param pingMillis how long a client may be silent before it is pinged; 0 for no pings
  * @param pingTimeoutMillis how long it may take to answer
@@ -14,6 +15,7 @@ import java.util.List;
 public record ClientPortSettings(
     List<HttpUrl> listenUrls,
     List<HttpUrl> advertisedUrls,
+    boolean guessesAdvertisedHost,
     int callsMax,
     long pingMillis,
     long pingTimeoutMillis,

@@ -277,6 +277,7 @@ final class ConfigurationReader {
     return new ClientPortSettings(
         urls.listenClient(),
         urls.advertisedClient().stream().map(AdvertisedHost::connectable).distinct().toList(),
+        urls.advertisedClient().stream().anyMatch(HttpUrl::isWildcard),
         // etcd's way to say "no limit" is the largest unsigned int.
         (int)
             values.limited(Option.MAX_CONCURRENT_STREAMS, Math.min(calls, COUNT_MAX), 1, COUNT_MAX),

@@ -8,9 +8,13 @@ import java.util.regex.Pattern;
  * programs. Any other name is a mistyped setting.
  */
 final class ForeignVariables {
-  /** Variables read by this project's scripts, compose files and examples. */
+  /**
+   * Variables of {@code leasectl lock}, and of this project's scripts, compose files and examples.
+   */
   private static final Set<String> TOOLS =
       Set.of(
+          "ETCD_LOCK_KEY",
+          "ETCD_LOCK_REV",
           "LEASEHOLD_BIND",
           "LEASEHOLD_BUILD_IMAGE",
           "LEASEHOLD_ENDPOINTS",
@@ -19,6 +23,7 @@ final class ForeignVariables {
           "LEASEHOLD_IMAGE",
           "LEASEHOLD_JAVA_OPTS",
           "LEASEHOLD_MAVEN_ARGS",
+          "LEASEHOLD_NETWORK",
           "LEASEHOLD_PROMETHEUS_IMAGE",
           "LEASEHOLD_RUNTIME_IMAGE");
 
@@ -37,7 +42,7 @@ final class ForeignVariables {
     return TOOLS.contains(name) || isOfService(name, value);
   }
 
-  static boolean isOfService(String name, String value) {
+  private static boolean isOfService(String name, String value) {
     return SERVICE.matcher(name).matches()
         || (SERVICE_PORT.matcher(name).matches() && SERVICE_URL.matcher(value).matches());
   }

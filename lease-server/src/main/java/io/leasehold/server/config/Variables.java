@@ -18,6 +18,8 @@ final class Variables {
   /** Other programs use the prefix ETCD_ too, so only a close match is taken for a typo. */
   private static final int TYPO_DISTANCE_MAX = 2;
 
+  private static final String BITNAMI_PASSWORD = "ETCD_ROOT_PASSWORD";
+
   private final SortedMap<String, String> environment;
 
   Variables(Map<String, String> environment) {
@@ -69,13 +71,18 @@ final class Variables {
           Setting setting = new Setting(value, name);
           if (!name.startsWith(ETCD_PREFIX)
               || setting.value().isEmpty()
-              || ForeignVariables.isOfService(name, value)) {
+              || ForeignVariables.contains(name, value)) {
             return;
           }
           String written = SettingNames.flagOf(name.substring(ETCD_PREFIX.length()));
           String flag = SettingNames.resolve(written);
           if (flag != null && isOfEtcd(flag)) {
             found.put(flag, setting);
+          } else if (name.startsWith(BITNAMI_PASSWORD)) {
+            report.warn(
+                name
+                    + " is a variable of Bitnami's image, and does not enable authentication here. Authentication stays off until you run"
+                    + " \"leasectl user add root\" and \"leasectl auth enable\"");
           } else {
             unknown.add(name + hint(written));
           }

@@ -33,11 +33,34 @@ final class EtcdMigration {
     Map<String, String> members = members(config, database);
     return absolute(etcd)
         + ": holds etcd's data, which has not been migrated; refusing to start empty. "
+        + warning(members, configured(config))
         + (members.size() > 1
             ? "Stop the clients, then all etcd members. On each member, run"
             : "Stop etcd, then run")
         + " this command as the user that runs Leasehold (it does not modify etcd's files): "
         + command(config, database, members);
+  }
+
+  private static String warning(Map<String, String> recorded, Map<String, String> configured) {
+    if (recorded.equals(configured)) {
+      return "";
+    }
+    return "Warning: the command below has the members in etcd's database, but the settings list "
+        + list(configured)
+        + ". The database of an etcd 3.4 that was restored also lists former members, with which the cluster may never elect a leader."
+        + " Run \"etcdctl member list\" while etcd is running, and put exactly those members into the command's --initial-cluster. ";
+  }
+
+  private static String list(Map<String, String> members) {
+    return members.entrySet().stream()
+        .map(member -> member.getKey() + "=" + member.getValue())
+        .collect(Collectors.joining(","));
+  }
+
+  private static Map<String, String> configured(ServerConfig config) {
+    SortedMap<String, String> members = new TreeMap<>();
+    config.cluster().initialMembers().forEach((name, url) -> members.put(name, url.toString()));
+    return members;
   }
 
   private static String command(ServerConfig config, Path database, Map<String, String> members) {
@@ -51,10 +74,7 @@ final class EtcdMigration {
     words.addAll(List.of("--data-dir", absolute(config.dataDirectory()).toString()));
     words.addAll(List.of("--name", config.name()));
     words.add("--initial-cluster");
-    words.add(
-        members.entrySet().stream()
-            .map(member -> member.getKey() + "=" + member.getValue())
-            .collect(Collectors.joining(",")));
+    words.add(list(members));
     words.addAll(List.of("--initial-cluster-token", config.cluster().token()));
     return words.stream().map(EtcdMigration::quoted).collect(Collectors.joining(" "));
   }
@@ -81,11 +101,7 @@ final class EtcdMigration {
       recorded.clear();
     }
     boolean isAlone = recorded.size() < 2 && config.cluster().initialMembers().size() < 2;
-    if (isAlone || !recorded.containsKey(config.name())) {
-      recorded.clear();
-      config.cluster().initialMembers().forEach((name, url) -> recorded.put(name, url.toString()));
-    }
-    return recorded;
+    return isAlone || !recorded.containsKey(config.name()) ? configured(config) : recorded;
   }
 
   private static Path absolute(Path path) {

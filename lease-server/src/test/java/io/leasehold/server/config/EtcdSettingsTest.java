@@ -147,6 +147,7 @@ final class EtcdSettingsTest {
             """
             ETCD_PORT=tcp://10.0.0.1:2379 ETCD_SERVICE_HOST=10.0.0.1 ETCD_PORT_2379_TCP_ADDR=10.0.0.1
             ETCD_METRICS_SERVICE_PORT=1 ETCD_VERSION=3.5.9 ETCD_CLIENT_CERT_AUT=true ETCD_=1
+            ETCD_LOCK_KEY=leasehold/restart/1 ETCD_LOCK_REV=7
             """);
     assertThat(report.warnings())
         .containsExactly(
@@ -367,5 +368,24 @@ final class EtcdSettingsTest {
       var unused = ServerConfig.read(arguments, environment, report);
       assertThat(report.errors()).noneMatch(line -> line.contains("\n"));
     }
+  }
+
+  @Test
+  void bitnamisPasswordWarnsThatAuthenticationStaysOff() {
+    var unused = valid("ETCD_ROOT_PASSWORD=secret ETCD_ROOT_PASSWORD_FILE=/run/secret");
+    assertThat(report.warnings())
+        .hasSize(2)
+        .allMatch(line -> line.contains("Authentication stays off") && !line.contains("secret"));
+  }
+
+  @Test
+  void anAdvertisedHostIsGuessedOnlyIfNoneIsSet() {
+    String listening = "--listen-client-urls http://0.0.0.0:2379";
+    assertThat(valid(listening).clientPort().guessesAdvertisedHost()).isTrue();
+    assertThat(
+            valid(listening + " --advertise-client-urls http://n1:2379")
+                .clientPort()
+                .guessesAdvertisedHost())
+        .isFalse();
   }
 }

@@ -641,9 +641,9 @@ public final class FakeReplica
   }
 
   @Override
-  public void transferLeadership() {
+  public void resign(Duration timeout) {
     List<String> names = cluster.names();
-    if (leadership.isLeader() && names.size() > 1) {
+    if (!timeout.isZero() && leadership.isLeader() && names.size() > 1) {
       cluster.elect(names.get((names.indexOf(name) + 1) % names.size()));
     }
   }

@@ -1,11 +1,15 @@
 package io.leasehold.server.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.bolt.BoltWriter;
+import io.leasehold.bolt.Bucket;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.server.config.ConfigurationException;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.tls.SelfSignedFiles;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -115,6 +119,36 @@ final class StartCheckTest {
                 + " --data-dir DIR/leasehold-data --name m1 --initial-cluster"
                 + " m1=http://localhost:2380 --initial-cluster-token 'it'\\''s'");
     assertThat(StartCheck.data(config(line + " --replace-member"))).isEmpty();
+  }
+
+  @Test
+  void membersOfEtcdThatTheSettingsLackAreWarnedOf() throws Exception {
+    Bucket members =
+        new Bucket(
+            "members",
+            visitor -> {
+              for (String name : List.of("former", "m1")) {
+                visitor.entry(
+                    name.getBytes(UTF_8),
+                    "{\"name\": \"%1$s\", \"peerURLs\": [\"http://%1$s:2380\"]}"
+                        .formatted(name)
+                        .getBytes(UTF_8));
+              }
+            });
+    try (OutputStream out =
+        Files.newOutputStream(
+            Files.createDirectories(directory.resolve("member/snap")).resolve("db"))) {
+      new BoltWriter(List.of(members)).writeTo(out);
+    }
+    String line =
+        "--data-dir DIR --name m1 --initial-advertise-peer-urls http://m1:2380 --listen-peer-urls http://0.0.0.0:2380 --initial-cluster m1=http://m1:2380";
+    assertThat(StartCheck.data(config(line)).get(0))
+        .contains(
+            "the settings list m1=http://m1:2380.",
+            "etcdctl member list",
+            "--initial-cluster former=");
+    assertThat(StartCheck.data(config(line + ",former=http://former:2380")).get(0))
+        .doesNotContain("Warning");
   }
 
   @Test

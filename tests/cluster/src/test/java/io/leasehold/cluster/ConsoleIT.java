@@ -241,6 +241,8 @@ final class ConsoleIT {
       browser.awaitText("section .grid", "unowned\ta\t1\t1");
       browser.awaitText("h2 + .grid:not(section *)", HOSTILE);
       browser.await(
+          "[...document.querySelectorAll('.owner')].map(it => it.style.getPropertyValue('--hue')).every(hue => hue >= 90 && hue <= 290)");
+      browser.await(
           "document.querySelectorAll('.owners span').length === 2 && document.querySelector('.owners .owner').title.startsWith('0: <img')");
 
       member.ask(

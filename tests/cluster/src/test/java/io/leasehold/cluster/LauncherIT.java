@@ -164,7 +164,8 @@ final class LauncherIT {
   @Test
   @Tag("long")
   void clusterGrowsAndShrinksWhileItRuns() throws Exception {
-    succeed("up", "--nodes=1", "--base-port", "" + basePort, "--no-build");
+    assertThat(succeed("up", "--nodes=1", "--base-port", "" + basePort, "--no-build"))
+        .doesNotContain("kill leader");
 
     String grown = succeed("up", "--nodes=3", "--no-build");
     assertThat(grown)

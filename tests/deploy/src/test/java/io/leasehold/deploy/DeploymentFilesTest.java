@@ -182,4 +182,11 @@ final class DeploymentFilesTest {
       assertThat(services.at("/n2/environment/LEASEHOLD_OPEN_CONSOLE").asText()).isEqualTo("true");
     }
   }
+
+  @Test
+  void onlyTheServiceThatBuildsAnImageMayPullIt() throws IOException {
+    JsonNode services = YAML.readTree(SourceTree.text("deploy/member.yml")).path("services");
+    assertThat(services.at("/member/pull_policy").asText()).isEqualTo("never");
+    assertThat(services.at("/building-member/pull_policy").asText()).isEqualTo("if_not_present");
+  }
 }

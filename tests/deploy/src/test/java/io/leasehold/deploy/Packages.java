@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Provides the packages built by {@code make dist}, and their installation page. */
@@ -50,10 +51,14 @@ final class Packages {
     assumeTrue(Files.exists(file), "no " + file + "; build it with make dist");
   }
 
-  /** Returns the lines of the code in deployment.md or backup.md that contains a text. */
+  /**
+   * Returns the lines of the code in deployment.md, backup.md or compose.md that contains a text.
+   */
   static List<String> code(String text) {
     String pages =
-        SourceTree.text("docs/run/deployment.md") + "\n" + SourceTree.text("docs/run/backup.md");
+        Stream.of("deployment", "backup", "compose")
+            .map(page -> SourceTree.text("docs/run/" + page + ".md"))
+            .collect(Collectors.joining("\n"));
     // Such code has no empty lines.
     for (String part : pages.split("\n\n", -1)) {
       boolean isCode = part.startsWith("    ") || part.startsWith("```");

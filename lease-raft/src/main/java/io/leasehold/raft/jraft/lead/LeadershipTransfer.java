@@ -41,6 +41,8 @@ public final class LeadershipTransfer {
   /** Between the heartbeats that ask a candidate for its durable index. */
   private static final long POLL_MILLIS = 5;
 
+  private static final long RESIGN_CHECK_MILLIS = 100;
+
   private final Replicators replicators;
   private final Supplier<@Nullable Node> node;
   private final Executor workers;
@@ -86,20 +88,26 @@ public final class LeadershipTransfer {
 
   /** As {@link #start(List)}, but only if so many candidates make progress. */
   public boolean start(List<PeerId> candidates, int needed) {
+    return search(candidates, needed) != null;
+  }
+
+  private @Nullable Search search(List<PeerId> candidates, int needed) {
     Node current = node.get();
     if (current == null || candidates.size() < needed || !current.isLeader(false)) {
-      return false;
+      return null;
     }
     Search search = new Search(current, needed);
     execute(proposeNoOp);
     later(search::end, answerMillis.getAsInt());
     candidates.forEach(candidate -> execute(() -> search.ask(candidate)));
-    return true;
+    return search;
   }
 
   /**
-   * Transfers leadership and waits, for {@code timeout} at most, until another member leads.
-   * Blocks.
+   * Transfers leadership and waits, for {@code timeout} at most, until another member leads, or too
+   * few voters are left to elect one. Blocks.
+   *
+   * @param candidates all other voters
    */
   public void resign(List<PeerId> candidates, LeadershipTracker tracker, Duration timeout) {
     CountDownLatch transferred = new CountDownLatch(1);
@@ -109,16 +117,31 @@ public final class LeadershipTransfer {
             transferred.countDown();
           }
         });
-    if (!start(candidates)) {
+    Search search = search(candidates, 1);
+    if (search == null) {
       return;
     }
     try {
-      if (!transferred.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.warn("no other member took over leadership within {}", timeout);
+      for (long waited = 0; waited < timeout.toMillis(); waited += RESIGN_CHECK_MILLIS) {
+        if (transferred.await(RESIGN_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+          return;
+        }
+        if (!hasQuorumWith(candidates)) {
+          search.abandon();
+          LOG.info("not transferring leadership, because the other members have stopped");
+          return;
+        }
       }
+      LOG.warn("no other member took over leadership within {} s", timeout.toSeconds());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private boolean hasQuorumWith(List<PeerId> others) {
+    long connected =
+        others.stream().filter(peer -> replicators.version(peer) != ClusterVersion.NONE).count();
+    return connected + 1 > (others.size() + 1) / 2;
   }
 
   private void execute(Runnable task) {
@@ -152,10 +175,14 @@ public final class LeadershipTransfer {
       this.needed = needed;
     }
 
+    void abandon() {
+      isOver.set(true);
+      ended.complete(null);
+    }
+
     void ask(PeerId candidate) {
       if (!leader.isLeader(false)) {
-        isOver.set(true);
-        ended.complete(null);
+        abandon();
       }
       if (isOver.get()) {
         return;

@@ -10,11 +10,17 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.raft.jraft.FakeNode;
 import io.leasehold.raft.jraft.FakeReplicatorGroup;
+import io.leasehold.raft.jraft.rpc.Replicators;
+import io.leasehold.raft.leaderlease.LeaderLease;
+import io.leasehold.raft.leaderlease.LeaderStickiness;
+import io.leasehold.raft.leaderlease.VoteWindow;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class LeadershipTransferTest {
   private static final int LONG_MILLIS = 3_600_000;
@@ -103,6 +109,28 @@ class LeadershipTransferTest {
     fake.isLeader = false;
     assertThat(transfer().start(List.of(FIRST))).isFalse();
     assertThat(group.sent()).isEmpty();
+  }
+
+  @Test
+  @Timeout(60)
+  void resigningEndsWhenTheOtherMembersHaveStopped() {
+    group.version = ClusterVersion.NONE;
+    LeadershipTracker tracker =
+        new LeadershipTracker(
+            "own",
+            new LeaderLease(() -> 0, () -> 0, true, new VoteWindow(1000)),
+            new LeaderStickiness(() -> 0, 0),
+            () -> 0,
+            () -> true,
+            List::of,
+            Replicators.beforeStart(),
+            Runnable::run,
+            timer,
+            LONG_MILLIS);
+    transfer().resign(List.of(FIRST, SECOND), tracker, Duration.ofMillis(LONG_MILLIS));
+    answer(LAST + 1);
+    runTimers();
+    assertThat(fake.asked).isEmpty();
   }
 
   private LeadershipTransfer transfer() {
