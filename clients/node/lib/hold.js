@@ -180,7 +180,7 @@ class Hold {
   async transaction(database, ...rest) {
     const [options, work] = optionsAndWork(rest);
     const fence = new Fence(this.#entry, this.#queues.cluster.settings, options);
-    return new Transaction(this.guard, fence, database, work).run();
+    return new Transaction(this, fence, database, work).run();
   }
 
   /** @type {Api["runOnce"]} */
@@ -195,13 +195,19 @@ class Hold {
       if (this.signal.aborted)
         throw new LockLost(`lock ${this.name} was at risk, which tells its work to stop; take it again`);
       checkResult(await this.guard.asRun(() => runInScope(this, () => work(this), run)));
-      this.signal.throwIfAborted();
-      if (this.#heedsHandOver) this.handOver.throwIfAborted();
+      this.requireRunsRecordable();
       await named.record();
       return null;
     } finally {
       this.#runs.delete(run);
     }
+  }
+
+  /** Throws if a run is in progress whose work was told to stop. */
+  requireRunsRecordable() {
+    if (!this.#runs.size) return;
+    this.signal.throwIfAborted();
+    if (this.#heedsHandOver) this.handOver.throwIfAborted();
   }
 
   release() {

@@ -17,7 +17,7 @@ const ENDED_EARLY =
 
 /** @template T */
 class Transaction {
-  #guard;
+  #hold;
   #fence;
   #database;
   #work;
@@ -25,23 +25,23 @@ class Transaction {
   #mayHaveCommitted = false;
 
   /**
-   * @param {import("./guard.js").Guard} guard
+   * @param {import("./hold.js").Hold} hold
    * @param {import("./fence.js").Fence} fence
    * @param {object} database
    * @param {(tx: never) => T | PromiseLike<T>} work takes what the database provides
    */
-  constructor(guard, fence, database, work) {
-    this.#guard = guard;
+  constructor(hold, fence, database, work) {
+    this.#hold = hold;
     this.#fence = fence;
     this.#database = database;
     this.#work = /** @type {(tx: unknown) => T | PromiseLike<T>} */ (work);
-    this.#risksAtStart = guard.risks;
+    this.#risksAtStart = hold.guard.risks;
   }
 
   async run() {
     // On another connection of the pool, it would wait for the fence of its own caller.
     if (scopeOf(this.#database)) throw new TypeError(ENCLOSED);
-    this.#guard.require();
+    this.#hold.guard.require();
     try {
       return await (isAdapter(this.#database) ? this.#runOnAdapter(this.#database) : this.#runOnDriver());
     } catch (error) {
@@ -136,12 +136,14 @@ class Transaction {
 
   #allowCommit() {
     this.#requireNoRisk();
+    // A run that will be repeated must not commit.
+    this.#hold.requireRunsRecordable();
     this.#mayHaveCommitted = true;
   }
 
   /** @param {ErrorOptions} [options] */
   #requireNoRisk(options) {
-    this.#guard.requireNoRiskSince(this.#risksAtStart, options);
+    this.#hold.guard.requireNoRiskSince(this.#risksAtStart, options);
   }
 }
 

@@ -176,6 +176,13 @@ function testDatabase({ protocol, hostname, port, pathname, searchParams }) {
     });
   }
 
+  withStack("pool", "a hand-over that keeps a run from its record vetoes the commit", async ({ hold, ...it }) => {
+    const handOver = () => it.client.handOver(it.name).then(() => until(() => hold.handOver.aborted));
+    const work = () => it.payThen(handOver);
+    await assert.rejects(hold.runOnce("handed over", work), LockLost);
+    assert.equal(await it.payments(), 0);
+  });
+
   withStack("pool", "a run that was at risk begins no transaction", async ({ hold, transaction, pay, payments }) => {
     await assert.rejects(
       hold.runOnce("january", () => passThroughRisk(hold).then(() => transaction(pay))),

@@ -184,6 +184,9 @@ class FenceSteps:
     def require_no_risk(self, cause: Exception | None = None) -> None:
         if self._claim.has_risk_since(self._mark):
             raise self._claim.risk_error() from cause
+        # A run that will be repeated must not commit.
+        for run in list(self._claim.runs):
+            self._claim.require_recordable(run)
 
 
 class Fence:

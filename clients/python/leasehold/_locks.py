@@ -301,6 +301,10 @@ class Claim(BaseClaim):
         self._request.update(priority=str(priority), priority_after_millis=0 if after is None else millis(after))
         return self
 
+    def require_recordable(self, run: str) -> None:
+        if self.risk.done() or not self.is_safe or (self.hand_over and self.heeds_hand_over):
+            raise LockLost(f"run {run} was told to stop, and is not recorded: {self.loss()}")
+
     def loss(self) -> LockLost:
         if self.state == "alive" and self.hand_over:
             return LockLost(f"lock {self.name} is to be handed over: {self.hand_over.reason}".rstrip(": "))

@@ -78,9 +78,7 @@ class NamedRun:
         return earlier
 
     async def record(self) -> None:
-        claim = self._claim
-        if claim.risk.done() or not claim.is_safe or (claim.hand_over and claim.heeds_hand_over):
-            raise LockLost(f"run {self._name} was told to stop, and is not recorded: {claim.loss()}")
+        self._claim.require_recordable(self._name)
         runner = self._cluster.settings.name or f"process {os.getpid()}"
         by = _CONTROL.sub(" ", f"{runner} on {socket.gethostname()}")
         line = f"{self._name}\t{datetime.now(timezone.utc):{_TIME}}\t{by}"

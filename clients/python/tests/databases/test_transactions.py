@@ -111,6 +111,16 @@ def test_a_hand_over_vetoes_nothing(database, stack, client):
     assert database.balance == 1
 
 
+@on(stacks.psycopg2_or_pymysql)
+def test_a_hand_over_that_keeps_a_run_from_its_record_vetoes_the_commit(database, stack, client):
+    def work():
+        deposit(term, stack[0], lambda _: (client.hand_over("account"), term.wait_for_risk()))
+
+    with client.campaign("account", "me") as term, pytest.raises(leasehold.LockLost):
+        term.run_once("handed over", work)
+    assert database.balance == 0
+
+
 def test_a_connection_that_cannot_be_restored_is_discarded(database, hold):
     engine = database.engine(**stacks.ONE_CONNECTION)
     raise_fence = leasehold._fence.FenceSteps.raise_fence

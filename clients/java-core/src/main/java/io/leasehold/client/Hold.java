@@ -323,11 +323,7 @@ public final class Hold implements AutoCloseable {
       NamedRun named = new NamedRun(held, run);
       if (named.earlier().isEmpty()) {
         Object unused = runUntilRisk(work);
-        if (held.handOvers().isHeeded() && isHandOverRequested()) {
-          throw new LeaseLostException(
-              "the holder was asked to hand over, so run " + run + " is not recorded",
-              LossReason.CLOSED);
-        }
+        held.requireRunsRecordable();
         named.record();
       }
       return named.earlier();

@@ -17,6 +17,7 @@ import io.leasehold.testkit.LeaseholdCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -180,6 +181,21 @@ final class VetoIT {
                   assertThat(locks().hold("pay").confirmHeld()).isTrue();
                 }));
     assertPaid(1, 1);
+  }
+
+  @Test
+  void aHandOverThatKeepsARunFromItsRecordVetoesTheCommit() {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    runJob(
+        () ->
+            payAnd(
+                () -> {
+                  if (isFirst.getAndSet(false)) {
+                    assertThat(client().handOver("pay").request().isTold()).isTrue();
+                    locks().hold("pay").handOverRequested().join();
+                  }
+                }));
+    assertPaid(1, 2);
   }
 
   @Test

@@ -343,6 +343,22 @@ public final class HeldKey {
     }
   }
 
+  /**
+   * Throws {@link LeaseLostException} if a run is in progress whose work knows that it is asked to
+   * stop.
+   */
+  public void requireRunsRecordable() {
+    boolean isAsked = stopReason != null || (handOvers.isHeeded() && handOvers.request().isDone());
+    if (isAsked && !runs.isEmpty()) {
+      throw new LeaseLostException(
+          Objects.requireNonNullElse(stopReason, "the holder was asked to hand over")
+              + ", so run "
+              + String.join(", ", runs)
+              + " is not recorded",
+          LossReason.CLOSED);
+    }
+  }
+
   public Risks risks() {
     return risks;
   }

@@ -120,6 +120,8 @@ public final class Fence {
 
   void requireNoRisk() {
     held.risks().requireNoneSince(riskMark);
+    // A run that will be repeated must not commit.
+    held.requireRunsRecordable();
   }
 
   /** See {@link SqlFence#requireCommittable}. */
