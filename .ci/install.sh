@@ -193,6 +193,7 @@ install_for_containers() {
   need_fault_injection
   need_packaging
   need etcdctl etcd-client "the tests with etcdctl"
+  need qemu-x86_64-static qemu-user-static "the image on an old processor"
   container_engine || failed+=("no container engine")
   compose_plugin || failed+=("no compose plugin")
 }

@@ -332,6 +332,16 @@ public final class Hold implements AutoCloseable {
     }
   }
 
+  /** As {@link #runOnce}, for work without a result. */
+  public Optional<RecordedRun> once(String run, HeldTask<Exception> work) throws Exception {
+    return runOnce(
+        run,
+        hold -> {
+          work.run(hold);
+          return true;
+        });
+  }
+
   /** Returns the name of the run that {@link #runOnce} is doing under this lock. */
   public Optional<String> runName() {
     return held.runs().stream().reduce((outer, inner) -> inner);

@@ -179,7 +179,8 @@ final class LockedCallTest {
     stage.complete("done");
     run.failure(LeaseLostException.class);
     assertThat(hold.runName()).isEmpty();
-    assertThat(hold.runOnce("monday", Hold::requireHeld)).isEmpty();
+    assertThat(hold.once("monday", Hold::requireHeld)).isEmpty();
+    assertThat(hold.once("monday", Hold::close)).isPresent();
   }
 
   @Test

@@ -70,7 +70,7 @@ final class JobRun {
     private final boolean isRetry;
     private boolean hasBegun;
     private boolean hasReturned;
-    private boolean wasAtRisk;
+    private boolean wasStopped;
 
     Attempt(boolean isRetry) {
       this.isRetry = isRetry;
@@ -97,8 +97,11 @@ final class JobRun {
       try {
         boolean unused = work.run(hold);
         hasReturned = true;
+      } catch (LeaseLostException e) {
+        wasStopped = hold.isHandOverRequested();
+        throw e;
       } finally {
-        wasAtRisk = wasAtRisk(hold);
+        wasStopped |= wasAtRisk(hold);
       }
       if (shutdown.areJobsInterrupted()) {
         throw stoppedByShutdown();
@@ -111,7 +114,7 @@ final class JobRun {
         return failure instanceof LeaseLostException lost && lost.reason() != LossReason.CLOSED;
       }
       // A method that has returned without any rollback has done its work by other means.
-      return wasAtRisk
+      return wasStopped
           && !outcomes.mayHaveCommitted()
           && (!hasReturned || outcomes.hasRolledBack());
     }
