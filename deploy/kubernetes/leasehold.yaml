@@ -5,7 +5,7 @@
 # as the Java client does, use leasehold:2379; all others use leasehold-client:2379.
 #
 # For five members, set replicas: 5 and list all five in LEASEHOLD_INITIAL_CLUSTER. In a running cluster, first add or
-# remove the members with leasectl: see docs/run/deployment.md.
+# remove the members with leasectl: see docs/run/kubernetes.md.
 apiVersion: v1
 kind: Service
 metadata:

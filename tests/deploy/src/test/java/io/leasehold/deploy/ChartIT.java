@@ -221,7 +221,7 @@ final class ChartIT {
           JsonNode set = kubelet.get(SET);
           JsonNode status = set.path("status");
           if (status.path("availableReplicas").asInt() >= members) {
-            // Ends the controller's pause after a rejection by the guard, as deployment.md says.
+            // Ends the controller's pause after a rejection by the guard, as kubernetes.md says.
             kubelet.send(
                 "PATCH",
                 SET,

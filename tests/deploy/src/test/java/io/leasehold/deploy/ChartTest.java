@@ -193,7 +193,8 @@ final class ChartTest {
 
   @Test
   void thePageInstallsTheImageThatItPushes() {
-    List<String> commands = Packages.code("helm install");
+    List<String> commands =
+        SourceTree.text("docs/run/kubernetes.md").lines().map(String::strip).toList();
     String install = commands.stream().filter(line -> line.contains("--set ")).findFirst().get();
     String value =
         install.substring(install.indexOf("--set ") + "--set ".length()).split(" ", 2)[0];
