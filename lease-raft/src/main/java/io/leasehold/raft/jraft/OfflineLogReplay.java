@@ -23,6 +23,7 @@ import io.leasehold.raft.jraft.log.StorageFault;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.snapshot.Snapshots;
 import io.leasehold.raft.storage.RocksStateStore;
+import io.leasehold.raft.storage.db.RocksDbLoader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,6 +62,7 @@ public final class OfflineLogReplay implements AutoCloseable {
 
   /** Opens the log of a directory, which this process has locked. */
   public static OfflineLogReplay open(DataDirectory directory) throws IOException {
+    RocksDbLoader.load(directory.root());
     RaftLogStorageOptions.ensureSet();
     LocalSnapshotStorage snapshots = OfflineSnapshots.open(directory);
     long index = 0;

@@ -33,7 +33,7 @@ public final class RocksDbLoader {
    * @throws IOException if it cannot be unpacked
    * @throws UnsatisfiedLinkError if the system does not load it
    */
-  static synchronized void load(@Nullable Path data) throws IOException {
+  public static synchronized void load(@Nullable Path data) throws IOException {
     if (isLoaded) {
       return;
     }
