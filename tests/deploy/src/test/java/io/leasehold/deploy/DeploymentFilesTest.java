@@ -32,7 +32,9 @@ final class DeploymentFilesTest {
   void everyAlertHasTestsAndPassesThem() throws Exception {
     Set<String> tested = new TreeSet<>();
     Pattern.compile("alertname: (\\w+)")
-        .matcher(SourceTree.text("deploy/prometheus/alerts.test.yml"))
+        .matcher(
+            SourceTree.text("deploy/prometheus/alerts.test.yml")
+                + SourceTree.text("deploy/prometheus/slow-alerts.test.yml"))
         .results()
         .forEach(match -> tested.add(match.group(1)));
     assertThat(tested).isEqualTo(alerts());
@@ -40,10 +42,27 @@ final class DeploymentFilesTest {
     assumeTrue(
         HostPrograms.works("promtool", "--version"),
         "no promtool (Debian: apt install prometheus) to run the alerts' tests with");
-    assertThat(output("deploy/prometheus", "promtool", "test", "rules", "alerts.test.yml"))
-        .contains("SUCCESS");
+    assertThat(
+            output(
+                "deploy/prometheus",
+                "promtool",
+                "test",
+                "rules",
+                "alerts.test.yml",
+                "slow-alerts.test.yml"))
+        .contains("SUCCESS")
+        .doesNotContain("FAILED");
     assertThat(output("deploy/prometheus", "promtool", "check", "config", "prometheus.yml"))
         .contains("1 rule files found");
+  }
+
+  @Test
+  void alertsAndDashboardWorkInASharedPrometheus() {
+    assumeTrue(
+        HostPrograms.works("promtool", "--version"), "no promtool to evaluate the rules with");
+    assertThat(output("tests/deploy/src/test/python", "python3", "-B", "monitoring_scenarios.py"))
+        .contains("SUCCESS")
+        .doesNotContain("FAILED");
   }
 
   @Test
@@ -57,9 +76,7 @@ final class DeploymentFilesTest {
   private static Set<String> alerts() throws IOException {
     Set<String> alerts = new TreeSet<>();
     JsonNode file = YAML.readTree(SourceTree.text("deploy/prometheus/alerts.yml"));
-    file.path("groups")
-        .forEach(
-            group -> group.path("rules").forEach(rule -> alerts.add(rule.path("alert").asText())));
+    alerts.addAll(file.findValuesAsText("alert"));
     return alerts;
   }
 
