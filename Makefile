@@ -17,7 +17,7 @@ NODES ?= 3
 HOURS ?= 1
 ARGS ?=
 SHA256 = $(if $(shell command -v sha256sum),sha256sum,shasum -a 256)
-PYTHON = . ../examples/python
+PYTHON = . ../examples/python ../../tests/deploy/src/test/python
 
 ##@ Start here
 
