@@ -66,7 +66,8 @@ metadata:
     app.kubernetes.io/name: leasehold
 spec:
   # Without TLS, any client that can reach a port can use it. This policy allows only members to connect to the peer
-  # port. Restrict the client and metrics ports to your own workloads.
+  # port. Its second rule opens the client and metrics ports to every source, even in a namespace that denies by
+  # default. Another policy cannot take that back: to restrict these ports, add "from" to that rule.
   # kustomization.yaml adds TLS and users.
   podSelector:
     matchLabels:
@@ -112,6 +113,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: leasehold
+        leasehold.io/member: "true"
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "2381"

@@ -49,3 +49,50 @@ spec:
       matchLabels:
         leasehold.io/rollout-guard: hold
     parameterNotFoundAction: Allow
+---
+# Rejects a direct switch of TLS, which would cut the first restarted member off from the others.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: leasehold-tls-guard
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    objectSelector:
+      matchLabels:
+        leasehold.io/rollout-guard: hold
+    resourceRules:
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        operations: [UPDATE]
+        resources: [statefulsets]
+  matchConditions:
+    - name: several-members-run
+      expression: oldObject.spec.replicas > 1 && object.spec.replicas > 0
+  variables:
+    # What the peer ports accept, before and after the update.
+    - name: change
+      expression: >-
+        [oldObject, object].map(set, set.spec.template.spec.containers[0].env).map(env,
+          env.exists(it, it.name == 'LEASEHOLD_TLS_MIGRATION' && it.?value.orValue('').lowerAscii() in ['true', 't', '1'])
+          ? 'both'
+          : env.exists(it, it.name == 'LEASEHOLD_INITIAL_CLUSTER' && it.?value.orValue('').contains('https://'))
+          ? 'tls' : 'plain')
+    - name: isRolledOut
+      expression: oldObject.status.?currentRevision == oldObject.status.?updateRevision
+  validations:
+    - expression: >-
+        variables.change != ['plain', 'tls'] && !(variables.change == ['tls', 'plain'] && variables.isRolledOut)
+      message: >-
+        members with and without TLS cannot reach each other: first roll out TLS together with tls-migration
+        (docs/run/kubernetes.md)
+    - expression: variables.change != ['both', 'tls'] || variables.isRolledOut
+      message: keep tls-migration until its rollout has finished
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: leasehold-tls-guard
+spec:
+  policyName: leasehold-tls-guard
+  validationActions: [Deny]

@@ -1,6 +1,12 @@
 # Adds the first users and enables auth; does nothing if auth is already enabled. A client certificate identifies its
 # user. The secret leasehold-root holds the certificate of root, which has all permissions. The user app can read and
 # write the keys under app/.
+#
+# Every client with a certificate has all permissions until this job has run, so wait for it:
+#
+#   kubectl wait --for=condition=complete --timeout=5m job/leasehold-users
+#
+# A job is immutable. Before you apply another version: kubectl delete --ignore-not-found job/leasehold-users
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -49,6 +55,13 @@ spec:
               value: /tls/tls.crt
             - name: LEASECTL_KEY
               value: /tls/tls.key
+          resources:
+            requests:
+              cpu: 100m
+              memory: 256Mi
+            limits:
+              cpu: "1"
+              memory: 512Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

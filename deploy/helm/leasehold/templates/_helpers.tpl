@@ -1,3 +1,8 @@
+{{/*
+"helm upgrade --reuse-values" ignores this chart's values.yaml. So each value that an older chart lacks may be missing,
+and has its default in the templates.
+*/}}
+
 {{- define "leasehold.fullname" -}}
 {{- $name := default .Chart.Name .Values.nameOverride -}}
 {{- if .Values.fullnameOverride -}}
@@ -53,23 +58,36 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ join "," $members }}
 {{- end -}}
 
-{{/* The user that the containers run as, and their restrictions. */}}
+{{/* Takes a list of two maps, and lets each field of the second replace that of the first, even with false or 0. */}}
+{{- define "leasehold.override" -}}
+{{- $result := first . -}}
+{{- range $field, $value := last . }}{{ $_ := set $result $field $value }}{{ end -}}
+{{ toYaml $result }}
+{{- end -}}
+
 {{- define "leasehold.podSecurityContext" -}}
-runAsNonRoot: true
-runAsUser: 65532
-runAsGroup: 65532
-fsGroup: 65532
-fsGroupChangePolicy: OnRootMismatch
-seccompProfile:
-  type: RuntimeDefault
+{{- $defaults := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" -}}
+{{- $_ := set $defaults "seccompProfile" (dict "type" "RuntimeDefault") -}}
+{{- if not .Values.openShift -}}
+{{- $defaults = merge $defaults (dict "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532) -}}
+{{- end -}}
+{{ include "leasehold.override" (list $defaults .Values.podSecurityContext) }}
 {{- end -}}
 
 {{- define "leasehold.securityContext" -}}
-allowPrivilegeEscalation: false
-readOnlyRootFilesystem: true
-capabilities:
-  drop:
-    - ALL
+{{- $defaults := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true -}}
+{{- $_ := set $defaults "capabilities" (dict "drop" (list "ALL")) -}}
+{{ include "leasehold.override" (list $defaults .Values.securityContext) }}
+{{- end -}}
+
+{{/* Renders labels of the user's, and rejects those by which services and policies select pods. */}}
+{{- define "leasehold.podLabels" -}}
+{{- range $label, $value := . }}
+{{- if or (has $label (list "app.kubernetes.io/name" "app.kubernetes.io/instance")) (hasPrefix "leasehold.io/" $label) }}
+{{- fail (printf "podLabels: the chart sets %s itself" $label) }}
+{{- end }}
+{{ $label | quote }}: {{ $value | quote }}
+{{- end }}
 {{- end -}}
 
 {{/* The TLS variables that leasectl needs to connect to members from a container. */}}
@@ -99,65 +117,26 @@ capabilities:
 {{ ternary "check" $guard (and (eq $guard "hold") (semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version)) }}
 {{- end -}}
 
-{{/*
-The pod of a job that runs leasectl, up to the script, which the caller appends.
-Takes a list: the root context, the job's purpose, its restart policy, and the host to connect to.
-*/}}
-{{- define "leasehold.jobPod" -}}
-{{- $purpose := index . 1 -}}
-{{- $restartPolicy := index . 2 -}}
-{{- $host := index . 3 -}}
-{{- with first . -}}
-metadata:
-  labels:
-    app.kubernetes.io/component: {{ $purpose }}
-spec:
-  restartPolicy: {{ $restartPolicy }}
-  enableServiceLinks: false
-  automountServiceAccountToken: false
-  {{- with .Values.imagePullSecrets }}
-  imagePullSecrets:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  securityContext:
-    {{- include "leasehold.podSecurityContext" . | nindent 4 }}
-  volumes:
-    - name: tmp
-      emptyDir: {}
-    {{- if .Values.auth.enabled }}
-    - name: password
-      secret:
-        secretName: {{ required "auth.rootPasswordSecret: name a secret with the key password" .Values.auth.rootPasswordSecret }}
-    {{- end }}
-    {{- if .Values.tls.enabled }}
-    - name: tls
-      secret:
-        secretName: {{ include "leasehold.tlsSecret" . }}
-        defaultMode: 0440
-    {{- end }}
-  containers:
-    - name: {{ $purpose }}
-      image: {{ include "leasehold.image" . }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
-      env:
-        - name: LEASECTL_ENDPOINTS
-          value: {{ include "leasehold.scheme" . }}://{{ $host }}:2379
-        {{- include "leasehold.leasectlTls" . | nindent 8 }}
-      securityContext:
-        {{- include "leasehold.securityContext" . | nindent 8 }}
-      volumeMounts:
-        - name: tmp
-          mountPath: /tmp
-        {{- if .Values.auth.enabled }}
-        - name: password
-          mountPath: /password
-        {{- end }}
-        {{- if .Values.tls.enabled }}
-        - name: tls
-          mountPath: /tls/client
-        {{- end }}
-      command:
-        - sh
-        - -euc
+{{/* Reads a variable of the members. Takes a list: an installed StatefulSet, and the variable's name. */}}
+{{- define "leasehold.installedVariable" -}}
+{{- $value := "" -}}
+{{- range (first (first .).spec.template.spec.containers).env -}}
+{{- if eq .name (last $) }}{{ $value = .value | default "" }}{{ end -}}
+{{- end -}}
+{{ $value }}
+{{- end -}}
+
+{{- define "leasehold.mode" -}}
+{{ .Values.mode | default "running" }}
+{{- end -}}
+
+{{- define "leasehold.servicePort" -}}
+{{ (.Values.service).port | default 2379 }}
+{{- end -}}
+
+{{/* Empty for the namespace's default account. */}}
+{{- define "leasehold.serviceAccount" -}}
+{{- with .Values.serviceAccount -}}
+{{- if .name }}{{ .name }}{{ else if .create }}{{ include "leasehold.fullname" $ }}{{ end -}}
 {{- end -}}
 {{- end -}}

@@ -18,7 +18,26 @@ spec:
               {{- include "leasehold.selector" . | nindent 14 }}
       ports:
         - port: peer
-    - ports:
         - port: client
         - port: metrics
+    - from:
+        - podSelector:
+            matchLabels:
+              {{- include "leasehold.jobSelector" . | nindent 14 }}
+      ports:
+        - port: client
+    {{- range $port, $sources := dict "client" .Values.networkPolicy.clients "metrics" .Values.networkPolicy.scrapers }}
+    {{- /* An empty list gets no rule, because a rule with an empty "from" admits every source. */}}
+    {{- if not (kindIs "slice" $sources) }}
+    - ports:
+        - port: {{ $port }}
+    {{- else if $sources }}
+    - from:
+        {{- toYaml $sources | nindent 8 }}
+      ports:
+        - port: {{ $port }}
+    {{- end }}
+    {{- end }}
+{{- else if or (kindIs "slice" .Values.networkPolicy.clients) (kindIs "slice" .Values.networkPolicy.scrapers) }}
+{{- fail "networkPolicy.clients and networkPolicy.scrapers need networkPolicy.enabled=true" }}
 {{- end }}

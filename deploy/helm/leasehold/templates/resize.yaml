@@ -1,15 +1,19 @@
 {{- $name := include "leasehold.fullname" . }}
 {{- $wanted := int .Values.replicas }}
 {{- $installed := $wanted }}
+{{- $account := "" }}
 {{- with and .Release.IsUpgrade (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
 {{- /* Not spec.replicas: "kubectl scale" changes that without changing the members. */}}
-{{- range (first .spec.template.spec.containers).env }}
-{{- if eq .name "LEASEHOLD_INITIAL_CLUSTER" }}
-{{- $installed = len (splitList "," .value) }}
+{{- with include "leasehold.installedVariable" (list . "LEASEHOLD_INITIAL_CLUSTER") }}
+{{- $installed = len (splitList "," .) }}
 {{- end }}
-{{- end }}
+{{- /* The job runs before this upgrade creates an account. */}}
+{{- $account = .spec.template.spec.serviceAccountName | default "default" }}
 {{- end }}
 {{- if ne $installed $wanted }}
+{{- if ne (include "leasehold.mode" .) "running" }}
+{{- fail "replicas can change only while the members run" }}
+{{- end }}
 {{- $added := untilStep $installed $wanted 1 }}
 {{- $removed := untilStep $wanted $installed 1 }}
 {{- if and $added (not (include "leasehold.replacesMembers" .)) (ne (dig "initial-cluster-state" "" .Values.settings) "existing") }}
@@ -39,12 +43,10 @@ spec:
   # Shorter than Helm's default timeout, so that no member is removed after the upgrade has failed.
   activeDeadlineSeconds: 240
   template:
-    {{- include "leasehold.jobPod" (list . "resize" "Never" $name) | nindent 4 }}
+    {{- include "leasehold.jobPod" (dict "root" . "purpose" "resize" "endpoint" (print $name ":2379") "serviceAccount" $account) | nindent 4 }}
             - |
               export LEASECTL_COMMAND_TIMEOUT=30s
-              {{- if .Values.auth.enabled }}
-              export LEASECTL_USER=root LEASECTL_PASSWORD="$(cat /password/password)"
-              {{- end }}
+              {{- include "leasehold.logIn" . | nindent 14 }}
               members=$(leasectl member list)
               id_of() { echo "$members" | grep -F "//$1.{{ $name }}:2380" | cut -d, -f1; }
               {{- range $i := $added }}

@@ -4,7 +4,7 @@
 {{- /* Helm updates the StatefulSet before it creates the policy, so only an installed policy holds this rollout. */}}
 {{- $isHeld := and (eq $guard "hold") (eq (dig "metadata" "labels" "leasehold.io/rollout-guard" "" .) "hold") }}
 {{- $ready := int (dig "status" "readyReplicas" 0 .) }}
-{{- if and (ne $guard "none") (not $isHeld) (gt $ready 0) (lt $ready (int .spec.replicas)) }}
+{{- if and (eq (include "leasehold.mode" $) "running") (ne $guard "none") (not $isHeld) (gt $ready 0) (lt $ready (int .spec.replicas)) }}
 {{- fail (printf "only %d of %d members are ready, and restarting another may lose the quorum: repair the cluster first, or upgrade with --set rolloutGuard=none" $ready (int .spec.replicas)) }}
 {{- end }}
 {{- end }}

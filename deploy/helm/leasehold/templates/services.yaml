@@ -28,10 +28,17 @@ metadata:
   name: {{ include "leasehold.fullname" . }}-client
   labels:
     {{- include "leasehold.labels" . | nindent 4 }}
+  {{- with (.Values.service).annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
+  {{- with (.Values.service).type }}
+  type: {{ . }}
+  {{- end }}
   selector:
     {{- include "leasehold.selector" . | nindent 4 }}
   ports:
     - name: client
-      port: 2379
+      port: {{ include "leasehold.servicePort" . }}
       targetPort: client

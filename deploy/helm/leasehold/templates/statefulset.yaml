@@ -1,5 +1,6 @@
 {{- $name := include "leasehold.fullname" . }}
 {{- $scheme := include "leasehold.scheme" . }}
+{{- $mode := include "leasehold.mode" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -7,9 +8,11 @@ metadata:
   labels:
     {{- include "leasehold.labels" . | nindent 4 }}
     leasehold.io/rollout-guard: {{ include "leasehold.rolloutGuard" . }}
+  annotations:
+    leasehold.io/mode: {{ $mode }}
 spec:
   serviceName: {{ $name }}
-  replicas: {{ .Values.replicas }}
+  replicas: {{ ternary 0 .Values.replicas (eq $mode "stopped") }}
   # Start all pods at once. A member is not ready without quorum, so an ordered start would never finish.
   podManagementPolicy: Parallel
   updateStrategy:
@@ -27,6 +30,10 @@ spec:
     metadata:
       labels:
         {{- include "leasehold.selector" . | nindent 8 }}
+        leasehold.io/member: "true"
+        {{- with .Values.podLabels }}
+        {{- include "leasehold.podLabels" . | trim | nindent 8 }}
+        {{- end }}
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "2381"
@@ -36,7 +43,10 @@ spec:
     spec:
       # Service links would add LEASEHOLD_... variables, which the member rejects as unknown settings.
       enableServiceLinks: false
-      automountServiceAccountToken: false
+      automountServiceAccountToken: {{ (.Values.serviceAccount).automount | default false }}
+      {{- with include "leasehold.serviceAccount" . }}
+      serviceAccountName: {{ . | quote }}
+      {{- end }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
@@ -56,29 +66,11 @@ spec:
       securityContext:
         {{- include "leasehold.podSecurityContext" . | nindent 8 }}
       affinity:
-        podAntiAffinity:
-          {{- if eq .Values.antiAffinity "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels:
-                  {{- include "leasehold.selector" . | nindent 18 }}
-          {{- end }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            {{- if eq .Values.antiAffinity "preferred" }}
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    {{- include "leasehold.selector" . | nindent 20 }}
-            {{- end }}
-            - weight: 50
-              podAffinityTerm:
-                topologyKey: topology.kubernetes.io/zone
-                labelSelector:
-                  matchLabels:
-                    {{- include "leasehold.selector" . | nindent 20 }}
+        {{- include "leasehold.override" (list (include "leasehold.affinity" . | fromYaml) .Values.affinity) | nindent 8 }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       containers:
         - name: leasehold
           image: {{ include "leasehold.image" . }}
@@ -148,6 +140,14 @@ spec:
             - name: JDK_JAVA_OPTIONS
               value: {{ . | quote }}
             {{- end }}
+            {{- if eq $mode "maintenance" }}
+            # The commands that replace the data check this variable.
+            - name: MAINTENANCE
+              value: "true"
+            {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - name: client
               containerPort: 2379
@@ -155,34 +155,23 @@ spec:
               containerPort: 2380
             - name: metrics
               containerPort: 2381
-          # Readiness requires a leader and a read confirmed by a quorum. Liveness requires neither, so that Kubernetes
-          # does not restart the surviving members when quorum is lost.
-          startupProbe:
-            httpGet:
-              path: /livez
-              port: metrics
-            periodSeconds: 2
-            failureThreshold: 150
-          livenessProbe:
-            httpGet:
-              path: /livez
-              port: metrics
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          readinessProbe:
-            httpGet:
-              path: /readyz
-              port: metrics
-            periodSeconds: 5
-            timeoutSeconds: 4
-            failureThreshold: 2
+          {{- if eq $mode "maintenance" }}
+          command:
+            - sh
+            - -c
+            - trap 'kill $!' TERM; sleep infinity & wait
+          {{- else }}
+          {{- range $probe, $defaults := include "leasehold.probes" . | fromYaml }}
+          {{ $probe }}:
+            {{- include "leasehold.override" (list $defaults (index $.Values $probe)) | nindent 12 }}
+          {{- end }}
           lifecycle:
             preStop:
               exec:
                 command:
                   - sleep
                   - {{ .Values.preStopSeconds | quote }}
+          {{- end }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
@@ -200,6 +189,9 @@ spec:
               mountPath: /tls/peer
               readOnly: true
             {{- end }}
+            {{- with .Values.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir:
@@ -214,6 +206,9 @@ spec:
           secret:
             secretName: {{ include "leasehold.peerTlsSecret" . }}
             defaultMode: 0440
+        {{- end }}
+        {{- with .Values.volumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

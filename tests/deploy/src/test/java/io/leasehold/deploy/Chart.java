@@ -24,15 +24,18 @@ final class Chart {
    * @param values names and values by turns, as after {@code --set}
    */
   static Manifests rendered(Object... values) {
-    TemplateCommand template =
-        new Helm(DIRECTORY)
-            .template()
-            .withName("leasehold")
-            .withNamespace("locks")
-            .withKubeVersion(KUBERNETES);
+    TemplateCommand template = template(DIRECTORY);
     for (int i = 0; i < values.length; i += 2) {
       template.set((String) values[i], values[i + 1]);
     }
     return new Manifests(template.call());
+  }
+
+  static TemplateCommand template(Path chart) {
+    return new Helm(chart)
+        .template()
+        .withName("leasehold")
+        .withNamespace("locks")
+        .withKubeVersion(KUBERNETES);
   }
 }

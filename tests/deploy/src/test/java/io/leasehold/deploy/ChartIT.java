@@ -4,72 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.marcnuri.helm.Helm;
-import com.marcnuri.helm.UpgradeCommand;
-import io.leasehold.harness.ChildProcess;
-import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
-import io.leasehold.harness.KubeApiServer;
-import io.leasehold.harness.LoopbackCluster;
-import io.leasehold.harness.Server;
-import io.leasehold.harness.TlsFixtures;
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the chart with Helm, a real API server and its controllers, and a {@link StubKubelet}. */
 @Tag("long")
 @Timeout(900)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the pods listen on several loopback addresses")
-final class ChartIT {
-  private static final Duration SOON = Duration.ofMinutes(4);
-  private static final Duration SYNC_PERIOD = Duration.ofMillis(500);
-  private static final String NAMESPACE = "locks";
-  private static final String SET = "statefulsets/leasehold";
-
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  Path home;
-
-  @AutoClose private StubKubelet kubelet;
-
-  @SuppressWarnings("UnusedVariable") // JUnit closes it
-  @AutoClose
-  private ChildProcess controllers;
-
-  @AutoClose private KubeApiServer api;
-  @AutoClose private LoopbackCluster store;
-
-  @BeforeEach
-  void startKubernetes() throws IOException {
-    KubeApiServer.assumeInstalled();
-    TlsFixtures tls = new TlsFixtures(home.resolve("tls"));
-    store =
-        LoopbackCluster.startSecured(
-            Server.LEASEHOLD, home.resolve("store"), "256m", 1, tls.client(), tls.flags());
-    api = new KubeApiServer(home, store, tls);
-    controllers =
-        api.controllerManager(
-            "--leader-elect=false",
-            "--use-service-account-credentials",
-            "--controllers=statefulset,job,pvc-protection");
-    kubelet = new StubKubelet(api, NAMESPACE, home);
-  }
-
+final class ChartIT extends ChartFixture {
   @Test
   void anInstallationWaitsForItsLastPodAndMendsALostVolume() throws Exception {
     kubelet.down.add("leasehold-2");
@@ -145,40 +93,105 @@ final class ChartIT {
         .hasMessageContaining("kubectl -n locks delete pvc data-leasehold-3 data-leasehold-4");
   }
 
-  private void install() {
-    helm(Chart.DIRECTORY);
-    awaitRollout(3);
+  @Test
+  void helmFailsUnlessAuthenticationIsOn() {
+    createRootPassword();
+    shell(
+        """
+        kubectl create quota all --hard=pods=1,requests.cpu=4,requests.memory=4Gi,limits.cpu=8,limits.memory=4Gi
+        kubectl wait --for=jsonpath='{.status.used.pods}'=0 --timeout=2m quota/all
+        """);
+    String install =
+        "helm install leasehold \"$CHART\" --set replicas=1,resources.limits.cpu=4" + AUTH;
+    assertThatThrownBy(() -> shell(install + "--timeout 10s"))
+        .hasMessageContaining("failed post-install");
+    awaitEvent("exceeded quota");
+
+    shell(
+        """
+        kubectl delete jobs --all
+        helm uninstall leasehold --wait
+        kubectl patch quota all -p '{"spec": {"hard": {"pods": 3}}}'
+        """);
+    assertThat(shell(install + "--wait")).contains("2379 is open to all", "2381 is open to all");
+    assertNeedsLogin();
     leasectl("put key kept");
+    assertThat(shell(UPGRADE + "--set-json 'networkPolicy.clients=[]'"))
+        .doesNotContain("2379 is open to all")
+        .contains("2381 is open to all");
   }
 
-  /** Runs {@code helm upgrade --install}, with names and values by turns. */
-  private void helm(Path chart, Object... values) {
-    UpgradeCommand upgrade =
-        new Helm(chart)
-            .upgrade()
-            .install()
-            .resetValues()
-            .withName("leasehold")
-            .withNamespace(NAMESPACE)
-            .createNamespace()
-            .withTimeout((int) SOON.toSeconds())
-            .withKubeConfig(api.kubeconfig());
-    for (int i = 0; i < values.length; i += 2) {
-      upgrade.set((String) values[i], values[i + 1]);
-    }
-    // It waits for the pod of a hook.
-    CompletableFuture<?> ended = CompletableFuture.supplyAsync(upgrade::call);
-    await("Helm ends", ended::isDone);
-    ended.join();
+  @Test
+  void helmUpgradesTheLastReleaseWithItsValues() {
+    installLastRelease("helm install leasehold \"$FORMER_CHART\"" + AUTH);
+    shell(UPGRADE);
+    awaitRollout(3);
+    assertNeedsLogin();
+    assertServes(3);
   }
 
-  private void fail(String pod) {
-    kubelet.down.add(pod);
-    await(pod + " is down", () -> readyPods() == 2);
+  @Test
+  void kubectlAppliesTheTemplatesOverThoseOfTheLastRelease() {
+    String apply = "helm template leasehold %s" + AUTH + "| kubectl apply -f -";
+    installLastRelease(apply.formatted("\"$FORMER_CHART\""));
+    shell(apply.formatted("\"$CHART\""));
+    shell(apply.formatted("\"$CHART\" --set jobs.podLabels.changed=yes"));
+    follow("kubernetes.md", "component=auth");
+    awaitRollout(3);
+    assertNeedsLogin();
+    assertServes(3);
+
+    assertThatThrownBy(() -> shell(apply.formatted("\"$CHART\"" + TLS)))
+        .hasMessageContaining("first roll out TLS together with tls-migration");
   }
 
-  private int readyPods() throws Exception {
-    return kubelet.get(SET).at("/status/readyReplicas").asInt();
+  @Test
+  void tlsIsTurnedOnInTwoRolloutsAndNeverDirectly() {
+    install();
+    createCertificate();
+    assertThatThrownBy(() -> shell(UPGRADE + TLS))
+        .hasMessageContaining("--set settings.tls-migration=true");
+    follow("kubernetes.md", "tls-migration=true");
+    assertThat(leasectl("get key")).endsWith("kept\n");
+    follow("kubernetes.md", "tls-migration=false");
+    connectWithTls();
+    assertServes(3);
+    assertThatThrownBy(() -> shell(UPGRADE + "--set tls.enabled=false"))
+        .hasMessageContaining("--set settings.tls-migration=true");
+  }
+
+  @Test
+  void aTlsMigrationCannotEndBeforeItsRollout() {
+    kubelet.down.addAll(List.of("leasehold-0", "leasehold-1", "leasehold-2"));
+    shell(
+        """
+        helm install leasehold "$CHART"
+        kubectl wait --for=jsonpath='{.status.replicas}'=3 statefulset/leasehold
+        """);
+    shell(UPGRADE + TLS + "--set settings.tls-migration=true");
+    await(
+        "the rollout begins", () -> kubelet.get(SET).at("/status/observedGeneration").asInt() == 2);
+    assertThatThrownBy(() -> shell(UPGRADE + "--set settings.tls-migration=false"))
+        .hasMessageContaining("keep settings.tls-migration");
+    assertThatThrownBy(
+            () ->
+                shell(
+                    "helm template leasehold \"$CHART\""
+                        + TLS
+                        + "| kubectl apply --server-side --field-manager=helm -f -"))
+        .hasMessageContaining("keep tls-migration");
+  }
+
+  private void installLastRelease(String command) {
+    assumeTrue(
+        Files.isDirectory(Distribution.FORMER),
+        "the last release is not built (tools/former-release)");
+    createRootPassword();
+    shell(command);
+    shell("kubectl wait --for=condition=complete --timeout=4m jobs --all");
+    awaitRollout(3);
+    assertNeedsLogin();
+    leasectl("put key kept");
   }
 
   private void loseVolume(String pod) throws Exception {
@@ -189,68 +202,8 @@ final class ChartIT {
     awaitRollout(3);
   }
 
-  /** Checks, from another namespace, that all members vote and serve at their advertised URLs. */
-  private void assertServes(int members) {
-    String output = leasectl("member list", "endpoint health --cluster", "get key");
-    assertThat(output.lines().filter(line -> line.contains(", started, ")))
-        .hasSize(members)
-        .allMatch(member -> member.endsWith(".locks.svc:2379, false"));
-    assertThat(output).doesNotContain("unstarted").endsWith("kept\n");
-  }
-
-  private String leasectl(String... commands) {
-    String prefix =
-        "leasectl --command-timeout=60s --endpoints=leasehold-0.leasehold.locks.svc:2379 ";
-    List<String> lines = List.of(commands).stream().map(command -> prefix + command).toList();
-    try (ChildProcess process = kubelet.startElsewhere(String.join("\n", lines))) {
-      await("leasectl ends", () -> !process.isRunning());
-      assertThat(process.awaitExit()).as(process.output()).isZero();
-      return process.output();
-    }
-  }
-
   /** Returns the controller's reports of pods that it has deleted. */
   private List<String> stoppedPods() throws Exception {
     return kubelet.get("events?fieldSelector=reason=SuccessfulDelete").findValuesAsText("message");
-  }
-
-  private void awaitRollout(int members) {
-    await(
-        members + " members are updated and ready",
-        () -> {
-          JsonNode set = kubelet.get(SET);
-          JsonNode status = set.path("status");
-          if (status.path("availableReplicas").asInt() >= members) {
-            // Ends the controller's pause after a rejection by the guard, as kubernetes.md says.
-            kubelet.send(
-                "PATCH",
-                SET,
-                "{\"metadata\": {\"annotations\": {\"retry\": \"" + Instant.now() + "\"}}}");
-          }
-          return status.path("observedGeneration").equals(set.at("/metadata/generation"))
-              && List.of("replicas", "updatedReplicas", "readyReplicas").stream()
-                  .allMatch(count -> status.path(count).asInt() == members);
-        });
-  }
-
-  private void awaitEvent(String text) {
-    await(text, () -> kubelet.get("events").toString().contains(text));
-  }
-
-  private void awaitLog(String pod, String text) {
-    await(pod + " logs " + text, () -> kubelet.logs(pod).contains(text));
-  }
-
-  /** Runs the kubelet until a condition holds. */
-  private void await(String what, Callable<Boolean> condition) {
-    System.out.println(Instant.now() + " waiting until " + what);
-    Conditions.await(
-        what + "; see " + home.resolve("pods.log"),
-        SOON,
-        () -> {
-          Conditions.letPass(SYNC_PERIOD);
-          kubelet.sync();
-          return condition.call();
-        });
   }
 }

@@ -15,7 +15,9 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -29,13 +31,24 @@ import java.util.Map;
 final class Manifests {
   private static final Map<String, Class<? extends HasMetadata>> KINDS =
       Map.of(
-          "v1/Service", Service.class,
-          "apps/v1/StatefulSet", StatefulSet.class,
-          "batch/v1/Job", Job.class,
-          "policy/v1/PodDisruptionBudget", PodDisruptionBudget.class,
-          "networking.k8s.io/v1/NetworkPolicy", NetworkPolicy.class,
-          "monitoring.coreos.com/v1/ServiceMonitor", ServiceMonitor.class,
-          "cert-manager.io/v1/Certificate", Certificate.class);
+          "v1/Service",
+          Service.class,
+          "apps/v1/StatefulSet",
+          StatefulSet.class,
+          "v1/ServiceAccount",
+          ServiceAccount.class,
+          "batch/v1/CronJob",
+          CronJob.class,
+          "batch/v1/Job",
+          Job.class,
+          "policy/v1/PodDisruptionBudget",
+          PodDisruptionBudget.class,
+          "networking.k8s.io/v1/NetworkPolicy",
+          NetworkPolicy.class,
+          "monitoring.coreos.com/v1/ServiceMonitor",
+          ServiceMonitor.class,
+          "cert-manager.io/v1/Certificate",
+          Certificate.class);
 
   private static final ObjectMapper STRICT =
       new YAMLMapper()

@@ -103,6 +103,7 @@ final class ManifestsTest {
   void theRolloutGuardIsTheChartsAndSelectsTheMembers(Manifests manifests) {
     Manifests guard = new Manifests(SourceTree.text("deploy/kubernetes/rollout-guard.yaml"));
     assertThat(guard.admission.get(0)).isEqualTo(Chart.rendered().admission.get(0));
+    assertThat(Chart.rendered().admission).as("the guard of TLS").contains(guard.admission.get(2));
     assertThat(guard.admission.get(1).at("/paramRef/selector/matchLabels").properties())
         .singleElement()
         .satisfies(

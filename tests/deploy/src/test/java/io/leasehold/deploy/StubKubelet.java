@@ -20,8 +20,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -33,6 +36,15 @@ final class StubKubelet implements AutoCloseable {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration RESTART_DELAY = Duration.ofSeconds(10);
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Replaces {@code kubectl exec [-i] POD -- COMMAND} with the script that enters the pod. */
+  private static final String KUBECTL =
+      """
+      kubectl() {
+        [ "$1" = exec ] || { command kubectl "$@"; return; }
+        if [ "$2" = -i ]; then sh "enter-$3" "${@:5}"; else sh "enter-$2" "${@:4}" </dev/null; fi
+      }
+      """;
 
   /** The pods whose processes must not run, as on a node that has failed. */
   final Set<String> down = new HashSet<>();
@@ -61,7 +73,7 @@ final class StubKubelet implements AutoCloseable {
     for (int i = 0; i < MEMBERS_MAX; i++) {
       String address = address("leasehold-" + i);
       everywhere.append("%s leasehold-%d.leasehold.%s.svc\n".formatted(address, i, namespace));
-      here.append("%s leasehold-%d.leasehold leasehold\n".formatted(address, i));
+      here.append("%s leasehold-%d.leasehold leasehold leasehold-client\n".formatted(address, i));
     }
     Files.writeString(home.resolve("hosts-elsewhere"), everywhere);
     Files.writeString(home.resolve("hosts"), everywhere.append(here));
@@ -78,9 +90,27 @@ final class StubKubelet implements AutoCloseable {
         "PATH", Distribution.ROOT + ":" + System.getenv("PATH"));
   }
 
-  /** Starts a command as in a pod of another namespace. */
-  ChildProcess startElsewhere(String command) {
-    return ChildProcess.start(environment("hosts-elsewhere"), List.of("sh", "-euc", command));
+  /** Starts a Bash script as in a pod of another namespace. */
+  ChildProcess startElsewhere(Map<String, String> variables, String script) {
+    Map<String, String> all = new HashMap<>(environment("hosts-elsewhere"));
+    all.putAll(variables);
+    return ChildProcess.start(
+        all,
+        List.of(
+            "bash",
+            "-euo",
+            "pipefail",
+            "-c",
+            KUBECTL + "cd " + quoted(home.toString()) + "\n" + script));
+  }
+
+  /** Returns the directory of a volume claim. */
+  Path claim(String name) throws IOException, InterruptedException {
+    String uid = get("persistentvolumeclaims/" + name).at("/metadata/uid").asText();
+    if (uid.isEmpty()) {
+      throw new IOException("there is no volume claim " + name);
+    }
+    return Files.createDirectories(home.resolve(uid));
   }
 
   /** Returns a resource of the namespace, such as {@code pods/NAME}. */
@@ -135,7 +165,7 @@ final class StubKubelet implements AutoCloseable {
         container.process().kill();
       }
       report(pod, path, container == null ? "Pending" : "Running", false);
-    } else if (hasExited && pod.at("/spec/restartPolicy").asText().equals("Never")) {
+    } else if (hasExited && !restarts(pod, container.process().awaitExit())) {
       report(pod, path, container.process().awaitExit() == 0 ? "Succeeded" : "Failed", false);
     } else if (container == null
         || (hasExited && container.started().plus(RESTART_DELAY).isBefore(Instant.now()))) {
@@ -147,8 +177,55 @@ final class StubKubelet implements AutoCloseable {
     }
   }
 
+  private static boolean restarts(JsonNode pod, int exitCode) {
+    String policy = pod.at("/spec/restartPolicy").asText();
+    return policy.equals("Always") || (policy.equals("OnFailure") && exitCode != 0);
+  }
+
+  /** Returns the directories of a pod's claims and secrets, by their paths in the container. */
+  private Map<String, Path> mounts(JsonNode pod) throws IOException, InterruptedException {
+    Map<String, JsonNode> volumes = new HashMap<>();
+    pod.at("/spec/volumes").forEach(volume -> volumes.put(volume.path("name").asText(), volume));
+    Map<String, Path> mounts = new HashMap<>();
+    for (JsonNode mount : pod.at("/spec/containers/0/volumeMounts")) {
+      JsonNode volume = Objects.requireNonNull(volumes.get(mount.path("name").asText()));
+      String path = mount.path("mountPath").asText();
+      if (volume.has("persistentVolumeClaim")) {
+        mounts.put(path, claim(volume.at("/persistentVolumeClaim/claimName").asText()));
+      } else if (volume.has("secret")) {
+        mounts.put(path, secret(volume.at("/secret/secretName").asText()));
+      }
+    }
+    return mounts;
+  }
+
+  private Path secret(String name) throws IOException, InterruptedException {
+    Path directory = Files.createTempDirectory(home, "secret");
+    for (Map.Entry<String, JsonNode> file : get("secrets/" + name).path("data").properties()) {
+      Files.write(directory.resolve(file.getKey()), file.getValue().binaryValue());
+    }
+    return directory;
+  }
+
+  /** Replaces the container's paths in a text with those on this machine. */
+  private static String onHost(String text, Map<String, Path> mounts) {
+    String result = text;
+    for (Map.Entry<String, Path> mount : mounts.entrySet()) {
+      result =
+          result.replaceAll(
+              "(?<![\\w/])" + Pattern.quote(mount.getKey()) + "\\b",
+              Matcher.quoteReplacement(mount.getValue().toString()));
+    }
+    return result;
+  }
+
+  private static String quoted(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
+  }
+
   private ChildProcess start(JsonNode pod, String name) throws IOException, InterruptedException {
     JsonNode container = pod.at("/spec/containers/0");
+    Map<String, Path> mounts = mounts(pod);
     Map<String, String> variables = new HashMap<>(environment("hosts"));
     for (JsonNode variable : container.path("env")) {
       String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
@@ -158,26 +235,37 @@ final class StubKubelet implements AutoCloseable {
       for (Map.Entry<String, String> earlier : variables.entrySet()) {
         value = value.replace("$(" + earlier.getKey() + ")", earlier.getValue());
       }
-      variables.put(variable.path("name").asText(), value);
+      variables.put(variable.path("name").asText(), onHost(value, mounts));
     }
-    if (container.has("command")) {
-      List<String> command = new ArrayList<>();
-      container.path("command").forEach(word -> command.add(word.asText()));
-      return ChildProcess.start(variables, command);
+    List<String> command = new ArrayList<>();
+    container.path("command").forEach(word -> command.add(onHost(word.asText(), mounts)));
+    if (command.isEmpty()) {
+      // These two are set by the image.
+      variables.put("LEASEHOLD_DATA_DIR", onHost("/data/member", mounts));
+      variables.put("LEASEHOLD_LISTEN_METRICS_URLS", "http://0.0.0.0:2381");
+      variables.replaceAll((key, value) -> value.replace("//0.0.0.0:", "//" + address(name) + ":"));
+      command.addAll(
+          Distribution.command(build(container.path("image").asText()), "256m", List.of()));
     }
-    String volume = get("persistentvolumeclaims/data-" + name).at("/metadata/uid").asText();
-    if (volume.isEmpty()) {
-      throw new IOException(name + " has no volume claim");
+    Path directory = mounts.getOrDefault(container.path("workingDir").asText("/data"), home);
+    command.addAll(0, List.of("sh", writeEnterScript(name, directory, variables).toString()));
+    return ChildProcess.start(Map.of(), command);
+  }
+
+  private static Path build(String image) {
+    if (image.endsWith(":" + Packages.VERSION)) {
+      return Distribution.ROOT;
     }
-    // These two are set by the image.
-    variables.put("LEASEHOLD_DATA_DIR", home.resolve(volume).toString());
-    variables.put("LEASEHOLD_LISTEN_METRICS_URLS", "http://0.0.0.0:2381");
-    variables.replaceAll((key, value) -> value.replace("//0.0.0.0:", "//" + address(name) + ":"));
-    return ChildProcess.start(
-        variables,
-        container.path("image").asText().endsWith(":0.2.0")
-            ? Distribution.command(Distribution.RELEASE_0_2, "256m", List.of())
-            : Distribution.command("256m", List.of()));
+    return image.endsWith(":0.2.0") ? Distribution.RELEASE_0_2 : Distribution.FORMER;
+  }
+
+  /** Writes a script that runs its arguments with a pod's working directory and variables. */
+  private Path writeEnterScript(String pod, Path directory, Map<String, String> variables)
+      throws IOException {
+    List<String> lines = new ArrayList<>();
+    variables.forEach((key, value) -> lines.add("export " + key + "=" + quoted(value)));
+    lines.add("cd " + quoted(directory.toString()) + " && exec \"$@\"");
+    return Files.write(home.resolve("enter-" + pod), lines);
   }
 
   private boolean isReady(JsonNode pod, String name) throws InterruptedException {

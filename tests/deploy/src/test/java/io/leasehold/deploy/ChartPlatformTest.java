@@ -1,0 +1,230 @@
+package io.leasehold.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.certmanager.api.model.v1.Certificate;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
+import io.leasehold.harness.HostPrograms;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the values that fit the chart to the rules of a Kubernetes cluster. */
+final class ChartPlatformTest {
+  private static final String JOBS =
+      """
+      auth: {enabled: true, rootPasswordSecret: root}
+      backup: {enabled: true, existingClaim: backups}
+      """;
+
+  @TempDir Path home;
+
+  @Test
+  void theAuthJobIsAHookWhoseNameChangesWithItsPodAndTheToken() throws IOException {
+    assertThat(
+            rendered(JOBS).all(Job.class).get(0).getMetadata().getAnnotations().get("helm.sh/hook"))
+        .contains("post-install", "post-upgrade");
+    assertThat(authJob(""))
+        .isEqualTo(authJob("preStopSeconds: 4"))
+        .isNotIn(authJob("image: {tag: next}"), authJob("clusterToken: restored"));
+    assertThat(authJob("fullnameOverride: " + "n".repeat(60))).hasSizeLessThan(64);
+  }
+
+  private String authJob(String values) throws IOException {
+    return rendered(JOBS + values).all(Job.class).get(0).getMetadata().getName();
+  }
+
+  @Test
+  void jobsHaveResourcesAndRunWhereMembersDoUnlessTheyHaveTheirOwnValues() throws IOException {
+    String nodes = JOBS + "nodeSelector: {pool: locks}\ntolerations: [{key: locks}]\n";
+    for (PodTemplateSpec job : jobs(rendered(nodes))) {
+      PodSpec pod = job.getSpec();
+      assertThat(pod.getNodeSelector()).isEqualTo(Map.of("pool", "locks"));
+      assertThat(pod.getTolerations()).extracting(Toleration::getKey).containsExactly("locks");
+      assertThat(pod.getContainers().get(0).getResources().getLimits())
+          .containsKeys("cpu", "memory");
+    }
+    for (PodTemplateSpec job :
+        jobs(rendered(nodes + "jobs: {nodeSelector: {pool: jobs}, tolerations: []}"))) {
+      assertThat(job.getSpec().getNodeSelector()).isEqualTo(Map.of("pool", "jobs"));
+      assertThat(job.getSpec().getTolerations()).isEmpty();
+    }
+  }
+
+  @Test
+  void thePolicyAdmitsTheListedSourcesAndTheReleasesOwnPods() throws IOException {
+    Map<String, String> billing = Map.of("app", "billing");
+    String list = "[{podSelector: {matchLabels: {app: billing}}}]";
+    assertThat(openPorts(Chart.rendered(), billing)).containsOnly("client", "metrics");
+    assertThat(openPorts(rendered("networkPolicy: {clients: []}"), billing))
+        .containsOnly("metrics");
+    Manifests listed = rendered("networkPolicy: {scrapers: [], clients: " + list + "}");
+    assertThat(openPorts(listed, billing)).containsOnly("client");
+    assertThat(openPorts(listed, Map.of("app", "other"))).isEmpty();
+
+    Manifests closed = rendered(JOBS + "networkPolicy: {clients: [], scrapers: []}");
+    assertThat(openPorts(closed, billing)).isEmpty();
+    assertThat(openPorts(closed, member(closed).getMetadata().getLabels()))
+        .contains("client", "peer");
+    for (PodTemplateSpec job : jobs(closed)) {
+      assertThat(openPorts(closed, job.getMetadata().getLabels())).containsOnly("client");
+    }
+  }
+
+  private static List<String> openPorts(Manifests manifests, Map<String, String> labels) {
+    return manifests.all(NetworkPolicy.class).get(0).getSpec().getIngress().stream()
+        .filter(rule -> admits(rule, labels))
+        .flatMap(rule -> rule.getPorts().stream())
+        .map(port -> port.getPort().getStrVal())
+        .toList();
+  }
+
+  private static boolean admits(NetworkPolicyIngressRule rule, Map<String, String> labels) {
+    return rule.getFrom().isEmpty()
+        || rule.getFrom().stream()
+            .map(source -> source.getPodSelector().getMatchLabels().entrySet())
+            .anyMatch(labels.entrySet()::containsAll);
+  }
+
+  @Test
+  void valuesThatWouldNotDoWhatTheySayAreRejected() {
+    assertThatThrownBy(() -> rendered("networkPolicy: {enabled: false, clients: []}"))
+        .hasMessageContaining("networkPolicy.enabled");
+    // Kubernetes would drop the unknown field, and then select all pods.
+    assertThatThrownBy(() -> rendered("networkPolicy: {clients: [{podSelector: {team: a}}]}"))
+        .hasMessageContaining("team");
+    assertThatThrownBy(() -> rendered("podLabels: {app.kubernetes.io/name: other}"))
+        .hasMessageContaining("the chart sets");
+    assertThatThrownBy(() -> rendered("backup: {enabled: true}"))
+        .hasMessageContaining("backup.existingClaim");
+  }
+
+  @Test
+  void allPodsGetTheLabelsTheAccountAndTheSecurityContexts() throws IOException {
+    Manifests manifests =
+        rendered(
+            JOBS
+                + """
+        openShift: true
+        podLabels: {team: "7"}
+        serviceAccount: {create: true}
+        podSecurityContext: {runAsGroup: 0}
+        securityContext: {readOnlyRootFilesystem: false}
+        """);
+    String account = manifests.all(ServiceAccount.class).get(0).getMetadata().getName();
+    for (PodTemplateSpec template : List.of(member(manifests), jobs(manifests).get(0))) {
+      PodSpec pod = template.getSpec();
+      assertThat(template.getMetadata().getLabels()).containsEntry("team", "7");
+      assertThat(pod.getServiceAccountName()).isEqualTo(account);
+      assertThat(pod.getSecurityContext())
+          .extracting("runAsUser", "fsGroup", "runAsGroup", "runAsNonRoot")
+          .containsExactly(null, null, 0L, true);
+      assertThat(pod.getContainers().get(0).getSecurityContext())
+          .extracting("readOnlyRootFilesystem", "allowPrivilegeEscalation")
+          .containsExactly(false, false);
+    }
+  }
+
+  @Test
+  void theUsualValuesAddToTheDefaults() throws IOException {
+    Manifests manifests =
+        rendered(
+            JOBS
+                + """
+        volumes: [{name: jwt, secret: {secretName: jwt}}]
+        volumeMounts: [{name: jwt, mountPath: /jwt}]
+        extraEnv: [{name: TZ, value: UTC}]
+        affinity: {nodeAffinity: {}}
+        topologySpreadConstraints: [{maxSkew: 1}]
+        startupProbe: {failureThreshold: 900}
+        service: {type: NodePort, port: 443}
+        tls: {enabled: true, issuerRef: {name: ca, kind: StepIssuer, group: certmanager.step.sm}}
+        """);
+    PodSpec pod = member(manifests).getSpec();
+    assertThat(pod.getVolumes()).extracting(Volume::getName).contains("jwt", "tls");
+    assertThat(manifests.member().getVolumeMounts())
+        .extracting(VolumeMount::getMountPath)
+        .contains("/jwt", "/data");
+    assertThat(manifests.variable("TZ")).isEqualTo("UTC");
+    assertThat(pod.getAffinity())
+        .extracting("nodeAffinity", "podAntiAffinity")
+        .doesNotContainNull();
+    assertThat(pod.getTopologySpreadConstraints()).hasSize(1);
+    assertThat(manifests.member().getStartupProbe())
+        .extracting("failureThreshold", "httpGet.path")
+        .containsExactly(900, "/livez");
+    assertThat(manifests.all(Service.class).get(1).getSpec().getType()).isEqualTo("NodePort");
+    assertThat(jobs(manifests).get(0).getSpec().getContainers().get(0).getEnv().get(0).getValue())
+        .isEqualTo("https://leasehold-client:443");
+    assertThat(manifests.all(Certificate.class).get(0).getSpec().getIssuerRef().getKind())
+        .isEqualTo("StepIssuer");
+  }
+
+  @Test
+  void itWorksAsASubchart() throws IOException {
+    Path charts = Files.createDirectories(home.resolve("charts"));
+    HostPrograms.run("cp", "-R", Chart.DIRECTORY.toString(), charts.toString());
+    Files.writeString(
+        home.resolve("Chart.yaml"),
+        """
+        apiVersion: v2
+        name: shop
+        version: 1.0.0
+        dependencies: [{name: leasehold, version: "*", condition: leasehold.enabled}]
+        """);
+    String text =
+        Chart.template(home).set("leasehold.enabled", true).set("global.team", "shop").call();
+    assertThat(new Manifests(text).members()).isEqualTo(Chart.rendered().members());
+  }
+
+  @Test
+  void leasectlInAMembersContainerIgnoresTheMembersJavaOptions() throws IOException {
+    Files.createDirectories(home.resolve("bin"));
+    Files.copy(SourceTree.path("deploy/scripts/caller.sh"), home.resolve("bin/caller.sh"));
+    Files.createDirectories(home.resolve("leasectl"));
+    Files.writeString(home.resolve("leasectl/jvm.args"), "-Xmx64m -version");
+    List<String> leasectl =
+        List.of(
+            "sh",
+            "-c",
+            SourceTree.text("deploy/image/leasectl").replace("/opt/leasehold", home.toString()));
+    String path = System.getProperty("java.home") + "/bin:" + System.getenv("PATH");
+    String options = Chart.rendered("javaOptions", "-Xms512m").variable("JDK_JAVA_OPTIONS");
+
+    Map<String, String> member =
+        Map.of("PATH", path, "JDK_JAVA_OPTIONS", options, "LEASEHOLD_NAME", "leasehold-0");
+    assertThat(HostPrograms.attempt(home, member, leasectl).exitCode()).isZero();
+    Map<String, String> alone = Map.of("PATH", path, "JDK_JAVA_OPTIONS", options);
+    assertThat(HostPrograms.attempt(home, alone, leasectl).output()).contains("Initial heap size");
+  }
+
+  private Manifests rendered(String values) throws IOException {
+    Path file = Files.writeString(home.resolve("values.yaml"), values);
+    return new Manifests(Chart.template(Chart.DIRECTORY).withValuesFile(file).call());
+  }
+
+  private static PodTemplateSpec member(Manifests manifests) {
+    return manifests.members().getSpec().getTemplate();
+  }
+
+  private static List<PodTemplateSpec> jobs(Manifests manifests) {
+    return List.of(
+        manifests.all(Job.class).get(0).getSpec().getTemplate(),
+        manifests.all(CronJob.class).get(0).getSpec().getJobTemplate().getSpec().getTemplate());
+  }
+}
