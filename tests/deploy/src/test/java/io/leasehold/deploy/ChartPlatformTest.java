@@ -36,8 +36,7 @@ final class ChartPlatformTest {
 
   @Test
   void theAuthJobIsAHookWhoseNameChangesWithItsPodAndTheToken() throws IOException {
-    assertThat(
-            rendered(JOBS).all(Job.class).get(0).getMetadata().getAnnotations().get("helm.sh/hook"))
+    assertThat(rendered(JOBS).all(Job.class).get(0).getMetadata().getAnnotations().get(Chart.HOOK))
         .contains("post-install", "post-upgrade");
     assertThat(authJob(""))
         .isEqualTo(authJob("preStopSeconds: 4"))
@@ -215,7 +214,7 @@ final class ChartPlatformTest {
 
   private Manifests rendered(String values) throws IOException {
     Path file = Files.writeString(home.resolve("values.yaml"), values);
-    return new Manifests(Chart.template(Chart.DIRECTORY).withValuesFile(file).call());
+    return new Manifests(Chart.template(Chart.WITH_HOOKS).withValuesFile(file).call());
   }
 
   private static PodTemplateSpec member(Manifests manifests) {
