@@ -102,8 +102,8 @@ serviceMonitor:
 networkPolicy:
   # Allows only members to connect to the peer port. The release's members and jobs always reach the client port.
   enabled: true
-  # Who else may reach the client port and the metrics port, as entries of a NetworkPolicy's "from". An empty list admits
-  # nobody else. Without a list, the port is open to all sources, and no other policy can restrict it.
+  # Who else may reach the client port and the metrics port, as entries of a NetworkPolicy's "from". An empty list
+  # admits nobody else. Without a list, the port is open to all sources, and no other policy can restrict it.
   # clients:
   #   - podSelector: {matchLabels: {app: billing}}
   # scrapers:

@@ -165,7 +165,7 @@ final class StubKubelet implements AutoCloseable {
         container.process().kill();
       }
       report(pod, path, container == null ? "Pending" : "Running", false);
-    } else if (hasExited && !restarts(pod, container.process().awaitExit())) {
+    } else if (container != null && hasExited && !restarts(pod, container.process().awaitExit())) {
       report(pod, path, container.process().awaitExit() == 0 ? "Succeeded" : "Failed", false);
     } else if (container == null
         || (hasExited && container.started().plus(RESTART_DELAY).isBefore(Instant.now()))) {
