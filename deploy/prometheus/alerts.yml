@@ -22,6 +22,10 @@ groups:
           or up{leasehold_io_member="true"} == 0
       - record: leasehold:target:signal
         labels:
+          signal: leader_known_raw
+        expr: leasehold_raft_leader_known
+      - record: leasehold:target:signal
+        labels:
           signal: leader_known
         # 0 only after two scrapes without a leader, because one scrape can coincide with an election.
         expr: |
@@ -128,12 +132,35 @@ groups:
               and ignoring (signal) leasehold:member:signal{signal="leader"} == 1
             )
           )
+
+      # A rollout can change the label "cluster", but that label also separates equal names in two Kubernetes clusters.
+      # The number of members with one name distinguishes the cases: a loss lowers it, and a new label does not.
+      - record: leasehold:member:same_name
+        expr: |
+          group by (cluster, namespace, job, instance) (leasehold:member:discovered_timestamp_seconds)
+          * ignoring (cluster) group_left () count without (cluster) (leasehold:member:discovered_timestamp_seconds)
+      # The median ignores restarts, and a short overlap of the old and the new target.
+      - record: leasehold:member:same_name_median
+        expr: quantile_over_time(0.5, leasehold:member:same_name[15m]) and leasehold:member:same_name
+      - record: leasehold:member:relabeled_timestamp_seconds
+        expr: |
+          time() * group by (cluster, namespace, job, instance) (
+            (last_over_time(leasehold:member:same_name_median[1h]) unless leasehold:member:same_name)
+            <= ignoring (cluster) group_left () count without (cluster) (leasehold:member:same_name)
+          )
+      # Has the old labels of each member that continues under new labels.
+      - record: leasehold:member:relabeled
+        expr: |
+          last_over_time(leasehold:member:relabeled_timestamp_seconds[1d])
+          > last_over_time(leasehold:member:discovered_timestamp_seconds[1d])
+
       # A member that leaves discovery counts as 0 for a day, or until its cluster is complete without it.
       - record: leasehold:member:up
         expr: |
           max by (cluster, namespace, job, instance) (leasehold:member:signal{signal="up"})
           or 0 * (
             last_over_time(leasehold:member:discovered_timestamp_seconds[1d])
+            unless leasehold:member:relabeled
             unless
             last_over_time(leasehold:member:discovered_timestamp_seconds[1d])
               < ignoring (instance) group_left () last_over_time(leasehold:cluster:complete_timestamp_seconds[1d])
@@ -146,11 +173,26 @@ groups:
             leasehold:member:up and max_over_time(leasehold:member:up[2m]) == 0
             and last_over_time(leasehold:member:up[3h] offset 2m)
           )
+      # A member in a crash loop answers some scrapes. A restart is a single failure, so it does not count.
+      - record: leasehold:member:flapping
+        expr: |
+          group by (cluster, namespace, job, instance) (
+            leasehold:member:up and avg_over_time(leasehold:member:up[10m]) < 0.6
+            and resets(leasehold:member:up[10m]) >= 2
+            and min_over_time(leasehold:member:up[3m]) == 0
+            and last_over_time(leasehold:member:up[3h] offset 5m)
+          )
+      # Has the old labels of a cluster while only some of its members have new labels.
+      - record: leasehold:cluster:relabeling
+        expr: |
+          group by (cluster, namespace, job) (leasehold:member:relabeled)
+          and on (cluster, namespace, job) leasehold:member:up
       # The number of members that only their peers know, such as pods that were never scheduled.
       - record: leasehold:cluster:undiscovered
         expr: |
           1 + max by (cluster, namespace, job) (leasehold:member:signal{signal="peers"})
             - count by (cluster, namespace, job) (leasehold:member:up) > 0
+          unless on (namespace, job) leasehold:cluster:relabeling
           or 0 * group by (cluster, namespace, job) (leasehold:member:up)
       # A StatefulSet without a running pod has no target. Only kube-state-metrics, if it is installed, shows it.
       - record: leasehold:cluster:unstarted
@@ -169,18 +211,48 @@ groups:
             "job", "$1", "statefulset", "(.+)"
           ))
           unless on (cluster, namespace, job) leasehold:member:up == 1
+      - record: leasehold:cluster:majority_ready
+        expr: |
+          group by (cluster, namespace, job) (label_replace(
+            group by (cluster, namespace, statefulset) (
+              kube_statefulset_status_replicas_ready > kube_statefulset_replicas / 2
+            ),
+            "job", "$1", "statefulset", "(.+)"
+          ))
+          and on (namespace, job) leasehold:member:up
+      # Evidence of a quorum from outside the cluster's own targets: ready pods, or a leader under the new labels.
+      # kube-state-metrics lacks a "cluster" that is a pod's label. The name suffices then, if it is unique.
+      - record: leasehold:cluster:quorum_confirmed
+        expr: |
+          leasehold:cluster:majority_ready
+          or (
+            group by (cluster, namespace, job) (leasehold:member:up)
+            and on (namespace, job) leasehold:cluster:majority_ready{cluster=""}
+            unless on (namespace, job) count without (cluster) (leasehold:member:up) > 1
+          )
+          or (leasehold:cluster:relabeling and on (namespace, job) leasehold:member:signal{signal="leader_known"} == 1)
       # Not the term of each member: that of a replaced member jumps without any election.
       - record: leasehold:cluster:term
         expr: max by (cluster, namespace, job) (leasehold:member:signal{signal="term"})
 
       - alert: LeaseholdQuorumLost
-        # A known leader proves a majority, even if Prometheus cannot reach that majority.
+        # A known leader proves a majority, even if Prometheus cannot reach that majority. The second part finds
+        # crash loops: for three minutes, no member knew a leader and no majority answered every scrape.
         expr: |
           (
             sum by (cluster, namespace, job) (leasehold:member:up)
               <= (count by (cluster, namespace, job) (leasehold:member:up) + leasehold:cluster:undiscovered) / 2
             and on (cluster, namespace, job) (leasehold:member:up == 1 or leasehold:member:down)
             unless on (cluster, namespace, job) leasehold:member:signal{signal="leader_known"} == 1
+            unless leasehold:cluster:quorum_confirmed
+          )
+          or (
+            sum by (cluster, namespace, job) (min_over_time(leasehold:member:up[3m]) and leasehold:member:up)
+              <= (count by (cluster, namespace, job) (leasehold:member:up) + leasehold:cluster:undiscovered) / 2
+            and on (cluster, namespace, job) last_over_time(leasehold:member:up[5m] offset 3m)
+            unless on (cluster, namespace, job)
+              max_over_time(leasehold:member:signal{signal="leader_known_raw"}[3m]) == 1
+            unless leasehold:cluster:quorum_confirmed
           )
           or 0 * leasehold:cluster:unstarted
         for: 15s
@@ -189,8 +261,14 @@ groups:
         annotations:
           summary: Only {{ $value }} members can be reached, too few to agree. Nothing is granted, renewed or ended.
       - alert: LeaseholdMemberDown
+        # A flapping static target keeps all its labels, so that it raises the same alert whether it is up or down.
         expr: |
           leasehold:member:down
+          or on (cluster, namespace, job, instance) (
+            group without (signal) (leasehold:member:signal{signal="up"})
+            and on (cluster, namespace, job, instance) leasehold:member:flapping
+          )
+          or on (cluster, namespace, job, instance) leasehold:member:flapping
           or (
             min_over_time(leasehold:cluster:undiscovered[2m]) > 0
             and last_over_time(leasehold:cluster:undiscovered[3h] offset 2m)

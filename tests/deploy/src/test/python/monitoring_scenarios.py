@@ -8,6 +8,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
 from simulated_scrapes import (
@@ -41,6 +42,17 @@ EXHAUSTED_JVM: dict[str, Samples] = {
     "process_files_open_files": lambda _: 99,
     "process_files_max_files": lambda _: 100,
 }
+
+
+@dataclass
+class LabeledPod(Pod):
+    """Describes a pod whose target has the label "cluster"."""
+
+    cluster: str = "prod"
+
+
+def labeled_pods_job(release: Release, pod: Pod) -> Labels:
+    return pods_job(release, pod) | ({"cluster": pod.cluster} if isinstance(pod, LabeledPod) else {})
 
 
 def since(time: int) -> range:
@@ -87,6 +99,18 @@ def foreign_pods() -> Iterator[Series]:
     yield series("up", pod("kafka-0", "kafka"), lambda _: 1)
     for metric, samples in EXHAUSTED_JVM.items():
         yield series(metric, pod("kafka-0", "kafka"), samples)
+
+
+def readiness(name: str, ready: int, cluster: str = "") -> Iterator[Series]:
+    labels = {"job": "kube-state-metrics", "namespace": "shop", "statefulset": name}
+    if cluster:
+        labels["cluster"] = cluster
+    yield series("kube_statefulset_replicas", labels, lambda _: 3)
+    yield series("kube_statefulset_status_replicas_ready", labels, lambda _: ready)
+
+
+def members(*releases: str) -> list[str]:
+    return [f"{release}-{ordinal}" for release in releases for ordinal in range(3)]
 
 
 def expect(query: str, minute: int, samples: Sequence[tuple[Labels, float]]) -> Json:
@@ -164,10 +188,9 @@ def losses(setups: list[Setup]) -> Json:
             ],
         ),
     ]
-    all_down = [f"{name}-{n}" for name in ("gone", "broken") for n in range(3)]
     alerts = {
         "QuorumLost": ["gone", "alone", "broken"],
-        "MemberDown": [*all_down, "crashed-2", "vanished-2", "shrunk-2", "pending", "alone"],
+        "MemberDown": [*members("gone", "broken"), "crashed-2", "vanished-2", "shrunk-2", "pending", "alone"],
         "NoLeader": ["alone-0"],
         "MassExpiry": ["busy"],
         "RenewalsFail": ["busy"],
@@ -181,8 +204,7 @@ def losses(setups: list[Setup]) -> Json:
 def never_started() -> Json:
     def statefulset(name: str, container: str, ready: int) -> Iterator[Series]:
         source = {"job": "kube-state-metrics", "namespace": "shop"}
-        yield series("kube_statefulset_replicas", source | {"statefulset": name}, lambda _: 3)
-        yield series("kube_statefulset_status_replicas_ready", source | {"statefulset": name}, lambda _: ready)
+        yield from readiness(name, ready)
         if container:
             pod = source | {"pod": f"{name}-0", "container": container}
             yield series("kube_pod_container_resource_requests", pod, lambda _: 1)
@@ -197,6 +219,55 @@ def never_started() -> Json:
     ]
     alerts = {"QuorumLost": ["pending", "rejected-leasehold", "renamed"], "MemberDown": ["renamed-0"]}
     return case("no member ever ran", [], [pods_job], [firing(2, {}), firing(7, alerts)], more)
+
+
+def crash_loops() -> Json:
+    """Runs with two scrapes a minute, so no pod is silent for long enough to count as down."""
+    no_leader: dict[str, Samples] = {"leasehold_raft_leader_known": lambda _: 0, "leasehold_raft_leader": lambda _: 0}
+    stopped = [Pod(n, range(1 + 5 * n)) for n in range(3)]
+    started = [Pod(n, since(3 + 5 * n), since(5 + 5 * n)) for n in range(3)]
+    releases = [
+        Release("one", [Pod(0), Pod(1), Pod(2, running=ALWAYS[::5])]),
+        Release("all", three(running=ALWAYS[::4], metrics=no_leader)),
+        Release("rolled", stopped + started),
+        Release("missed", three(running=[time for time in ALWAYS if time % 6 != 5])),
+    ]
+    alerts = {"QuorumLost": ["all"], "MemberDown": ["one-2", *members("all")]}
+    checks = [firing(minute, alerts) for minute in (7, 8, 9)]
+    return case("pods crash in a loop", releases, [pods_job], [*checks, firing(9, alerts, ever=True)])
+
+
+def changed_cluster_label() -> Json:
+    old = [Pod(n, range(3 + 3 * n)) for n in range(3)]
+    new = [LabeledPod(n, since(4 + 3 * n)) for n in range(3)]
+    releases = [
+        Release("labeled", [*old, *new]),
+        Release("overlapped", [*three(range(7)), *(LabeledPod(n, since(5)) for n in range(3))]),
+        Release("reverted", [Pod(0), Pod(1), Pod(2, BEFORE), LabeledPod(2, range(6, 9)), Pod(2, since(10))]),
+        Release("stuck", [*old, *new[:2]]),
+        Release("lost", [*old, *(LabeledPod(n, range(4 + 3 * n, 13)) for n in range(3))]),
+        # A healthy release of the same name in another Kubernetes cluster must not hide a loss.
+        Release("twin", three(BEFORE)),
+        Release("twin", [LabeledPod(n) for n in range(3)]),
+    ]
+    alerts = {"QuorumLost": ["lost", "twin"], "MemberDown": ["stuck-2", *members("lost", "twin")]}
+    checks = [firing(END, alerts), firing(END, alerts, ever=True)]
+    return case("a rollout changes the label cluster", releases, [labeled_pods_job], checks)
+
+
+def failed_scrapes() -> Json:
+    ready = {"ready": 3, "majority": 2, "minority": 1}
+    releases = [
+        *(Release(name, three(running=NEVER)) for name in ready),
+        *(Release(name, [LabeledPod(n, running=NEVER) for n in range(3)]) for name in ("labeled", "twin")),
+    ]
+    more = [
+        *(one for name, count in ready.items() for one in readiness(name, count)),
+        *readiness("labeled", 3),
+        *readiness("twin", 3, cluster="staging"),
+    ]
+    alerts = {"QuorumLost": ["minority", "twin"], "MemberDown": members(*ready, "labeled", "twin")}
+    return case("a ready majority proves quorum", releases, [labeled_pods_job], [firing(8, alerts, ever=True)], more)
 
 
 def static_targets() -> Json:
@@ -285,6 +356,8 @@ def main() -> int:
     suites = {
         "routine": suite("1m", [routine_work(setups) for setups in KUBERNETES]),
         "losses": suite("1m", [*map(losses, KUBERNETES), never_started(), static_targets()]),
+        "crash-loops": suite("30s", [crash_loops()]),
+        "false-losses": suite("1m", [changed_cluster_label(), failed_scrapes()]),
         "long-outage": suite("2h", [long_outage()]),
         "dashboard": suite("1m", [*map(dashboard, KUBERNETES), dashboard([static])], with_rules=False),
     }
