@@ -5,6 +5,10 @@ replicas: 3
 # begins and ends with stopped. See docs/run/backup-kubernetes.md.
 mode: running
 
+# "helm upgrade" refuses to drop values that a failed revision has applied, unless this is that revision's number.
+# "always" turns the check off. See docs/run/kubernetes.md.
+dropFailedValues: 0
+
 nameOverride: ""
 fullnameOverride: ""
 
@@ -15,7 +19,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Distinguishes clusters that can reach each other. Change it only when you restore a backup.
+# Distinguishes clusters that can reach each other. It changes only in a restore, together with mode: maintenance.
 clusterToken: kubernetes
 
 # Additional member settings, named as in docs/reference/configuration.md, such as quota-backend-bytes: 4GiB.
@@ -145,7 +149,8 @@ topologySpreadConstraints: []
 extraEnv: []
 volumes: []
 volumeMounts: []
-# Each field, such as failureThreshold, replaces that field of the chart's probe.
+# Each field, such as failureThreshold, replaces that field of the chart's probe. An exec, grpc or tcpSocket replaces
+# its httpGet.
 startupProbe: {}
 livenessProbe: {}
 readinessProbe: {}

@@ -4,10 +4,7 @@ kind: ServiceMonitor
 metadata:
   name: {{ include "leasehold.fullname" . }}
   labels:
-    {{- include "leasehold.labels" . | nindent 4 }}
-    {{- with .Values.serviceMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "leasehold.override" (list (include "leasehold.labels" . | fromYaml) .Values.serviceMonitor.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels:

@@ -4,6 +4,8 @@ metadata:
   name: {{ include "leasehold.fullname" . }}
   labels:
     {{- include "leasehold.labels" . | nindent 4 }}
+  annotations:
+    leasehold.io/values: {{ include "leasehold.checkedValuesRecord" . | quote }}
 spec:
   # Headless: each member gets its own DNS name, which stays the same when its IP address changes.
   clusterIP: None

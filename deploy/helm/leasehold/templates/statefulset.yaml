@@ -35,11 +35,8 @@ spec:
         {{- include "leasehold.podLabels" . | trim | nindent 8 }}
         {{- end }}
       annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "2381"
-        {{- with .Values.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- $scraping := dict "prometheus.io/scrape" "true" "prometheus.io/port" "2381" }}
+        {{- include "leasehold.override" (list $scraping .Values.podAnnotations) | nindent 8 }}
     spec:
       # Service links would add LEASEHOLD_... variables, which the member rejects as unknown settings.
       enableServiceLinks: false
@@ -162,8 +159,11 @@ spec:
             - trap 'kill $!' TERM; sleep infinity & wait
           {{- else }}
           {{- range $probe, $defaults := include "leasehold.probes" . | fromYaml }}
+          {{- $own := index $.Values $probe | default dict }}
+          {{- /* A probe has only one handler. */}}
+          {{- if or $own.exec $own.grpc $own.tcpSocket }}{{ $defaults = omit $defaults "httpGet" }}{{ end }}
           {{ $probe }}:
-            {{- include "leasehold.override" (list $defaults (index $.Values $probe)) | nindent 12 }}
+            {{- include "leasehold.override" (list $defaults $own) | nindent 12 }}
           {{- end }}
           lifecycle:
             preStop:

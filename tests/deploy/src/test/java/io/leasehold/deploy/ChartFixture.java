@@ -100,13 +100,17 @@ abstract class ChartFixture {
 
   /** Runs the first block of code on a page of docs/run that contains a text. */
   String follow(String page, String text) {
+    return shell(code(page, text));
+  }
+
+  /** Returns the block that {@link #follow} runs. */
+  static String code(String page, String text) {
     String code =
         Stream.of(SourceTree.text("docs/run/" + page).split("\n\n", -1))
             .filter(block -> block.startsWith("    ") && block.contains(text))
             .findFirst()
             .orElseThrow();
-    return shell(
-        code.stripIndent().replace("leasehold-chart-" + Packages.VERSION + ".tgz", "\"$CHART\""));
+    return code.stripIndent().replace("leasehold-chart-" + Packages.VERSION + ".tgz", "\"$CHART\"");
   }
 
   private String run(Map<String, String> variables, String script) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.certmanager.api.model.v1.Certificate;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Service;
@@ -15,6 +16,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
+import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,6 +100,37 @@ final class ChartPlatformTest {
         || rule.getFrom().stream()
             .map(source -> source.getPodSelector().getMatchLabels().entrySet())
             .anyMatch(labels.entrySet()::containsAll);
+  }
+
+  @Test
+  void annotationsAndLabelsReplaceThoseOfTheChart() throws IOException {
+    Manifests manifests =
+        rendered(
+            """
+            podAnnotations: {prometheus.io/scrape: "false"}
+            serviceMonitor: {enabled: true, labels: {app.kubernetes.io/instance: prometheus}}
+            """);
+    assertThat(member(manifests).getMetadata().getAnnotations())
+        .isEqualTo(Map.of("prometheus.io/scrape", "false", "prometheus.io/port", "2381"));
+    assertThat(manifests.all(ServiceMonitor.class).get(0).getMetadata().getLabels())
+        .containsEntry("app.kubernetes.io/instance", "prometheus");
+  }
+
+  @Test
+  void aProbesHandlerReplacesThatOfTheChart() throws IOException {
+    Container member =
+        rendered(
+                """
+            startupProbe: {exec: {command: [leasectl, version]}}
+            livenessProbe: {tcpSocket: {port: 2381}}
+            readinessProbe: {grpc: {port: 2379}}
+            """)
+            .member();
+    assertThat(
+            List.of(
+                member.getStartupProbe(), member.getLivenessProbe(), member.getReadinessProbe()))
+        .allMatch(probe -> probe.getHttpGet() == null && probe.getPeriodSeconds() != null);
+    assertThat(member.getLivenessProbe().getTcpSocket().getPort().getIntVal()).isEqualTo(2381);
   }
 
   @Test

@@ -59,6 +59,7 @@ final class Manifests {
                   return false;
                 }
               })
+          .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   /** The specs of admission policies and their bindings, which {@link ChartIT} validates. */
