@@ -5,8 +5,8 @@ replicas: 3
 # begins and ends with stopped. See docs/run/backup-kubernetes.md.
 mode: running
 
-# "helm upgrade" refuses to drop values that a failed revision has applied, unless this is that revision's number.
-# "always" turns the check off. See docs/run/kubernetes.md.
+# After a failed revision, "helm upgrade" refuses to stop the members or to drop auth.enabled, unless this is that
+# revision's number. See docs/run/kubernetes.md.
 dropFailedValues: 0
 
 nameOverride: ""

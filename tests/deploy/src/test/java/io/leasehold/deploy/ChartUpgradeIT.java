@@ -68,24 +68,24 @@ final class ChartUpgradeIT {
   void membersThatAFailedRevisionStartedStopOnlyOnPurpose() {
     succeeds(INSTALL + AUTH + "--set mode=stopped");
     fails(UPGRADE + "--set mode=running", HOOK_FAILED);
-    fails(UPGRADE + "--set podLabels.a=b", "applied: mode.", "dropFailedValues=2");
+    fails(UPGRADE + "--set podLabels.a=b", "drop mode=running.", "dropFailedValues=2");
     succeeds(UPGRADE + "--set dropFailedValues=2");
 
     // Helm reuses dropFailedValues too, which must not cover the next failure.
     fails(UPGRADE + "--set mode=running", HOOK_FAILED);
     fails(UPGRADE, "dropFailedValues=4");
-    succeeds(UPGRADE + "--set dropFailedValues=always");
   }
 
   @Test
-  void valuesOfFailedRevisionsMustBeRepeatedOrCorrected() {
+  void authenticationOfAFailedRevisionMustBeRepeated() {
     succeeds(INSTALL);
     fails(UPGRADE + AUTH, HOOK_FAILED);
     String limit = "--set jobs.resources.limits.cpu=";
-    fails(UPGRADE + limit + "200m", "applied: auth.enabled, auth.rootPasswordSecret.");
+    fails(UPGRADE + limit + "200m", "drop auth.enabled=true.");
     fails(UPGRADE + AUTH + limit + "200m", HOOK_FAILED);
-    fails(UPGRADE + AUTH, "applied: jobs.resources.limits.cpu.", "--revision 3");
-    succeeds(UPGRADE + AUTH + limit + "300m --no-hooks");
+    fails(UPGRADE, "drop auth.enabled=true.", "--revision 3");
+    // Other values of a failed revision may simply be taken back.
+    succeeds(UPGRADE + AUTH + "--no-hooks");
     succeeds(UPGRADE + "--set auth.enabled=false");
   }
 
