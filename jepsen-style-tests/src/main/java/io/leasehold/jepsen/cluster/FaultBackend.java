@@ -10,6 +10,7 @@ import static io.leasehold.jepsen.cluster.Capability.REPLACEMENT;
 
 import io.leasehold.harness.Compose;
 import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.LoopDisk;
 import io.leasehold.harness.Machine;
 import java.io.IOException;
 import java.util.EnumSet;

@@ -7,6 +7,7 @@ import io.leasehold.harness.Backend;
 import io.leasehold.harness.Compose;
 import io.leasehold.harness.FirstUsers;
 import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.LoopDisk;
 import io.leasehold.harness.Machine;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.RunTag;

@@ -1,6 +1,7 @@
 package io.leasehold.jepsen.cluster;
 
 import io.leasehold.harness.Cluster;
+import io.leasehold.harness.Disk;
 import io.leasehold.harness.Machine;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.trace.Sizes;

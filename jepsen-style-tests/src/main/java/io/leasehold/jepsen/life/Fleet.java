@@ -1,10 +1,10 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.harness.Disk;
 import io.leasehold.harness.Machine;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.Program;
 import io.leasehold.jepsen.cluster.Capability;
-import io.leasehold.jepsen.cluster.Disk;
 import io.leasehold.jepsen.cluster.Network;
 import io.leasehold.jepsen.cluster.RelayNetwork;
 import io.leasehold.jepsen.cluster.Shim;

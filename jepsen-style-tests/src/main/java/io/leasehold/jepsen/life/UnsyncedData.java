@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.life;
 
-import io.leasehold.jepsen.cluster.Disk;
+import io.leasehold.harness.Disk;
 import io.leasehold.jepsen.cluster.Syncs;
 import java.io.IOException;
 import java.io.UncheckedIOException;

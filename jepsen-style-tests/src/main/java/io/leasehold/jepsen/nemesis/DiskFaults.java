@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopDisk;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.jepsen.cluster.LoopDisk;
 import io.leasehold.jepsen.cluster.Shim;
 import io.leasehold.jepsen.cluster.Syncs;
 import java.io.File;

@@ -1,12 +1,12 @@
 package io.leasehold.jepsen.run;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.leasehold.harness.LoopDisk;
 import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.ClusterPlan;
 import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.FaultHooks;
-import io.leasehold.jepsen.cluster.LoopDisk;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.nemesis.Schedule;

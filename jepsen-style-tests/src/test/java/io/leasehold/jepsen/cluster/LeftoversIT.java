@@ -3,6 +3,7 @@ package io.leasehold.jepsen.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.LoopDisk;
 import io.leasehold.harness.Repository;
 import io.leasehold.harness.RunTag;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.leasehold.jepsen.cluster;
+package io.leasehold.harness;
 
 /** Cuts the power of one member's disk. */
 public interface Disk {

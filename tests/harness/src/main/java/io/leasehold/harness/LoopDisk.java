@@ -1,8 +1,5 @@
-package io.leasehold.jepsen.cluster;
+package io.leasehold.harness;
 
-import io.leasehold.harness.HarnessException;
-import io.leasehold.harness.HostPrograms;
-import io.leasehold.harness.RunTag;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -29,7 +26,7 @@ public final class LoopDisk implements Disk, AutoCloseable {
   }
 
   /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
-  static @Nullable String reasonMissing() {
+  public static @Nullable String reasonMissing() {
     String reason = reasonUnmountable();
     return reason != null || HostPrograms.works("xfs_io", "-V")
         ? reason
@@ -47,7 +44,7 @@ public final class LoopDisk implements Disk, AutoCloseable {
     return null;
   }
 
-  static LoopDisk make(Path home, String member, int mebibytes) {
+  public static LoopDisk make(Path home, String member, int mebibytes) {
     String name = member + ".lj" + RunTag.currentPid();
     LoopDisk disk = new LoopDisk(home.resolve(name + ".img"), home.resolve(name + ".disk"));
     try {
@@ -63,7 +60,7 @@ public final class LoopDisk implements Disk, AutoCloseable {
     return disk;
   }
 
-  Path directory() {
+  public Path directory() {
     return directory;
   }
 
@@ -86,7 +83,7 @@ public final class LoopDisk implements Disk, AutoCloseable {
   }
 
   /** Keeps a power cut from unmounting the disk while a reader has its folders open. */
-  synchronized <T> T whileMounted(Supplier<T> reader) {
+  public synchronized <T> T whileMounted(Supplier<T> reader) {
     return reader.get();
   }
 
@@ -123,7 +120,7 @@ public final class LoopDisk implements Disk, AutoCloseable {
   }
 
   /** Unmounts the disks left by finished runs; keeps their files. */
-  static void removeLeftovers() {
+  public static void removeLeftovers() {
     // Only root can unmount them.
     if (!Files.exists(MOUNTS) || !"root".equals(System.getProperty("user.name"))) {
       return;
