@@ -159,10 +159,10 @@ bench-build: ## Build the load generator and the members it starts.
 	$(MVN) -q -pl tests/bench -am package -DskipTests
 
 .PHONY: figures
-figures: bench-build ## Measure this build, the former release and etcd, and write the table of performance.md.
+figures: bench-build ## Measure and write the tables of performance.md; ARGS="etcd curator journalled" selects some.
 	./tools/former-release
-	npm install --no-audit --no-fund --prefix tests/bench/target etcd3@1.1.2
-	./tests/bench/bench figures
+	$(if $(filter etcd,$(or $(ARGS),etcd)),npm install --no-audit --no-fund --prefix tests/bench/target etcd3@1.1.2)
+	./tests/bench/bench figures $(ARGS)
 
 .PHONY: bench-compare
 bench-compare: bench-build ## Benchmark Leasehold and Debian's etcd alternately, ARGS="renew-leader --rounds 3".

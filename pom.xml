@@ -106,6 +106,10 @@
          jetcd's Netty modules are pinned to one. -->
     <jetcd.version>0.8.7</jetcd.version>
     <jetcd.netty.version>4.2.17.Final</jetcd.netty.version>
+    <!-- Used only by tests/bench, which measures locks beside Curator. -->
+    <curator.version>5.9.0</curator.version>
+    <zookeeper.version>3.9.3</zookeeper.version>
+    <snappy.version>1.1.10.5</snappy.version>
     <!-- Used only by tests/deploy. -->
     <testcontainers.version>2.0.5</testcontainers.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>

@@ -4,6 +4,7 @@ import io.leasehold.bench.cluster.BenchCluster;
 import io.leasehold.bench.cluster.BenchCluster.SecurityMode;
 import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.cluster.BenchTarget;
+import io.leasehold.bench.cluster.MemberDisks;
 import io.leasehold.bench.measure.ProcessInfo;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
@@ -34,7 +35,8 @@ public final class HeldLocksBench implements Runnable {
 
   @Override
   public void run() {
-    try (BenchCluster cluster = BenchCluster.start(target, 1, "1g", SecurityMode.OPEN, List.of());
+    try (BenchCluster cluster =
+            BenchCluster.start(target, 1, "1g", SecurityMode.OPEN, MemberDisks.SHARED, List.of());
         LeaseClient client = LeaseClient.builder(cluster.urls()).build()) {
       BenchMember member = cluster.leader();
       hold(client, IN_FLIGHT); // loads the classes

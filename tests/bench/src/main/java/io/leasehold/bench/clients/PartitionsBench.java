@@ -3,6 +3,7 @@ package io.leasehold.bench.clients;
 import io.leasehold.bench.cluster.BenchCluster;
 import io.leasehold.bench.cluster.BenchCluster.SecurityMode;
 import io.leasehold.bench.cluster.BenchTarget;
+import io.leasehold.bench.cluster.MemberDisks;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LossReason;
@@ -36,7 +37,8 @@ public final class PartitionsBench implements Runnable {
   @Override
   public void run() {
     try (BenchCluster cluster =
-        BenchCluster.start(BenchTarget.LEASEHOLD, 1, "1g", SecurityMode.OPEN, List.of())) {
+        BenchCluster.start(
+            BenchTarget.LEASEHOLD, 1, "1g", SecurityMode.OPEN, MemberDisks.SHARED, List.of())) {
       counts.forEach(count -> measure(cluster, count));
     }
   }

@@ -43,20 +43,19 @@ public final class BenchCluster extends Cluster<BenchMember> {
    * @param heap of each member's JVM, as {@code -Xmx} takes it; etcd has none
    */
   public static BenchCluster start(
-      BenchTarget target, int size, String heap, SecurityMode access, List<String> flags) {
+      BenchTarget target,
+      int size,
+      String heap,
+      SecurityMode access,
+      MemberDisks disks,
+      List<String> flags) {
     target.check();
-    Path home;
-    try {
-      home = Files.createTempDirectory("lease-bench");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
     List<String> all = new ArrayList<>(flags);
     if (target.server() == Server.ETCD) {
       all.addAll(List.of("--logger", "zap", "--log-level", "error"));
     }
     BenchCluster cluster = new BenchCluster(target.label());
-    cluster.<AutoCloseable>own(() -> Directories.delete(home));
+    Path home = temporaryHome(cluster);
     SslContext tls = null;
     LoadTls tlsOfLoad = null;
     if (access != SecurityMode.OPEN) {
@@ -70,6 +69,7 @@ public final class BenchCluster extends Cluster<BenchMember> {
       member.jvmOptions().add("-Xmx" + heap);
       cluster.include(member, tls, all);
     }
+    disks.provide(cluster, home);
     cluster.nameInitialMembers(home.getFileName().toString());
     try {
       cluster.startAndAwait(cluster.members());
@@ -84,7 +84,18 @@ public final class BenchCluster extends Cluster<BenchMember> {
 
   /** Starts three small members without TLS. */
   public static BenchCluster start(BenchTarget target) {
-    return start(target, 3, "384m", SecurityMode.OPEN, List.of());
+    return start(target, 3, "384m", SecurityMode.OPEN, MemberDisks.SHARED, List.of());
+  }
+
+  /** Creates a directory that is deleted when the cluster closes. */
+  static Path temporaryHome(Cluster<?> cluster) {
+    try {
+      Path home = Files.createTempDirectory("lease-bench");
+      cluster.<AutoCloseable>own(() -> Directories.delete(home));
+      return home;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void addUsers() {

@@ -38,6 +38,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Runs the benchmark commands. Exits with 0 if all measurements succeeded. Main thread only. */
 @Command(
@@ -139,15 +140,26 @@ public final class BenchCommands {
     if (options.access() != SecurityMode.OPEN) {
       throw new BenchException("ceiling: the stub server supports only plain text");
     }
+    if (options.isJournalled) {
+      throw new BenchException("ceiling: the stub server has no disk");
+    }
     try (StubServerProcess stub = StubServerProcess.start()) {
       return measure(options, CEILING, stub::cluster, ResultTable::of);
     }
   }
 
-  @Command(description = "measure all rows of performance.md, and write them there")
-  int figures() throws InterruptedException, IOException {
+  @Command(description = "measure the tables of performance.md, and write them there")
+  int figures(
+      @Parameters(
+              paramLabel = "TABLE",
+              arity = "0..*",
+              description = "etcd, curator or journalled; default all")
+          @Nullable List<String> names)
+      throws InterruptedException, IOException {
+    List<PublishedTable> tables =
+        names == null ? PublishedTables.ALL : names.stream().map(PublishedTables::named).toList();
     Path page = Distribution.ROOT.resolve("docs/reference/performance.md");
-    List<String> slower = new PublishedTable(progress, out).write(TableSection.ALL, page);
+    List<String> slower = new TablePublisher(progress, out).write(tables, page);
     slower.forEach(row -> out.println("worse than the former release: " + row));
     return slower.isEmpty() ? 0 : 1;
   }

@@ -3,6 +3,7 @@ package io.leasehold.bench.run;
 import io.leasehold.bench.cluster.BenchCluster.SecurityMode;
 import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.cluster.BenchTarget;
+import io.leasehold.bench.cluster.MemberDisks;
 import io.leasehold.bench.scenario.LoadOptions;
 import io.leasehold.bench.scenario.Scenario;
 import io.leasehold.bench.scenario.Scenarios;
@@ -44,6 +45,9 @@ final class RunOptions {
   @Option(names = "--users", description = "as --tls, and members check permissions")
   boolean hasUsers;
 
+  @Option(names = "--journalled", description = "a journalled ext4 for each member; needs root")
+  boolean isJournalled;
+
   @Option(names = "--rounds", paramLabel = "N", description = "default 2 for compare, else 1")
   @Nullable Integer rounds;
 
@@ -69,6 +73,10 @@ final class RunOptions {
       throw new BenchException(
           "--tls and --users go with members of our own: leave --endpoints out");
     }
+    if (isJournalled && !endpoints.isEmpty()) {
+      throw new BenchException("--journalled goes with members of our own: leave --endpoints out");
+    }
+    disks().check();
     return (names.isEmpty() ? byDefault : names).stream().map(Scenarios::named).toList();
   }
 
@@ -76,6 +84,10 @@ final class RunOptions {
     if (value != null && (value < min || value > max)) {
       throw new BenchException(option + " " + value + ": not a number from " + min + " to " + max);
     }
+  }
+
+  MemberDisks disks() {
+    return isJournalled ? MemberDisks.JOURNALLED : MemberDisks.SHARED;
   }
 
   SecurityMode access() {

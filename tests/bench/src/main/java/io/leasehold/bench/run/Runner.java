@@ -4,6 +4,7 @@ import io.leasehold.bench.cluster.BenchCluster;
 import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.cluster.BenchTarget;
+import io.leasehold.bench.measure.DiskInfo;
 import io.leasehold.bench.measure.ProcessInfo;
 import io.leasehold.bench.report.Measurement;
 import io.leasehold.bench.report.MeasurementSetup;
@@ -17,6 +18,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Phaser;
 import java.util.function.Consumer;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Runs scenarios sequentially, reusing the cluster unless one needs a fresh one. Reports a failed
  * scenario and continues. One thread at a time.
  */
-final class Runner implements AutoCloseable {
+final class Runner implements ColumnRunner {
   private final RunOptions options;
   private final BenchTarget target;
   private final @Nullable Supplier<BenchCluster> external;
@@ -35,6 +37,7 @@ final class Runner implements AutoCloseable {
   private final PrintStream out;
   private final LoadEventLoops loops;
   private @Nullable BenchCluster cluster;
+  private String disk = "";
   private int failures;
 
   /**
@@ -63,12 +66,27 @@ final class Runner implements AutoCloseable {
         out.println(scenario.name() + ": needs members of our own; left out");
         continue;
       }
-      if (scenario.isLeaseholdOnly() && target == BenchTarget.ETCD) {
+      if (!supports(scenario)) {
         out.println(scenario.name() + ": " + target.label() + " has nothing like it; left out");
         continue;
       }
       run(scenario, round, results, null);
     }
+  }
+
+  @Override
+  public boolean supports(Scenario scenario) {
+    return !scenario.isLeaseholdOnly() || target != BenchTarget.ETCD;
+  }
+
+  @Override
+  public Measurement measure(Scenario scenario, int round) throws InterruptedException {
+    List<Measurement> results = new ArrayList<>();
+    run(scenario, round, results::add, null);
+    if (failures > 0) {
+      throw new BenchException("a scenario failed, so the table stays as it is");
+    }
+    return results.get(0);
   }
 
   /**
@@ -147,21 +165,34 @@ final class Runner implements AutoCloseable {
           external != null
               ? external.get()
               : BenchCluster.start(
-                  target, options.members, options.heap, options.access(), scenario.flags());
+                  target,
+                  options.members,
+                  options.heap,
+                  options.access(),
+                  options.disks(),
+                  scenario.flags());
       cluster = current;
+      if (external == null) {
+        disk = DiskInfo.describe(current.member(0).dataDirectory());
+      }
     }
     return current;
   }
 
-  /** Stops the members' processes, so that they take no CPU time from another cluster. */
-  void pause() {
+  @Override
+  public String disk() {
+    return disk;
+  }
+
+  @Override
+  public void pause() {
     if (cluster != null) {
       cluster.members().forEach(BenchMember::freeze);
     }
   }
 
-  /** Continues them, and waits until they serve. */
-  void resume() {
+  @Override
+  public void resume() {
     if (cluster != null) {
       cluster.members().forEach(BenchMember::thaw);
       cluster.awaitReady();

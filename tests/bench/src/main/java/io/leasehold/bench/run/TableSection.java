@@ -1,136 +1,38 @@
 package io.leasehold.bench.run;
 
-import io.leasehold.bench.scenario.PublishedScenarios;
 import io.leasehold.bench.scenario.Scenario;
-import io.leasehold.bench.scenario.Scenarios;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import picocli.CommandLine;
 
 /**
- * Describes rows of the published table that are measured on the same clusters.
+ * Describes rows of a published table that are measured on the same clusters.
  *
  * @param options as for {@code bench run}
- * @param warmUpSeconds of unmeasured rounds on each cluster
+ * @param warmUpSeconds of unmeasured rounds on each cluster of JVMs
+ * @param warmUpLoad further scenarios for those rounds, where the rows are too light to warm a JVM
  */
-record TableSection(String title, String options, int warmUpSeconds, List<TableSection.Row> rows) {
+record TableSection(
+    String title,
+    String options,
+    int warmUpSeconds,
+    List<Scenario> warmUpLoad,
+    List<TableSection.Row> rows) {
   /** A row, whose cells show all values of the named figures. */
   record Row(String label, Scenario scenario, List<String> figures) {}
 
-  static final String NOTES =
-"""
+  TableSection(String title, String options, int warmUpSeconds, List<Row> rows) {
+    this(title, options, warmUpSeconds, List.of(), rows);
+  }
 
-¹ Different calls: [Leasehold's own](../use/locks.md) take two log entries for a lock with its lease, and etcd's three
-or four. jetcd uses the lock service, and etcd's Go client the recipe; those rows send both servers the same calls.
+  RunOptions runOptions() {
+    return CommandLine.populateCommand(new RunOptions(), options.split(" ", -1));
+  }
 
-² Each release with its own client; etcd with python-etcd3 on threads, npm's `etcd3` and etcdctl.
-
-""";
-
-  private static final String SHORT = "--warm-up 1 --seconds 2";
-
-  static final List<TableSection> ALL =
-      List.of(
-          new TableSection(
-              "Locks a second",
-              SHORT,
-              60,
-              List.of(
-                  rate("own lease, one client ¹", "acquire-1"),
-                  rate("own lease, 256 in flight ¹", "acquire-256"),
-                  rate("64 sessions on one lock ¹", "acquire-contended"),
-                  rate("etcd's lock service, one client", "lock-1"),
-                  rate("etcd's lock service, 64 locks", "lock-64"),
-                  rate("etcd's lock service, 64 clients on one lock", "lock-contended"),
-                  rate("etcd's recipe, 64 locks", "recipe-64"),
-                  rate("etcd's recipe, 64 clients on one lock", "recipe-contended"),
-                  row("Python, 256 in flight ¹ ²", PublishedScenarios.PYTHON, "perSecond"),
-                  row("Node, 256 in flight ¹ ²", PublishedScenarios.NODE, "perSecond"))),
-          new TableSection(
-              "Locks a second in the first ten seconds",
-              "--seconds 10",
-              0,
-              List.of(row("own lease, 256 in flight ¹", PublishedScenarios.COLD, "perSecond"))),
-          new TableSection(
-              "At 50 locks a second",
-              "--warm-up 1 --seconds 3 --rate 50",
-              20,
-              List.of(
-                  row("own lease, median, ms ¹", "acquire-1", "p50Millis"),
-                  row("own lease, 99th percentile, ms ¹", "acquire-1", "p99Millis"),
-                  row("etcd's recipe, median, ms", "recipe-64", "p50Millis"),
-                  row("etcd's recipe, 99th percentile, ms", "recipe-64", "p99Millis"),
-                  row("etcd's recipe, CPU time, µs", "recipe-64", "serverMicrosEach"))),
-          new TableSection(
-              "Command line, ms",
-              "--warm-up 0",
-              0,
-              List.of(row("`get` ²", PublishedScenarios.COMMAND, "millis"))),
-          new TableSection(
-              "Requests a second",
-              SHORT + " --leases 2000",
-              60,
-              List.of(
-                  rate("renewals at the leader", "renew-leader"),
-                  rate("renewals through a follower", "renew-follower"),
-                  rate("puts, one at a time", "put-1"),
-                  rate("puts, 64 in flight", "put-64"),
-                  rate("linearizable reads", "range-linearizable"),
-                  rate("puts with 1,000 watchers", "watch-fan-out-1000"),
-                  rate("grants, one at a time", "grant-1"),
-                  rate("grants, 256 in flight", "grant-256"))),
-          new TableSection(
-              "Requests a second over mutual TLS",
-              SHORT + " --leases 2000 --tls",
-              15,
-              List.of(rate("renewals at the leader", "renew-leader"))),
-          new TableSection(
-              "Expiry of 3,000 leases in 3 s, ms",
-              "--warm-up 0 --seconds 3 --leases 3000",
-              0,
-              List.of(row("delay, 99th percentile", "expiry-lateness", "lateness.p99Millis"))),
-          // This scenario kills five leaders in one round.
-          new TableSection(
-              "After `kill -9` of the leader, ms",
-              "--rounds 1 --warm-up 10",
-              0,
-              List.of(
-                  gap("until renewals resume", "renewalGap"),
-                  gap("until grants resume", "grantGap"))),
-          new TableSection(
-              "New members at rest",
-              "--first-warm-up 20 --warm-up 2 --seconds 2",
-              0,
-              List.of(
-                  row(
-                      "CPU time of all three, ms a second",
-                      PublishedScenarios.AT_REST,
-                      "cpuMillisPerSecond"),
-                  row(
-                      "resident memory of the leader, MB",
-                      PublishedScenarios.AT_REST,
-                      "residentMegabytes"))));
-
+  /** Returns each scenario once, even if several rows show its figures. */
   List<Scenario> scenarios() {
-    return rows.stream().map(Row::scenario).distinct().toList();
-  }
-
-  private static Row row(String label, Scenario scenario, String... figures) {
-    return new Row(label, scenario, List.of(figures));
-  }
-
-  private static Row row(String label, String scenario, String figure) {
-    return row(label, Scenarios.named(scenario), figure);
-  }
-
-  private static Row rate(String label, String scenario) {
-    return row(label, scenario, "perSecond");
-  }
-
-  private static Row gap(String label, String gap) {
-    return row(
-        label,
-        Scenarios.named("failover-kill"),
-        gap + ".minMillis",
-        gap + ".medianMillis",
-        gap + ".maxMillis");
+    Set<String> names = new HashSet<>();
+    return rows.stream().map(Row::scenario).filter(one -> names.add(one.name())).toList();
   }
 }

@@ -103,7 +103,7 @@ public final class Bench implements AutoCloseable {
     return scenario.name();
   }
 
-  BenchCluster cluster() {
+  public BenchCluster cluster() {
     return cluster;
   }
 

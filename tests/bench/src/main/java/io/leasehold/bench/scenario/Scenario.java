@@ -33,7 +33,7 @@ public record Scenario(
     return new Scenario(name, what, false, false, List.of(), body);
   }
 
-  static Scenario leaseholdOnly(String name, String what, Body body) {
+  public static Scenario leaseholdOnly(String name, String what, Body body) {
     return new Scenario(name, what, false, true, List.of(), body);
   }
 

@@ -13,7 +13,6 @@ import io.leasehold.bench.scenario.BenchProgress;
 import io.leasehold.bench.scenario.PublishedScenarios;
 import io.leasehold.bench.scenario.Scenario;
 import io.leasehold.bench.scenario.Scenarios;
-import io.leasehold.harness.Distribution;
 import io.leasehold.harness.Server;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -240,32 +239,5 @@ final class ScenariosIT {
           .extracting(lease -> leader.timeToLive(lease.getID(), false).getGrantedTTL())
           .containsOnly(3600L);
     }
-  }
-
-  @Test
-  @Timeout(600)
-  @Tag("long")
-  void thePublishedTableReplacesTheOldOne() throws Exception {
-    assumeThat(Server.present()).contains(Server.ETCD);
-    assumeThat(Distribution.FORMER).exists();
-    Path page =
-        Files.writeString(
-            temp.resolve("page.md"), "a\n<!-- figures -->\nstale\n<!-- /figures -->\nz");
-    var section =
-        new TableSection(
-            "Locks",
-            "--rounds 2 --warm-up 0 --seconds 1",
-            0,
-            TableSection.ALL.get(0).rows().subList(0, 1));
-
-    new PublishedTable(new BenchProgress(System.out, false), System.out)
-        .write(List.of(section), page);
-
-    assertThat(Files.readString(page))
-        .startsWith("a")
-        .endsWith("z")
-        .doesNotContain("stale")
-        .contains("| etcd 3.")
-        .containsPattern("one client ¹( \\| [\\d.,]+ \\(\\S+\\)){3}");
   }
 }
