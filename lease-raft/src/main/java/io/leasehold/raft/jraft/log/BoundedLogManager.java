@@ -3,11 +3,13 @@ package io.leasehold.raft.jraft.log;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.storage.LogManager.NewLogCallback;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.SegmentList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -30,6 +32,7 @@ public final class BoundedLogManager extends LogManagerImpl {
 
   private final RaftLogStorage storage;
   private final LongSupplier committedIndex;
+  private final NewEntryWaiters replicators;
   private final Lock memoryLock = (Lock) field("writeLock");
 
   @SuppressWarnings("unchecked") // the type of JRaft's field
@@ -46,10 +49,33 @@ public final class BoundedLogManager extends LogManagerImpl {
 
   /**
    * @param storage the storage with which this manager will be initialised
+   * @param sender the event loop that sends entries to followers
    */
-  public BoundedLogManager(RaftLogStorage storage, LongSupplier committedIndex) {
+  public BoundedLogManager(RaftLogStorage storage, LongSupplier committedIndex, Executor sender) {
     this.storage = storage;
     this.committedIndex = committedIndex;
+    this.replicators = new NewEntryWaiters(sender);
+  }
+
+  @Override
+  public void appendEntries(List<LogEntry> entries, StableClosure done) {
+    super.appendEntries(entries, done);
+    replicators.resumeAll();
+  }
+
+  /** Adds the waiter before it reads the index, so that it cannot miss a concurrent append. */
+  @Override
+  public long wait(long expectedLastIndex, NewLogCallback callback, Object argument) {
+    long id = replicators.add(callback, argument);
+    if (getLastLogIndex() != expectedLastIndex) {
+      replicators.resume(id);
+    }
+    return id;
+  }
+
+  @Override
+  public boolean removeWaiter(long id) {
+    return replicators.remove(id);
   }
 
   /**

@@ -98,7 +98,8 @@ public final class RaftNode {
     RaftSettings.fill(options, config, directory, initial, stateMachine, storages);
     NodeManager.getInstance().addAddress(self.getEndpoint());
     Node started = RaftServiceFactory.createRaftNode(RaftSettings.GROUP, self);
-    storages.beforeLog(storage -> prepareLog((NodeImpl) started, storage, records));
+    storages.beforeLog(
+        storage -> prepareLog((NodeImpl) started, storage, records, options.transport().loops()));
     try {
       if (!started.init(options)) {
         throw new IllegalStateException("JRaft's node was not initialised");
@@ -133,11 +134,14 @@ public final class RaftNode {
   }
 
   private void prepareLog(
-      NodeImpl starting, RaftLogStorage storage, Supplier<List<MemberRecord>> records) {
+      NodeImpl starting,
+      RaftLogStorage storage,
+      Supplier<List<MemberRecord>> records,
+      Executor sender) {
     NodeInternals.filterConfigurations(
         starting, index -> votingRight.acceptsConfiguration(index, records.get()));
     BoundedLogManager manager =
-        new BoundedLogManager(storage, () -> index(NodeInternals::committedIndex));
+        new BoundedLogManager(storage, () -> index(NodeInternals::committedIndex), sender);
     NodeInternals.replaceLogManager(starting, manager);
     log = manager;
   }

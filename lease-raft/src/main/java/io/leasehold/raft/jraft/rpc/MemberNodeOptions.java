@@ -11,7 +11,7 @@ public final class MemberNodeOptions extends NodeOptions {
     this.transport = transport;
   }
 
-  PeerLinkContext transport() {
+  public PeerLinkContext transport() {
     return transport;
   }
 

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.LogManagerOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogManager;
+import com.alipay.sofa.jraft.storage.LogManager.NewLogCallback;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DataDirectoryException;
 import java.nio.ByteBuffer;
@@ -38,6 +39,7 @@ class BoundedLogManagerTest {
   private BoundedLogManager log;
   private volatile CompletableFuture<Boolean> disk = CompletableFuture.completedFuture(true);
   private long committed;
+  private final List<Runnable> sender = new ArrayList<>();
 
   @BeforeEach
   void open() throws DataDirectoryException {
@@ -59,7 +61,7 @@ class BoundedLogManagerTest {
             resultOf(disk);
           }
         };
-    log = new BoundedLogManager(storage, () -> committed);
+    log = new BoundedLogManager(storage, () -> committed, sender::add);
     LogManagerOptions options = new LogManagerOptions();
     options.setGroupId("test");
     options.setLogStorage(storage);
@@ -96,6 +98,25 @@ class BoundedLogManagerTest {
     log.setAppliedId(new LogId(2, 1));
 
     assertThat(hasRoom()).isTrue();
+  }
+
+  @Test
+  void waitingReplicatorsResumeOnceOnTheSenderBeforeTheEntryIsOnDisk() {
+    List<String> resumed = new ArrayList<>();
+    NewLogCallback callback = (name, error) -> resumed.add(name + " " + error);
+    resultOf(append(1, 1, 1));
+    log.wait(1, callback, "current");
+    assertThat(log.removeWaiter(log.wait(1, callback, "removed"))).isTrue();
+    log.wait(0, callback, "behind");
+    assertThat(sender).hasSize(1);
+
+    disk = new CompletableFuture<>();
+    var unused = append(2, 2, 1);
+    unused = append(3, 3, 1);
+
+    assertThat(resumed).isEmpty();
+    sender.forEach(Runnable::run);
+    assertThat(resumed).containsExactly("behind 0", "current 0");
   }
 
   @Test
