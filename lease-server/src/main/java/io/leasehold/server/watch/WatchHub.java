@@ -5,10 +5,10 @@ import io.leasehold.core.key.KeyListener;
 import io.leasehold.server.watch.StreamWatcher.State;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
  * Sends each watcher every event that it wants, once and in order of revisions.
  *
  * <p>The apply thread only leaves changes in {@link RecentChanges}, by way of the {@link
- * WatchChangeQueue}, and wakes the dispatcher. The dispatcher scans them for all synced watchers at
- * once, and lets {@link UnsyncedWatchers} bring the others up to the revision dispatched last, at
- * which they become synced: both happen on the dispatcher thread, between scans, so no change falls
- * between the two or is delivered twice.
+ * WatchChangeQueue}, and wakes the dispatcher if there are watchers. The dispatcher scans them for
+ * all synced watchers at once, and lets {@link UnsyncedWatchers} bring the others up to the
+ * revision dispatched last, at which they become synced: both happen on the dispatcher thread,
+ * between scans, so no change falls between the two or is delivered twice.
  *
  * <p>What is held in memory: the recent changes ({@code recentBytesMax} and one change); for each
  * watcher its options and a revision, some 500 bytes, for at most {@link #WATCHERS_MAX} of them;
@@ -57,7 +57,7 @@ public final class WatchHub implements KeyListener {
 
   /* Confined to the dispatcher thread; some are read by other threads for metrics. */
 
-  private final Set<WatchSubscriber> subscribers = new LinkedHashSet<>();
+  private final Set<WatchSubscriber> subscribers = ConcurrentHashMap.newKeySet();
   private final WatchProgress progress = new WatchProgress();
   private final RangeIndex<WatcherEvents> synced = new RangeIndex<>();
   private final AtomicInteger watchers = new AtomicInteger();
@@ -86,7 +86,7 @@ public final class WatchHub implements KeyListener {
           compactedRevision.set(view.compactedRevision());
         });
     this.recent = new RecentChanges(recentBytesMax, dispatchedRevision);
-    this.intake = new WatchChangeQueue(recent, recentBytesMax, reads, readers, this::wake);
+    this.intake = new WatchChangeQueue(recent, recentBytesMax, reads, readers, this::wakeIfWatched);
     this.catchUp = new UnsyncedWatchers(recent, reads, readers, this::submit, new Served());
   }
 
@@ -141,6 +141,11 @@ public final class WatchHub implements KeyListener {
     recent.evictOld();
   }
 
+  /** Returns whether a stream is open, with or without watchers. */
+  public boolean hasStreams() {
+    return !subscribers.isEmpty();
+  }
+
   /** Returns how many watchers there are. */
   public int watchers() {
     return watchers.get();
@@ -158,12 +163,19 @@ public final class WatchHub implements KeyListener {
 
   /** Returns how many revisions were queued and not yet dispatched. */
   public long lag() {
-    return Math.max(0, intake.last() - dispatchedRevision);
+    return watchers.get() == 0 ? 0 : Math.max(0, intake.last() - dispatchedRevision);
   }
 
   void submit(Runnable request) {
     requests.add(request);
     wake();
+  }
+
+  /** The turn that adds the first watcher scans the changes afterwards, so it misses none. */
+  private void wakeIfWatched() {
+    if (watchers.get() > 0) {
+      wake();
+    }
   }
 
   private void wake() {
@@ -181,6 +193,9 @@ public final class WatchHub implements KeyListener {
   private void turn() {
     isWoken.set(false);
     try {
+      if (watchers.get() == 0) {
+        dispatchedRevision = Math.max(dispatchedRevision, recent.last());
+      }
       boolean hasMore = answerRequests();
       hasMore |= dispatch();
       hasMore |= catchUp.step(dispatchedRevision);

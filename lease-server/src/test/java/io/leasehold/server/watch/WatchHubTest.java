@@ -70,6 +70,20 @@ final class WatchHubTest {
   }
 
   @Test
+  void changesWakeTheDispatcherOnlyWhileThereAreWatchers() {
+    bench.run();
+    bench.put("a", "1");
+    assertThat(bench.dispatcher).isEmpty();
+    assertThat(bench.hub.lag()).isZero();
+
+    create(WatchSpec.of(key("a"), 2));
+    bench.put("a", "2");
+    assertThat(bench.hub.lag()).isOne();
+    bench.run();
+    assertThat(sink.take()).containsExactly("created 0@2", "0@2: a=1@2", "0@3: a=2@3");
+  }
+
+  @Test
   void pastStartReplaysFromThatRevisionOn() {
     for (int i = 2; i <= 6; i++) {
       bench.put("a", String.valueOf(i));
@@ -354,6 +368,9 @@ final class WatchHubTest {
 
   @Test
   void idleWatchersReceiveProgressIfRequested() {
+    // Without any watcher, the first change below would count as dispatched at once.
+    bench.hub.open(new RecordingSink()).create(0, WatchSpec.of(key("other"), 0));
+    bench.run();
     stream.create(0, new WatchSpec(key("a"), 0, true, true, false, true, false));
     stream.create(0, WatchSpec.of(key("b"), 0));
     bench.put("b", "1");
