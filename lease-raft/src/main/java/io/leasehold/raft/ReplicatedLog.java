@@ -4,6 +4,7 @@ import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.log.CommandLog;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,14 @@ public interface ReplicatedLog extends CommandLog {
    * Calls back once this member has applied the entry at {@code index}, at once if it already has.
    */
   void whenApplied(long index, Runnable done);
+
+  /**
+   * Sets the test of whether a client of this member waits for commits. While no client does, a
+   * follower applies entries up to a heartbeat interval later, unless a read barrier needs them.
+   *
+   * @param hasWaiters called for each response to the leader; must not block
+   */
+  void reportWaiters(BooleanSupplier hasWaiters);
 
   /** Sets the listener for applied entries, replacing any previous one. */
   void onApply(EntryListener listener);

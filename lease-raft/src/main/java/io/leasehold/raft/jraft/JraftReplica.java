@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   private final JraftState state;
   private final JraftMaintenance maintenance;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile BooleanSupplier hasWaiters = () -> true;
 
   /**
    * Opens the state in the data directory. {@link #start} must follow before the replica
@@ -149,7 +151,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
       MemberNodeOptions options,
       Pulse pulse)
       throws RaftStartException {
-    links.registerProcessor(new ReadIndexProcessor(leader.readBarrier));
+    links.registerProcessor(new ReadIndexProcessor(leader.readBarrier, writes.commitNotices));
     Node started =
         raft.node.start(
             raft.self,
@@ -162,6 +164,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     raft.electionTuner.start(started);
     links.onLeaderDisconnected(raft.electionTuner::leaderDisconnected);
     links.reportSpace(context.directory().space()::isShort);
+    links.reportWaiters(() -> hasWaiters.getAsBoolean());
     writes.spaceGuard.start(pulse);
     leader.readBarrier.start(((NodeImpl) started).getRpcService());
     writes.appender.start(started);
@@ -214,6 +217,11 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   @Override
   public void propose(LoggedCommand command, long term, Callback callback) {
     writes.propose(command, term, callback);
+  }
+
+  @Override
+  public void reportWaiters(BooleanSupplier test) {
+    hasWaiters = test;
   }
 
   @Override

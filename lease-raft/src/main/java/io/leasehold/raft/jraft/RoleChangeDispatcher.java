@@ -37,6 +37,8 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
   /** The last leader that this member followed. */
   private @Nullable PeerAddress followed;
 
+  private List<Object> settings = List.of();
+
   RoleChangeDispatcher(
       DataDirectory directory,
       StateParts applied,
@@ -102,9 +104,26 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
   public void entriesApplied(long index, long term) {
     if (lessors.isPromoted()) {
       commitNotices.applied(index, term);
+      notifyOfSettings();
     }
     logCompactor.applied(index);
     stateChanged();
+  }
+
+  /** Permissions, members, alarms and the version also concern followers without waiters. */
+  private void notifyOfSettings() {
+    LocalState.Applied state = local.applied();
+    List<Object> current =
+        List.of(
+            local.auth(),
+            state.members(),
+            state.memberships(),
+            state.alarms(),
+            state.clusterVersion());
+    if (!current.equals(settings)) {
+      commitNotices.notifyAllFollowers();
+    }
+    settings = current; // the same objects compare at no cost
   }
 
   private void stateChanged() {

@@ -29,7 +29,8 @@ final class WritePath implements CommandLog {
             () -> raft.leadership.leadership().isLeader(),
             context.workers());
     commitNotices =
-        new CommitIndexNotifier(raft.self, raft.replicators, applied.observableIndex, proposals);
+        new CommitIndexNotifier(
+            raft.self, raft.replicators, applied.observableIndex, proposals, context.clock());
   }
 
   /** Returns the timestamp for a new entry; 0 while members of an earlier release may read it. */

@@ -8,6 +8,7 @@ import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.KeyAnswer;
+import io.leasehold.server.route.LocalReaders;
 import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.route.StartupCatchUp;
 import java.util.List;
@@ -21,6 +22,7 @@ public record KvReader(
     ReplicatedState state,
     RequestRouter router,
     StartupCatchUp startupCatchUp,
+    LocalReaders localReaders,
     KeyReads reads) {
   void read(
       List<RequiredPermission> needs,
@@ -39,7 +41,7 @@ public record KvReader(
           }
         };
     if (isSerializable && startupCatchUp.isOver()) {
-      readNow(isSmall, answer, readIfAllowed);
+      localReaders.whenCurrent(() -> readNow(isSmall, answer, readIfAllowed));
       return;
     }
     router.readBarrier(() -> readNow(isSmall, answer, readIfAllowed), answer::failRouting);

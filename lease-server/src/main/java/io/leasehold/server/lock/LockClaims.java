@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -60,8 +61,7 @@ public final class LockClaims implements KeyListener {
   @GuardedBy("this")
   private long added;
 
-  @GuardedBy("this")
-  private int claims;
+  private final AtomicInteger claims = new AtomicInteger();
 
   /** The waiters whose queues have lost a key. Apply thread. */
   private final Set<Waiters> changed = new LinkedHashSet<>();
@@ -163,7 +163,7 @@ public final class LockClaims implements KeyListener {
    * false if there are too many.
    */
   synchronized boolean follow(Claim claim) {
-    boolean hasRoom = claims < FOLLOWED_MAX;
+    boolean hasRoom = claims.get() < FOLLOWED_MAX;
     if (hasRoom) {
       link(claim, 0);
     }
@@ -190,7 +190,7 @@ public final class LockClaims implements KeyListener {
   private void link(Claim claim, long leaseId) {
     claim.leaseId = leaseId;
     claim.order = ++added;
-    claims++;
+    claims.incrementAndGet();
     claim.nextOfKey = byKey.put(claim.key, claim);
   }
 
@@ -220,7 +220,7 @@ public final class LockClaims implements KeyListener {
       byRule.remove(waiters.rule);
     }
     claim.order = 0;
-    claims--;
+    claims.decrementAndGet();
     return true;
   }
 
@@ -255,6 +255,11 @@ public final class LockClaims implements KeyListener {
 
   synchronized boolean contains(Claim claim) {
     return claim.order != 0;
+  }
+
+  /** Takes no lock, so it does not wait for the apply thread. */
+  public boolean hasClaims() {
+    return claims.get() > 0;
   }
 
   /** Returns how many keys have claims. */

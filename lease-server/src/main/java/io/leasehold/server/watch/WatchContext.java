@@ -2,6 +2,7 @@ package io.leasehold.server.watch;
 
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ResponseHeaders;
+import io.leasehold.server.route.LocalReaders;
 import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.route.StartupCatchUp;
 import java.util.concurrent.ScheduledExecutorService;
@@ -12,6 +13,7 @@ public record WatchContext(
     WatchHub hub,
     RequestRouter router,
     StartupCatchUp catchUp,
+    LocalReaders localReaders,
     ResponseHeaders headers,
     OpenStreams openStreams,
     ScheduledExecutorService scheduler) {}

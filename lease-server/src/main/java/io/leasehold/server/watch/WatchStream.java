@@ -95,7 +95,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
     call.setOnCloseHandler(this::ended);
     call.setOnReadyHandler(this::ready);
     shared.openStreams().add(this, requiresLeader);
-    shared.catchUp().whenOver(() -> call.request(WINDOW));
+    shared.catchUp().whenOver(() -> shared.localReaders().whenCurrent(() -> call.request(WINDOW)));
   }
 
   /* The client's side. */

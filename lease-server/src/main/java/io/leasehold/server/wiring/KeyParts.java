@@ -120,7 +120,13 @@ final class KeyParts {
         new KvService(
             replica.state(),
             routing.router,
-            new KvReader(auth.access(), replica.state(), routing.router, routing.catchUp, keyReads),
+            new KvReader(
+                auth.access(),
+                replica.state(),
+                routing.router,
+                routing.catchUp,
+                routing.localReaders,
+                keyReads),
             new KeyRequestCheck(config.services()),
             quota,
             routing.headers,
@@ -132,6 +138,7 @@ final class KeyParts {
                 watchHub,
                 routing.router,
                 routing.catchUp,
+                routing.localReaders,
                 routing.headers,
                 routing.openStreams,
                 threads.router),
@@ -165,6 +172,14 @@ final class KeyParts {
     replica.state().onKeyChange(new KeyListeners(listeners, replaced));
     // Covers revisions applied between the creation of the hub and its first change.
     watchHub.reset(replica.state().revision());
+    replica.log().reportWaiters(this::hasWaiters);
+  }
+
+  private boolean hasWaiters() {
+    return watchHub.hasStreams()
+        || lockClaims.hasClaims()
+        || routing.localReaders.hasRecentReader()
+        || routing.pending.size() > 0;
   }
 
   /** Starts the periodic work. */

@@ -8,6 +8,7 @@ import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.forward.ForwardClient;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.route.LocalLeader;
+import io.leasehold.server.route.LocalReaders;
 import io.leasehold.server.route.PendingCommands;
 import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.route.StartupCatchUp;
@@ -21,6 +22,7 @@ final class RoutingParts {
   final ForwardClient forwardClient;
   final RequestRouter router;
   final StartupCatchUp catchUp;
+  final LocalReaders localReaders;
   final OpenStreams openStreams;
   final ProgressGuard progress;
   final ResponseHeaders headers;
@@ -49,6 +51,7 @@ final class RoutingParts {
             environment.random(),
             threads.router);
     catchUp = new StartupCatchUp(router, threads.router);
+    localReaders = new LocalReaders(replica.log(), environment.clock(), threads.router);
     openStreams = new OpenStreams(member.config().engine().electionTimeoutMillis(), threads.router);
     progress = new ProgressGuard(replica.maintenance(), catchUp::isOver, openStreams);
     headers =

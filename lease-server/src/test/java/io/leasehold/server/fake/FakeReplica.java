@@ -44,6 +44,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FakeReplica
     implements Replica, ReplicatedLog, ReplicatedState, ReplicaMaintenance {
+  private volatile BooleanSupplier hasWaiters = () -> true;
   private static final long TICK_MILLIS = 5;
 
   private final FakeCluster cluster;
@@ -361,6 +363,16 @@ public final class FakeReplica
   @Override
   public void propose(LoggedCommand command, long term, CommandLog.Callback callback) {
     cluster.propose(command, term, this, callback);
+  }
+
+  @Override
+  public void reportWaiters(BooleanSupplier test) {
+    hasWaiters = test;
+  }
+
+  /** Returns what a follower would report to its leader now. */
+  public boolean hasWaiters() {
+    return hasWaiters.getAsBoolean();
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.jraft.apply.ObservableCommitIndex;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.rpc.AppendListener;
@@ -11,6 +12,7 @@ import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.propose.ProposalBatcher;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -25,7 +27,11 @@ import org.slf4j.LoggerFactory;
  * did. It covers only entries that the follower has acknowledged. A slow follower is therefore
  * notified once it has stored the committed entries, and a follower that stores nothing is never
  * notified. No notice is sent while commands are queued for the next entry, which is sent as soon
- * as an earlier one is applied. Any thread; never blocks the caller.
+ * as an earlier one is applied.
+ *
+ * <p>A follower without waiting clients gets no notices, and small entries do not carry the latest
+ * commit index to it. It learns of commits from the next heartbeat, and applies them in one batch,
+ * which costs far less than one at a time. Any thread; never blocks the caller.
  */
 public final class CommitIndexNotifier implements AppendListener {
   private static final Logger LOG = LoggerFactory.getLogger(CommitIndexNotifier.class);
@@ -33,6 +39,19 @@ public final class CommitIndexNotifier implements AppendListener {
   /** No entry of the term that this member leads is known to be committed. */
   private static final long NONE = Long.MAX_VALUE;
 
+  /**
+   * How long a follower is notified after its last sign of a waiting client. This covers the
+   * moments in which a client's request turns into a waiter or a watcher.
+   */
+  static final long AWAITED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** With the next limit, this bounds what a follower's first reader waits for. */
+  static final int POSTPONED_ENTRIES_MAX = 16;
+
+  /** A request with more data always carries the latest commit index. */
+  static final int POSTPONING_BYTES_MAX = 1024;
+
+  private final NanoClock clock;
   private final Replicators replicators;
   private final PeerId self;
   private final ObservableCommitIndex observableIndex;
@@ -65,7 +84,9 @@ public final class CommitIndexNotifier implements AppendListener {
       PeerId self,
       Replicators replicators,
       ObservableCommitIndex observableIndex,
-      ProposalBatcher proposals) {
+      ProposalBatcher proposals,
+      NanoClock clock) {
+    this.clock = clock;
     this.replicators = replicators;
     this.self = self;
     this.observableIndex = observableIndex;
@@ -127,9 +148,36 @@ public final class CommitIndexNotifier implements AppendListener {
     }
   }
 
+  /** Notifies all followers, with or without waiting clients. Apply thread, on the leader. */
+  public void notifyAllFollowers() {
+    followers.values().forEach(Follower::awaitsCommits);
+  }
+
   private void note(long index, long term) {
     if (term == led.term()) {
       led = led.with(index);
+    }
+  }
+
+  @Override
+  public AppendEntriesRequest prepare(Endpoint follower, AppendEntriesRequest request) {
+    Follower to = followers.get(follower);
+    if (to == null
+        || request.getEntriesCount() == 0
+        || request.getData().size() > POSTPONING_BYTES_MAX) {
+      return request;
+    }
+    long index = to.indexToSend(request.getCommittedIndex());
+    return index < request.getCommittedIndex()
+        ? request.toBuilder().setCommittedIndex(index).build()
+        : request;
+  }
+
+  @Override
+  public void awaitsCommits(Endpoint follower) {
+    Follower waiting = followers.get(follower);
+    if (waiting != null) {
+      waiting.awaitsCommits();
     }
   }
 
@@ -168,6 +216,8 @@ public final class CommitIndexNotifier implements AppendListener {
     @GuardedBy("this")
     private long notifiedIndex;
 
+    private volatile long awaitedNanos = clock.nanoTime();
+
     Follower(PeerId peer) {
       this.peer = peer;
     }
@@ -175,6 +225,25 @@ public final class CommitIndexNotifier implements AppendListener {
     synchronized void startOver() {
       storedIndex = 0;
       notifiedIndex = 0;
+      awaitedNanos = clock.nanoTime();
+    }
+
+    private boolean isAwaiting() {
+      return clock.nanoTime() - awaitedNanos < AWAITED_NANOS;
+    }
+
+    void awaitsCommits() {
+      boolean wasAwaiting = isAwaiting();
+      awaitedNanos = clock.nanoTime();
+      if (!wasAwaiting) {
+        notifyIfDue();
+      }
+    }
+
+    synchronized long indexToSend(long committed) {
+      return isAwaiting() || committed - notifiedIndex > POSTPONED_ENTRIES_MAX
+          ? committed
+          : notifiedIndex;
     }
 
     synchronized long acknowledged() {
@@ -197,6 +266,9 @@ public final class CommitIndexNotifier implements AppendListener {
     }
 
     void notifyIfDue() {
+      if (!isAwaiting()) {
+        return;
+      }
       Led inTerm = led;
       long due;
       synchronized (this) {

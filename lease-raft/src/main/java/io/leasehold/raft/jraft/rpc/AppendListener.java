@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft.rpc;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 /**
@@ -7,6 +8,12 @@ import com.alipay.sofa.jraft.util.Endpoint;
  * leads. Any thread.
  */
 public interface AppendListener {
+  /** Returns the request to send in place of JRaft's. Only its commit index may be lower. */
+  AppendEntriesRequest prepare(Endpoint follower, AppendEntriesRequest request);
+
+  /** The follower has a client that waits for commits, or does not report whether it has one. */
+  void awaitsCommits(Endpoint follower);
+
   /**
    * A request is about to be sent.
    *

@@ -5,8 +5,10 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.CallOptions;
@@ -484,6 +486,9 @@ final class PeerLink {
       Message answer =
           ProtobufMsgFactory.newMessageByProtoClassName(
               frame.getMessageType(), frame.getBody().toByteArray());
+      if (answer instanceof AppendEntriesResponse && !frame.getNoWaiters()) {
+        transport.appends().awaitsCommits(new Endpoint(peer.host(), peer.port()));
+      }
       if (keepsUp && call.hasEntries()) {
         answerHere(call.callback(), answer);
       } else {

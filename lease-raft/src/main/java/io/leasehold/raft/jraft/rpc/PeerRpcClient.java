@@ -218,7 +218,7 @@ final class PeerRpcClient implements RpcClient {
       throws RemotingException {
     PeerLinkContext ours = requireTransport();
     if (request instanceof AppendEntriesRequest append) {
-      append(endpoint, append, callback, timeoutMs);
+      append(endpoint, ours.appends().prepare(endpoint, append), callback, timeoutMs);
     } else if (request instanceof RequestVoteRequest vote) {
       if (!ours.stickiness().mayAskForVotes(vote.getTerm(), vote.getPreVote())) {
         throw new RemotingException("the leader is assumed alive: not requesting votes");

@@ -79,6 +79,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
   private volatile Runnable leaderDisconnected = () -> {};
   private volatile BooleanSupplier lacksSpace = () -> false;
+  private volatile BooleanSupplier hasWaiters = () -> true;
   private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
   private volatile LongPredicate isQuick = term -> true;
   private volatile BooleanSupplier isDiskHanging = () -> false;
@@ -133,6 +134,11 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     lacksSpace = isLacking;
   }
 
+  /** Reports in each response whether a client of this member waits for commits. */
+  public void reportWaiters(BooleanSupplier test) {
+    hasWaiters = test;
+  }
+
   /** Drops the messages that need the disk while it hangs: each would hold memory or a thread. */
   public void spareDiskWhile(BooleanSupplier isHanging) {
     isDiskHanging = isHanging;
@@ -178,12 +184,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       return new RejectedStream();
     }
     inbound.send(RaftFrame.newBuilder().setCallId(ACCEPTED).setVersion(ClusterVersion.NEWEST));
-    SlowArrivals.onRequests(
-        () ->
-            inbound.send(
-                RaftFrame.newBuilder()
-                    .setCallId(ARRIVING)
-                    .setLacksSpace(lacksSpace.getAsBoolean())));
+    SlowArrivals.onRequests(() -> inbound.send(RaftFrame.newBuilder().setCallId(ARRIVING)));
     return inbound;
   }
 
@@ -234,9 +235,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
         LOG.debug("no processor for {} from {}", frame.getMessageType(), caller);
         return;
       }
-      Answer answer =
-          new Answer(
-              this, frame.getOneWay() ? NO_RESPONSE : frame.getCallId(), lacksSpace.getAsBoolean());
+      Answer answer = new Answer(this, frame.getOneWay() ? NO_RESPONSE : frame.getCallId());
       if (isDiskHanging.getAsBoolean() && needsDisk(request)) {
         // The leader repeats all other requests soon, but would wait without end for this answer.
         if (request instanceof InstallSnapshotRequest) {
@@ -285,6 +284,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     synchronized void send(RaftFrame.Builder frame) {
       if (!done && !isClosed && !answers.isCancelled()) {
         traffic.with(link.raftAddress()).sent(frame.getBody().size());
+        frame.setLacksSpace(lacksSpace.getAsBoolean()).setNoWaiters(!hasWaiters.getAsBoolean());
         answers.onNext(guard.stamp(frame).build());
       }
     }
@@ -335,7 +335,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   }
 
   /** Sends the response to one request back on its stream. */
-  private record Answer(Inbound inbound, long callId, boolean lacksSpace) implements RpcContext {
+  private record Answer(Inbound inbound, long callId) implements RpcContext {
     @Override
     public void sendResponse(Object response) {
       if (callId == NO_RESPONSE) {
@@ -345,7 +345,6 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       inbound.send(
           RaftFrame.newBuilder()
               .setCallId(callId)
-              .setLacksSpace(lacksSpace)
               .setMessageType(message.getDescriptorForType().getFullName())
               .setBody(UnsafeByteOperations.unsafeWrap(message.toByteArray())));
     }

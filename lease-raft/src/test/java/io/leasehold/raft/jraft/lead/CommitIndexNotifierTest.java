@@ -2,15 +2,23 @@ package io.leasehold.raft.jraft.lead;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.google.protobuf.ByteString;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.raft.jraft.FakeReplicatorGroup;
 import io.leasehold.raft.jraft.apply.ObservableCommitIndex;
 import io.leasehold.raft.jraft.node.RaftSettings;
+import io.leasehold.raft.jraft.rpc.ReadIndexProcessor;
+import io.leasehold.raft.jraft.rpc.ReadIndexSource;
 import io.leasehold.raft.propose.EntryLog;
 import io.leasehold.raft.propose.ProposalBatcher;
+import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,8 +38,10 @@ class CommitIndexNotifierTest {
   private final ProposalBatcher proposals =
       new ProposalBatcher((entry, term, done) -> entries.add(done));
   private long term = TERM;
+  private long nowNanos;
   private final CommitIndexNotifier notices =
-      new CommitIndexNotifier(SELF, group.replicators(), observableIndex, proposals);
+      new CommitIndexNotifier(
+          SELF, group.replicators(), observableIndex, proposals, () -> nowNanos);
 
   @Test
   void followersWithTheEntriesAreNotifiedAfterProposersAreAnswered() {
@@ -194,6 +204,119 @@ class CommitIndexNotifierTest {
     proposals.close();
     notices.applied(7, TERM);
     assertThat(told()).containsExactly("1 of 7");
+  }
+
+  @Test
+  void onlyFollowersWithWaitersAreNotified() {
+    beginWithoutWaiters(ONE, TWO);
+    notices.awaitsCommits(TWO.getEndpoint());
+    stored(ONE, 7);
+    stored(TWO, 7);
+
+    applied(7);
+
+    assertThat(told()).containsExactly("2 of 7");
+    assertThat(commitIndexSent(ONE, 7, 10)).isEqualTo(FIRST);
+    assertThat(commitIndexSent(TWO, 8, 10)).isEqualTo(8);
+  }
+
+  @Test
+  void firstWaiterGetsThePostponedCommitsAndThoseOfTheNextSecond() {
+    beginWithoutWaiters(ONE);
+    stored(ONE, 9);
+    applied(7);
+
+    notices.awaitsCommits(ONE.getEndpoint());
+    nowNanos += CommitIndexNotifier.AWAITED_NANOS - 1;
+    applied(8);
+    nowNanos++;
+    applied(9);
+
+    assertThat(told()).containsExactly("1 of 7", "1 of 8");
+  }
+
+  @Test
+  void readerIsNotifiedOnlyByAMemberThatStillLeads() {
+    beginWithoutWaiters(ONE, TWO);
+    stored(ONE, 7);
+    stored(TWO, 7);
+    applied(7);
+
+    askForReadIndex(ONE, 7);
+    askForReadIndex(TWO, ReadIndexSource.UNKNOWN);
+
+    assertThat(told()).containsExactly("1 of 7");
+  }
+
+  @Test
+  void changeOfSettingsReachesFollowersWithoutWaiters() {
+    beginWithoutWaiters(ONE, TWO);
+    stored(ONE, 7);
+    applied(7);
+
+    notices.notifyAllFollowers();
+    stored(TWO, 7);
+
+    assertThat(told()).containsExactly("1 of 7", "2 of 7");
+  }
+
+  @Test
+  void postponedCommitsAreBoundedInCountAndBytes() {
+    beginWithoutWaiters(ONE);
+    long last = FIRST + CommitIndexNotifier.POSTPONED_ENTRIES_MAX;
+    int bytes = CommitIndexNotifier.POSTPONING_BYTES_MAX;
+
+    assertThat(commitIndexSent(ONE, last, bytes)).isEqualTo(FIRST);
+    assertThat(commitIndexSent(ONE, last + 1, bytes)).isEqualTo(last + 1);
+    assertThat(commitIndexSent(ONE, last, bytes + 1)).isEqualTo(last);
+  }
+
+  @Test
+  void commitIndexIsNeverRaisedAndHeartbeatsKeepTheirs() {
+    beginWithoutWaiters(ONE);
+
+    assertThat(commitIndexSent(ONE, FIRST - 1, 10)).isEqualTo(FIRST - 1);
+    assertThat(commitIndexSent(ONE, 7, 0)).isEqualTo(7);
+  }
+
+  /** Without bytes, the request is a heartbeat. */
+  private long commitIndexSent(PeerId follower, long committed, int entryBytes) {
+    AppendEntriesRequest.Builder request =
+        AppendEntriesRequest.newBuilder()
+            .setGroupId(RaftSettings.GROUP)
+            .setServerId(SELF.toString())
+            .setPeerId(follower.toString())
+            .setTerm(TERM)
+            .setPrevLogTerm(TERM)
+            .setPrevLogIndex(committed)
+            .setCommittedIndex(committed);
+    if (entryBytes > 0) {
+      request
+          .addEntries(EntryMeta.newBuilder().setTerm(TERM).setType(EntryType.ENTRY_TYPE_DATA))
+          .setData(ByteString.copyFrom(new byte[entryBytes]));
+    }
+    return notices.prepare(follower.getEndpoint(), request.build()).getCommittedIndex();
+  }
+
+  private void askForReadIndex(PeerId follower, long answer) {
+    RpcContext ignored =
+        (RpcContext)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {RpcContext.class},
+                (proxy, method, arguments) -> null);
+    new ReadIndexProcessor(done -> done.accept(answer), notices)
+        .handleRequest(
+            ignored,
+            ReadIndexRequest.newBuilder()
+                .setGroupId(RaftSettings.GROUP)
+                .setServerId(follower.toString())
+                .build());
+  }
+
+  private void beginWithoutWaiters(PeerId... followers) {
+    begin(followers);
+    nowNanos += CommitIndexNotifier.AWAITED_NANOS;
   }
 
   private void begin(PeerId... followers) {

@@ -85,6 +85,8 @@ class PeerLinksTest {
   private volatile boolean answersPings = true;
   private volatile boolean answersEntries = true;
   private volatile boolean lacksSpace;
+  private volatile boolean hasNoWaiters;
+  private final BlockingQueue<Integer> awaiting = new LinkedBlockingQueue<>();
   private volatile int peerVersion = ClusterVersion.NEWEST;
   private final EventLoopGroup loops = NettyEventLoops.group(LOOP, 1);
   private Server peer;
@@ -139,6 +141,18 @@ class PeerLinksTest {
     assertThat(call(PING).get(WAIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
     links.close(); // its disk was full, and it is down
     assertThat(links.space()).isEqualTo(Replicators.Space.LACKING);
+  }
+
+  @Test
+  void followerAwaitsCommitsUnlessItsResponseSaysOtherwise() throws Exception {
+    call(PING).get(WAIT_SECONDS, TimeUnit.SECONDS);
+    hasNoWaiters = true;
+    call(ENTRIES).get(WAIT_SECONDS, TimeUnit.SECONDS);
+    assertThat(awaiting).isEmpty();
+
+    hasNoWaiters = false; // as from release 0.4
+    call(ENTRIES).get(WAIT_SECONDS, TimeUnit.SECONDS);
+    assertThat(awaiting).containsExactly(peer.getPort());
   }
 
   @Test
@@ -397,7 +411,12 @@ class PeerLinksTest {
         new LeaderLease(nanos::get, () -> 1, true, new VoteWindow(1000)),
         Replicators.beforeStart(),
         (follower, term, sentNanos) -> {},
-        new IgnoredAppends(),
+        new IgnoredAppends() {
+          @Override
+          public void awaitsCommits(Endpoint follower) {
+            awaiting.add(follower.getPort());
+          }
+        },
         PeerTraffic.UNOBSERVED,
         nanos::get,
         timer,
@@ -421,7 +440,15 @@ class PeerLinksTest {
     }
   }
 
-  static final class IgnoredAppends implements AppendListener {
+  static class IgnoredAppends implements AppendListener {
+    @Override
+    public AppendEntriesRequest prepare(Endpoint follower, AppendEntriesRequest request) {
+      return request;
+    }
+
+    @Override
+    public void awaitsCommits(Endpoint follower) {}
+
     @Override
     public void sent(Endpoint follower, long committedIndex) {}
 
@@ -460,6 +487,7 @@ class PeerLinksTest {
                   .setMessageType(answer.getDescriptorForType().getFullName())
                   .setBody(answer.toByteString())
                   .setLacksSpace(lacksSpace)
+                  .setNoWaiters(hasNoWaiters)
                   .build());
         }
 

@@ -54,6 +54,19 @@ class RaftLinkServiceTest {
     assertThat(stickiness.nanosToVote()).isEqualTo(200 * MILLI);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void responseReportsWhetherClientsWait(boolean hasWaiters) throws Exception {
+    StreamObserver<RaftFrame> leader = open("n1");
+    answered.clear();
+    service.reportWaiters(() -> hasWaiters);
+
+    leader.onNext(heartbeat(200_000));
+    handle();
+
+    assertThat(answered).extracting(RaftFrame::getNoWaiters).containsExactly(!hasWaiters);
+  }
+
   @Test
   void leaderOfAnEarlierReleaseHasTheLongWindow() throws Exception {
     StreamObserver<RaftFrame> leader = open("n1");
