@@ -34,6 +34,7 @@ import io.leasehold.server.insight.events.EventSink;
 import io.leasehold.server.insight.events.EventStreams;
 import io.leasehold.server.insight.holders.HolderQueries;
 import io.leasehold.server.insight.holders.Visibility;
+import io.leasehold.server.route.LocalReaders;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -49,6 +50,7 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
 
   private final HolderQueries holders;
   private final EventStreams events;
+  private final LocalReaders localReaders;
   private final DiagnosticsCollector doctor;
   private final OverviewCollector overview;
   private final AccessChecker access;
@@ -58,6 +60,7 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
   public InsightService(
       HolderQueries holders,
       EventStreams events,
+      LocalReaders localReaders,
       DiagnosticsCollector doctor,
       OverviewCollector overview,
       AccessChecker access,
@@ -65,6 +68,7 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
       OpenStreams openStreams) {
     this.holders = holders;
     this.events = events;
+    this.localReaders = localReaders;
     this.doctor = doctor;
     this.overview = overview;
     this.access = access;
@@ -145,11 +149,14 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
   public void events(EventsRequest request, StreamObserver<EventsResponse> observer) {
     EventCall call =
         new EventCall((ServerCallStreamObserver<EventsResponse>) observer, request.getUntilNow());
-    if (events.follow(request, visibility(), call)) {
-      openStreams.add(call, false);
-    } else {
-      call.end(TOO_MANY);
-    }
+    Visibility visibility = visibility();
+    openStreams.add(call, false);
+    localReaders.whenCurrent(
+        () -> {
+          if (!events.follow(request, visibility, call)) {
+            call.end(TOO_MANY);
+          }
+        });
   }
 
   private Visibility visibility() {

@@ -9,7 +9,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a follower current for serializable reads and new watches, which pass no read barrier.
+ * Keeps a follower current for serializable reads, new watches and events, which pass no read
+ * barrier.
  *
  * <p>A follower without waiting clients learns of commits only from heartbeats. So the first such
  * reader asks the leader for them, and readers then count as waiting clients for a minute. Any

@@ -254,6 +254,14 @@ public final class ClientServices implements ClientPort.Services {
     return replica.state().leases().size() + keys.watchHub.watchers() + routing.openStreams.size();
   }
 
+  private boolean hasWaiters() {
+    return keys.watchHub.hasStreams()
+        || keys.lockClaims.hasClaims()
+        || insight.hasEventStreams()
+        || routing.localReaders.hasRecentReader()
+        || routing.pending.size() > 0;
+  }
+
   public boolean checksPermissions() {
     return auth.access().isOn();
   }
@@ -283,6 +291,7 @@ public final class ClientServices implements ClientPort.Services {
           handOvers.stateChanged();
         });
     insight.start(handOvers::stateChanged);
+    replica.log().reportWaiters(this::hasWaiters);
     routing.router.start();
     handOvers.start();
     routing.catchUp.start();

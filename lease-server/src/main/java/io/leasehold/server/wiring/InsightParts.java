@@ -65,6 +65,7 @@ final class InsightParts {
         new InsightService(
             holders,
             events,
+            routing.localReaders,
             new DiagnosticsCollector(facts, peers, member.threads().insight),
             new OverviewCollector(facts, peers, access),
             access,
@@ -83,6 +84,10 @@ final class InsightParts {
         .onEvents(
             buffer.andThen(leaseEnds).andThen(holders::applied).andThen(any -> applied.run()));
     events.start(member.threads().insight);
+  }
+
+  boolean hasEventStreams() {
+    return events.hasStreams();
   }
 
   /** Notes that a snapshot has replaced the state. Apply thread. */

@@ -172,14 +172,6 @@ final class KeyParts {
     replica.state().onKeyChange(new KeyListeners(listeners, replaced));
     // Covers revisions applied between the creation of the hub and its first change.
     watchHub.reset(replica.state().revision());
-    replica.log().reportWaiters(this::hasWaiters);
-  }
-
-  private boolean hasWaiters() {
-    return watchHub.hasStreams()
-        || lockClaims.hasClaims()
-        || routing.localReaders.hasRecentReader()
-        || routing.pending.size() > 0;
   }
 
   /** Starts the periodic work. */

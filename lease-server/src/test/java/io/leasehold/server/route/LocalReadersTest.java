@@ -4,6 +4,8 @@ import static io.leasehold.server.fake.KeyCalls.rangeRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.api.v1.EventsRequest;
+import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.server.fake.FakeReplica;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.WatchClient;
@@ -41,6 +43,29 @@ final class LocalReadersTest {
     WatchClient.open(cluster.channel("n2")).created(WatchClient.key("a", 0));
 
     assertThat(follower.hasWaiters()).isTrue();
+  }
+
+  @Test
+  void readerOfPastEventsCountsAsAWaiter() {
+    InsightGrpc.newBlockingStub(cluster.channel("n2"))
+        .events(EventsRequest.newBuilder().setUntilNow(true).build())
+        .forEachRemaining(response -> {});
+
+    assertThat(follower.hasWaiters()).isTrue();
+  }
+
+  @Test
+  void subscriberOfEventsCountsAsAWaiterForLongerThanAReader() {
+    AtomicLong skippedNanos = new AtomicLong();
+    try (TestCluster timed =
+        TestCluster.startAt(() -> System.nanoTime() + skippedNanos.get(), "n1", "n2")) {
+      InsightGrpc.newBlockingStub(timed.channel("n2"))
+          .events(EventsRequest.newBuilder().setProgressNotify(true).build())
+          .next();
+      skippedNanos.set(LocalReaders.RECENT_NANOS);
+
+      assertThat(timed.replica("n2").hasWaiters()).isTrue();
+    }
   }
 
   @Test

@@ -102,6 +102,10 @@ public final class EventStreams {
     return true;
   }
 
+  public boolean hasStreams() {
+    return !streams.isEmpty();
+  }
+
   private EventPosition beginning(EventsRequest request) {
     if (request.getLast() > 0) {
       return EventPosition.START;
