@@ -10,6 +10,7 @@ import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DiskSpace;
 import io.leasehold.raft.jraft.log.StoredLog;
+import io.leasehold.raft.jraft.log.WalFiles;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -45,6 +46,8 @@ public final class OfflineLogTrim {
       return;
     }
     try {
+      // Preallocated space must not count as entries.
+      new WalFiles(directory.raftLog()).recover();
       long before = FileUtils.sizeOfDirectory(directory.raftLog().toFile());
       if (before > Math.max(LOG_BYTES_MIN, space.freeBytes())
           && !directory.logReset().isDisconnected()) {

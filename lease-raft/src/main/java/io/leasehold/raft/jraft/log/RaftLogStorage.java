@@ -12,6 +12,7 @@ import io.leasehold.raft.directory.LogResetMarker;
 import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -44,6 +45,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
   private final String path;
   private final LogResetMarker reset;
   private final StorageFault fault;
+  private final WalFiles wal;
 
   /**
    * The data entry appended last; null after any other change. JRaft reads the last entry for every
@@ -60,6 +62,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
     this.path = path;
     this.reset = reset;
     this.fault = fault;
+    this.wal = new WalFiles(Path.of(path));
   }
 
   /** Returns a lower bound of the last index on disk, without reading it. Any thread. */
@@ -80,7 +83,11 @@ public class RaftLogStorage extends RocksDBLogStorage {
   public boolean init(LogStorageOptions options) {
     try {
       reset.resume();
+      if (!recoverWal()) {
+        return false;
+      }
       if (super.init(options)) {
+        wal.afterOpen();
         syncedIndex = getLastLogIndex();
         countTables();
         reset.end();
@@ -91,6 +98,16 @@ public class RaftLogStorage extends RocksDBLogStorage {
       fault.note(path + ": cannot finish the reset of the log: " + e);
     }
     return false;
+  }
+
+  private boolean recoverWal() {
+    try {
+      wal.recover();
+      return true;
+    } catch (IOException e) {
+      fault.note(Exceptions.message(e));
+      return false;
+    }
   }
 
   /** Counts the entries that the log was opened with. Opening has written them all to tables. */
@@ -108,6 +125,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
   public synchronized void shutdown() {
     if (database() != null) {
       super.shutdown();
+      wal.afterClose();
     }
   }
 
@@ -166,6 +184,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
       syncedIndex = newest.getId().getIndex();
       lastWritten = newest;
       sizes.add(syncedIndex, bytesOf(entries));
+      wal.afterAppend();
     }
     return appended;
   }

@@ -21,7 +21,8 @@ import org.rocksdb.WALRecoveryMode;
  * are set once.
  *
  * <p>Corruption in the middle of the log is an error. Only a final record torn by a power loss is
- * dropped; it was never acknowledged.
+ * dropped; it was never acknowledged. {@link WalFiles} checks for both before RocksDB reads the
+ * log.
  */
 public final class RaftLogStorageOptions {
   private static final int MEMTABLES_MAX = 3;

@@ -3,6 +3,7 @@ package io.leasehold.raft.jraft.log;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,11 +37,12 @@ public final class StoredLog implements AutoCloseable {
   private final RocksDB db;
   private final ColumnFamilyHandle configurations;
 
-  public StoredLog(Path folder) throws RocksDBException {
+  public StoredLog(Path folder) throws IOException, RocksDBException {
     try {
+      new WalFiles(folder).recover();
       db =
           RocksDB.open(options, folder.toString(), RaftLogStorageOptions.families(family), handles);
-    } catch (RocksDBException e) {
+    } catch (IOException | RocksDBException e) {
       family.close();
       options.close();
       throw e;

@@ -15,12 +15,16 @@ import com.sun.jna.Function;
 import com.sun.jna.NativeLibrary;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DataDirectoryException;
+import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +91,94 @@ class RaftLogStorageTest {
       storage.shutdown();
       storage.flushLargeMemtable();
     }
+  }
+
+  @Test
+  void eachNewWalIsPreallocatedUntilTheLogIsClosed() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      RaftLogStorage storage = opened(directory);
+      storage.appendEntries(List.of(entry(1)));
+      Path first = newestWal(directory.raftLog());
+      assertThat(first).hasSize(RocksSettings.MEMTABLE_BYTES);
+
+      storage.appendEntries(List.of(entry(2, 3 << 20)));
+      storage.flushLargeMemtable();
+      for (int i = 0; i < WalFiles.APPENDS_PER_CHECK; i++) {
+        storage.appendEntries(List.of(entry(3 + i)));
+      }
+      Path second = newestWal(directory.raftLog());
+      assertThat(second).isNotEqualTo(first).hasSize(RocksSettings.MEMTABLE_BYTES);
+
+      storage.shutdown();
+      assertThat(Files.size(second)).isLessThan(WalBlock.BYTES);
+      assertThat(directory.raftLog().resolve("PREALLOCATED")).doesNotExist();
+    }
+  }
+
+  @Test
+  void logWorksWithoutPreallocationIfTheMarkerCannotBeWritten() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      Files.createDirectory(directory.raftLog().resolve("PREALLOCATED"));
+      RaftLogStorage storage = opened(directory);
+      assertThat(storage.appendEntries(List.of(entry(1)))).isEqualTo(1);
+      assertThat(Files.size(newestWal(directory.raftLog()))).isLessThan(WalBlock.BYTES);
+      storage.shutdown();
+    }
+  }
+
+  @Test
+  void tornWriteIsDroppedAndTheLogContinues() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      crashAndZeroSector(directory, 4096);
+      RaftLogStorage storage = opened(directory);
+      assertThat(storage.getLastLogIndex()).isEqualTo(1);
+      storage.appendEntries(List.of(entry(2)));
+      storage.shutdown();
+      storage = opened(directory);
+      assertThat(storage.getEntry(2).getData()).isEqualTo(entry(2).getData());
+      storage.shutdown();
+    }
+  }
+
+  @Test
+  void tornWriteIsDroppedOffline() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      crashAndZeroSector(directory, 4096);
+      try (StoredLog log = new StoredLog(directory.raftLog())) {
+        assertThat(log.lastIndex()).isEqualTo(1);
+      }
+    }
+  }
+
+  @Test
+  void zeroedHeaderThatRocksDbWouldSkipIsReported() throws Exception {
+    StorageFault fault = new StorageFault(root);
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      crashAndZeroSector(directory, 0);
+      assertThat(storage(directory, fault).init(options())).isFalse();
+    }
+    assertThat(fault.describe("no reason", "")).contains(".log: corruption at byte 0");
+  }
+
+  /** Leaves the files of a running log with entries of 1,000 and 10,000 bytes. */
+  private void crashAndZeroSector(DataDirectory directory, long position) throws IOException {
+    RaftLogStorage storage = opened(directory);
+    storage.appendEntries(List.of(entry(1, 1000)));
+    storage.appendEntries(List.of(entry(2, 10_000)));
+    Path copy = root.resolve("copy");
+    FileUtils.copyDirectory(directory.raftLog().toFile(), copy.toFile());
+    storage.shutdown();
+    try (RandomAccessFile wal = new RandomAccessFile(newestWal(copy).toFile(), "rw")) {
+      wal.seek(position);
+      wal.write(new byte[512]);
+    }
+    FileUtils.deleteDirectory(directory.raftLog().toFile());
+    Files.move(copy, directory.raftLog());
+  }
+
+  private static Path newestWal(Path log) {
+    String[] names = log.toFile().list((folder, name) -> name.endsWith(".log"));
+    return log.resolve(Arrays.stream(names).max(String::compareTo).orElseThrow());
   }
 
   @Test
@@ -233,6 +325,12 @@ class RaftLogStorageTest {
     options.setConfigurationManager(new ConfigurationManager());
     options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
     return options;
+  }
+
+  private static LogEntry entry(long index, int bytes) {
+    LogEntry entry = entry(index);
+    entry.setData(ByteBuffer.wrap("v".repeat(bytes).getBytes(StandardCharsets.UTF_8)));
+    return entry;
   }
 
   private static LogEntry entry(long index) {
