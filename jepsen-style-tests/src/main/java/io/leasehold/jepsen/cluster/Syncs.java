@@ -28,6 +28,11 @@ public record Syncs(Path data) {
     delay(FOR_EVER);
   }
 
+  /** Hangs syncs of the write-ahead log that cover at least so many bytes; 0 ends that. */
+  public void hangAfterWriteOf(int bytes) {
+    mark(".tear", bytes);
+  }
+
   public boolean hangs() {
     return marker(".slow").length() == FOR_EVER.toMillis();
   }

@@ -5,6 +5,7 @@ import io.leasehold.harness.LoopDisk;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.cluster.Shim;
 import io.leasehold.jepsen.cluster.Syncs;
+import io.leasehold.jepsen.cluster.WalFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -118,12 +119,16 @@ final class DiskFaults {
 
   private static void flipBit(Fault fault, File file) throws IOException {
     try (RandomAccessFile content = new RandomAccessFile(file, "rws")) {
-      long at = fault.random.nextLong(content.length());
+      long length =
+          file.getName().endsWith(".log")
+              ? new WalFile(file.toPath()).writtenLength()
+              : content.length();
+      long at = fault.random.nextLong(length);
       content.seek(at);
       int old = content.read();
       content.seek(at);
       content.write(old ^ (1 << fault.random.nextInt(Byte.SIZE)));
-      fault.note("byte %d of %d of %s".formatted(at, content.length(), file.getName()));
+      fault.note("byte %d of %d of %s".formatted(at, length, file.getName()));
     }
   }
 

@@ -33,6 +33,7 @@ public enum FaultKind {
   DISK_FULL_LEADER(Effect.FULL_DISK, Victims.LEADER, Reach.UNBOUNDED),
   POWER_CUT_ONE(Effect.POWER_CUT, Victims.ONE, Reach.FAILOVER),
   POWER_CUT_ALL(Effect.POWER_CUT, Victims.ALL, Reach.OUTAGE),
+  TORN_WRITE_ALL(Effect.TORN_WRITE, Victims.ALL, Reach.OUTAGE),
   CLOCK_JUMP_ONE(Effect.CLOCK_JUMP, Victims.ONE, Reach.HARMLESS),
   CLOCK_JUMP_LEADER(Effect.CLOCK_JUMP, Victims.LEADER, Reach.HARMLESS),
   CLOCK_JUMP_ALL(Effect.CLOCK_JUMP, Victims.ALL, Reach.HARMLESS),

@@ -15,7 +15,9 @@ public enum FaultFamily {
   FROZEN("PAUSE|SUSPEND|CPU", "a member is paused, suspended or throttled"),
   CUT("PARTITION|CUT_OFF|NAME|NEIGHBOUR", "members cannot reach each other"),
   TRANSFERRED("TRANSFER", "leadership is transferred"),
-  DAMAGED("DISK|POWER|FLIP|WIPE", "a disk fails or is slow, or what was stored is damaged or lost"),
+  DAMAGED(
+      "DISK|POWER|TORN|FLIP|WIPE",
+      "a disk fails or is slow, or what was stored is damaged or lost"),
   OTHER("", "another fault");
 
   private final Pattern kinds;

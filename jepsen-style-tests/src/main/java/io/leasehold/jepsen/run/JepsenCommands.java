@@ -68,7 +68,8 @@ public final class JepsenCommands {
       List.of("kill-leader", "pause-leader", "partition-leader");
   private static final List<String> LOSSES_WORKLOADS =
       List.of("lease-renew", "txn-append", "restart-all");
-  private static final List<String> LOSSES_FAULTS = List.of("POWER_CUT_ALL", "FLIP_LOG");
+  private static final List<String> LOSSES_FAULTS =
+      List.of("POWER_CUT_ALL", "TORN_WRITE_ALL", "FLIP_LOG");
   private static final String NO_BUG = "none";
   private static final int MATRIX_SECONDS = 40;
   private static final int LOSSES_SECONDS = 25;
@@ -166,7 +167,9 @@ public final class JepsenCommands {
     return conclude(series, series.table() + "\n" + series.summary());
   }
 
-  @Command(description = "the power of all members fails, or a bit of one's log flips")
+  @Command(
+      description =
+          "the power of all members fails, their writes are torn, or a bit of one's log flips")
   int losses(@Mixin Arguments arguments) throws IOException {
     RunSpec common = arguments.spec(LOSSES_FAULTS.get(0), LOSSES_SECONDS, LOSSES_SNAPSHOT_COUNT);
     FaultRunSeries series =

@@ -4,6 +4,8 @@
  * done. The harness compiles this on the machine of the run.
  *
  * A sync below any directory D takes a millisecond for each byte of the file D.slow, and fails unless D.fail is empty.
+ * If D.tear exists, syncs of write-ahead logs are recorded in user.synced. Unless D.tear is empty, such a sync hangs if
+ * it covers at least as many bytes as D.tear has.
  *
  * JEPSEN_PAGE       file of the page
  * JEPSEN_SIMULATE   if set, a sync only records the file's length in its attribute user.synced, without a disk
@@ -212,7 +214,31 @@ static int is_shared_thread(void) {
   return simulates && pthread_getname_np(pthread_self(), name, sizeof name) == 0 && strncmp(name, "rocksdb:", 8) == 0;
 }
 
+static int is_wal(int descriptor) {
+  char target[PATH_MAX];
+  size_t length = path_of(descriptor, target);
+  return length > 4 && strcmp(target + length - 4, ".log") == 0;
+}
+
+/* A write-ahead log may be preallocated: its data ends at the writer's position. */
+static void record_synced(int descriptor) {
+  struct stat file;
+  if (fstat(descriptor, &file) == 0 && S_ISREG(file.st_mode)) {
+    off_t position = is_wal(descriptor) ? lseek(descriptor, 0, SEEK_CUR) : 0;
+    int64_t length = position > 0 ? position : file.st_size;
+    fsetxattr(descriptor, "user.synced", &length, sizeof length, 0);
+  }
+}
+
+static int is_to_be_torn(int descriptor) {
+  int64_t synced;
+  off_t least = marker_length(descriptor, ".tear");
+  return least > 0 && fgetxattr(descriptor, "user.synced", &synced, sizeof synced) > 0 &&
+         lseek(descriptor, 0, SEEK_CUR) - synced >= least;
+}
+
 static int sync_hindered(int descriptor, int (*real)(int)) {
+  int may_tear = !simulates && is_wal(descriptor) && marker_length(descriptor, ".tear") >= 0;
   int64_t begun = now_millis();
   for (int steps = 0;; steps++) {
     if (marker_length(descriptor, ".fail") > 0) {
@@ -220,7 +246,8 @@ static int sync_hindered(int descriptor, int (*real)(int)) {
       errno = EIO;
       return -1;
     }
-    if (now_millis() - begun >= marker_length(descriptor, ".slow") || is_shared_thread()) {
+    int is_due = now_millis() - begun >= marker_length(descriptor, ".slow") || is_shared_thread();
+    if (is_due && !(may_tear && is_to_be_torn(descriptor))) {
       break;
     }
     if (steps == 0) {
@@ -228,10 +255,8 @@ static int sync_hindered(int descriptor, int (*real)(int)) {
     }
     usleep(STEP_MICROS);
   }
-  struct stat file;
-  if (simulates && fstat(descriptor, &file) == 0 && S_ISREG(file.st_mode)) {
-    int64_t length = file.st_size;
-    fsetxattr(descriptor, "user.synced", &length, sizeof length, 0);
+  if (simulates || may_tear) {
+    record_synced(descriptor);
   }
   return simulates ? 0 : real(descriptor);
 }
