@@ -38,8 +38,11 @@ final class WalScanner {
   /** A record starts with its sequence number and its count of operations. */
   private static final int BATCH_HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
+  /** A record of one range deletion. A block boundary adds at most the size of a header. */
+  private static final int DELETION_BYTES = 39;
+
   /** A record of two range deletions, with the headers and padding of a block boundary. */
-  private static final int DELETION_BYTES_MAX = 72;
+  private static final int MERGED_DELETIONS_BYTES = 72;
 
   private final Path path;
   private final boolean mayBePreallocated;
@@ -157,7 +160,7 @@ final class WalScanner {
     int end = block.end(fragment);
     boolean wasSynced =
         block.endsRecord(fragment)
-            && blockStart + end - recordsEnd > DELETION_BYTES_MAX
+            && blockStart + end - recordsEnd > MERGED_DELETIONS_BYTES
             && blockStart + end < dataEnd;
     return block.hasValidHeader(fragment)
         && !wasSynced
@@ -177,12 +180,12 @@ final class WalScanner {
 
   /** Searches for a record that starts later than unsynced range deletions can explain. */
   private boolean hasLaterRecord(long damage) throws IOException {
-    long from = skipPadding(Math.max(damage, recordsEnd + SECTOR_BYTES));
+    long from = skipPadding(damage + 1);
     for (long position = from; position < dataEnd; position = skipPadding(position + 1)) {
       int fragment = block.load(position);
       if (block.startsRecord(fragment)
           && block.hasValidHeader(fragment)
-          && mayContinueSequence(fragment, position - recordsEnd)
+          && followsSyncedWrite(fragment, position - recordsEnd)
           && block.isIntact(fragment)) {
         return true;
       }
@@ -190,12 +193,19 @@ final class WalScanner {
     return false;
   }
 
-  /** Rules out records of another WAL, which a client's value may contain. */
-  private boolean mayContinueSequence(int fragment, long distance) {
+  /** Returns whether the bytes between the intact records and a record are more than deletions. */
+  private boolean followsSyncedWrite(int fragment, long distance) {
     ByteBuffer sequence = littleEndian(Long.BYTES);
     block.copyPayload(fragment, sequence);
-    long skipped = sequence.getLong(0) - nextSequence;
-    return recordsEnd == 0 || sequence.hasRemaining() || (skipped >= 0 && skipped <= distance);
+    if (recordsEnd == 0 || sequence.hasRemaining()) {
+      return distance >= SECTOR_BYTES;
+    }
+    long operations = sequence.getLong(0) - nextSequence;
+    if (operations < 0 || operations > distance) {
+      return false; // a record of another WAL, within a client's value
+    }
+    return distance >= SECTOR_BYTES
+        || distance > operations * DELETION_BYTES + WalBlock.HEADER_BYTES;
   }
 
   /** Skips the end of a block if no header fits there. */

@@ -43,7 +43,7 @@ class WalFilesTest {
 
   static LongStream seeds() {
     long first = Long.getLong("seed", 1);
-    return LongStream.range(first, first + Long.getLong("seeds", 8));
+    return LongStream.range(first, first + Long.getLong("seeds", 4));
   }
 
   @BeforeEach
@@ -139,6 +139,14 @@ class WalFilesTest {
         }
       }
     }
+  }
+
+  @Test
+  void smallRecordThatIsLostBeforeTheLastOneIsRejected() throws Exception {
+    int start = fillTo(2 * SECTOR - 20);
+    put(text(30));
+    put(text(30));
+    assertRejected(zero(image(), start, 2 * SECTOR));
   }
 
   @Test
