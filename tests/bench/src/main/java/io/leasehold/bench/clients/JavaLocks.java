@@ -22,18 +22,21 @@ import java.util.stream.Stream;
  * Measures the same lock workloads with Leasehold's Java client and with Curator.
  *
  * <p>A lock is faster through the leader, so all members are used equally. Each member has one
- * client. Many threads are divided among the clients, and a single thread uses them in turn.
+ * client. Many threads are divided among the clients, and a single thread stays with each client
+ * for a third of the time.
  */
 public enum JavaLocks {
   ONE_THREAD("java-1", "one thread", 1, 1),
   FREE("java-64", "64 threads, 64 locks", 64, 64),
   CONTENDED("java-contended", "64 threads, one lock", 64, 1);
 
-  /** Unmeasured load on the new connections. */
-  private static final Duration RAMP_UP = Duration.ofMillis(300);
+  /** Unmeasured load on the new connections, during which members forget the previous clients. */
+  private static final Duration RAMP_UP = Duration.ofSeconds(1);
 
   private static final Duration QUEUE_MAX = Duration.ofSeconds(10);
-  private static final int SECONDS = 2;
+  private static final Duration MEASURED = Duration.ofSeconds(3);
+
+  private record Sample(long locks, double seconds, double serversSeconds) {}
 
   private final String scenarioName;
   private final String description;
@@ -64,11 +67,44 @@ public enum JavaLocks {
   }
 
   private ScenarioResult measure(Cluster<?> cluster, Function<MemberProcess, LockClient> connect) {
-    List<LockClient> clients = cluster.members().stream().map(connect).toList();
+    List<List<MemberProcess>> turns =
+        threads == 1
+            ? cluster.members().stream().map(List::<MemberProcess>of).toList()
+            : List.of(List.copyOf(cluster.members()));
+    CpuTimes before = cpuTimes(cluster);
+    long count = 0;
+    double seconds = 0;
+    double serversSeconds = 0;
+    for (List<MemberProcess> members : turns) {
+      Sample sample =
+          load(cluster, members.stream().map(connect).toList(), MEASURED.dividedBy(turns.size()));
+      count += sample.locks();
+      seconds += sample.seconds();
+      serversSeconds += sample.serversSeconds();
+    }
+    if (count == 0) {
+      throw new BenchException("no lock was acquired in " + MEASURED.toSeconds() + " s");
+    }
+    List<Figure> figures =
+        List.of(
+            Figure.higher("perSecond", count / seconds),
+            Figure.lower("serverMillisEach", serversSeconds * 1000 / count));
+    return new ScenarioResult(
+        scenarioName,
+        RAMP_UP.toMillis() / 1e3,
+        seconds,
+        figures,
+        Map.of(),
+        "",
+        cpuTimes(cluster).since(before));
+  }
+
+  /** Loads the cluster through some clients, and closes them. */
+  private Sample load(Cluster<?> cluster, List<LockClient> clients, Duration time) {
     boolean isContended = locks < threads;
     try (LockThreads load = new LockThreads(isContended)) {
       for (int i = 0; i < threads; i++) {
-        load.start(lockName(i), threads == 1 ? clients : List.of(clients.get(i % clients.size())));
+        load.start(lockName(i), clients.get(i % clients.size()));
       }
       load.awaitActive();
       if (isContended) {
@@ -78,7 +114,7 @@ public enum JavaLocks {
             () -> load.hasFailed() || clients.get(0).queueLength(lockName(0)) > threads * 3 / 4);
       }
       Conditions.letPass(RAMP_UP);
-      return sample(cluster, load);
+      return sample(cluster, load, time);
     } finally {
       clients.forEach(LockClient::close);
     }
@@ -88,27 +124,22 @@ public enum JavaLocks {
     return scenarioName + "-" + thread % locks;
   }
 
-  private ScenarioResult sample(Cluster<?> cluster, LockThreads load) {
-    Map<String, Long> pids =
-        cluster.members().stream()
-            .collect(Collectors.toMap(MemberProcess::name, MemberProcess::pid));
+  private static Sample sample(Cluster<?> cluster, LockThreads load, Duration time) {
     // CpuTimes reads the members' times first, so each count is read just before it.
     long startNanos = System.nanoTime();
     long countBefore = load.count();
-    CpuTimes before = CpuTimes.now(pids);
-    Conditions.letPass(Duration.ofSeconds(SECONDS));
+    CpuTimes before = cpuTimes(cluster);
+    Conditions.letPass(time);
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     long count = load.count() - countBefore;
-    CpuUse cpu = CpuTimes.now(pids).since(before);
+    CpuUse cpu = cpuTimes(cluster).since(before);
     cluster.assertAllRun();
-    if (count == 0) {
-      throw new BenchException("no lock was acquired in " + SECONDS + " s");
-    }
-    List<Figure> figures =
-        List.of(
-            Figure.higher("perSecond", count / seconds),
-            Figure.lower("serverMillisEach", cpu.serversSeconds() * 1000 / count));
-    return new ScenarioResult(
-        scenarioName, RAMP_UP.toMillis() / 1e3, seconds, figures, Map.of(), "", cpu);
+    return new Sample(count, seconds, cpu.serversSeconds());
+  }
+
+  private static CpuTimes cpuTimes(Cluster<?> cluster) {
+    return CpuTimes.now(
+        cluster.members().stream()
+            .collect(Collectors.toMap(MemberProcess::name, MemberProcess::pid)));
   }
 }

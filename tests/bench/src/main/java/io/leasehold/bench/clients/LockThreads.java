@@ -39,25 +39,19 @@ final class LockThreads implements AutoCloseable {
     this.isContended = isContended;
   }
 
-  /** Starts a thread that takes one lock through each of the clients in turn. */
-  void start(String name, List<LockClient> clients) {
+  /** Starts a thread that takes one lock again and again. */
+  void start(String name, LockClient client) {
     loops.add(
         executor.submit(
             () -> {
-              List<Mutex> mutexes = clients.stream().map(client -> client.mutex(name)).toList();
-              lockEach(name, mutexes);
+              Mutex mutex = client.mutex(name);
+              mutex.runLocked(() -> hold(name));
               active.incrementAndGet();
               while (!isStopped) {
-                lockEach(name, mutexes);
+                mutex.runLocked(() -> hold(name));
               }
               return null;
             }));
-  }
-
-  private void lockEach(String name, List<Mutex> mutexes) throws Exception {
-    for (Mutex mutex : mutexes) {
-      mutex.runLocked(() -> hold(name));
-    }
   }
 
   private void hold(String name) {

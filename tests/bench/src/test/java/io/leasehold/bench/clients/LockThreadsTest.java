@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.harness.Conditions;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,8 +28,8 @@ final class LockThreadsTest {
   @Test
   void failsIfTwoThreadsHoldOneLock() {
     LockThreads threads = new LockThreads(true);
-    threads.start("job", List.of(new BrokenClient()));
-    threads.start("job", List.of(new BrokenClient()));
+    threads.start("job", new BrokenClient());
+    threads.start("job", new BrokenClient());
     Conditions.until(Duration.ofSeconds(20), threads::hasFailed);
 
     assertThatThrownBy(threads::close).hasMessageContaining("two threads held job");
