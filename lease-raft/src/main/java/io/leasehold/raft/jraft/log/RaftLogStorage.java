@@ -183,8 +183,9 @@ public class RaftLogStorage extends RocksDBLogStorage {
     if (isWritten) {
       syncedIndex = newest.getId().getIndex();
       lastWritten = newest;
-      sizes.add(syncedIndex, bytesOf(entries));
-      wal.afterAppend();
+      long bytes = bytesOf(entries);
+      sizes.add(syncedIndex, bytes);
+      wal.afterAppend(bytes);
     }
     return appended;
   }

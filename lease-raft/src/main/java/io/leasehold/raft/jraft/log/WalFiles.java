@@ -37,10 +37,13 @@ public final class WalFiles {
    */
   static final int APPENDS_PER_CHECK = 128;
 
+  private static final long BYTES_PER_CHECK = FILE_BYTES / 8;
+
   private final Path folder;
   private final Path marker;
   private boolean isEnabled;
   private long appends;
+  private long uncheckedBytes;
 
   public WalFiles(Path folder) {
     this.folder = folder;
@@ -105,10 +108,12 @@ public final class WalFiles {
   }
 
   /** Preallocates the newest file if that is due. No append may run meanwhile. */
-  void afterAppend() {
-    if (!isEnabled || appends++ % APPENDS_PER_CHECK != 0) {
+  void afterAppend(long bytes) {
+    uncheckedBytes += bytes;
+    if (!isEnabled || (appends++ % APPENDS_PER_CHECK != 0 && uncheckedBytes < BYTES_PER_CHECK)) {
       return;
     }
+    uncheckedBytes = 0;
     try {
       List<Path> files = oldestFirst();
       if (!files.isEmpty()) {

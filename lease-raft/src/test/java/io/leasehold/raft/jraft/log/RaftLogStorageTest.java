@@ -28,6 +28,8 @@ import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RaftLogStorageTest {
   private static final long CLUSTER = 5;
@@ -93,8 +95,9 @@ class RaftLogStorageTest {
     }
   }
 
-  @Test
-  void eachNewWalIsPreallocatedUntilTheLogIsClosed() throws Exception {
+  @ParameterizedTest
+  @CsvSource({WalFiles.APPENDS_PER_CHECK + ", 10", "30, 100000"})
+  void eachNewWalIsPreallocatedUntilTheLogIsClosed(int appends, int bytes) throws Exception {
     try (DataDirectory directory = member(SNAPSHOT)) {
       RaftLogStorage storage = opened(directory);
       storage.appendEntries(List.of(entry(1)));
@@ -103,14 +106,14 @@ class RaftLogStorageTest {
 
       storage.appendEntries(List.of(entry(2, 3 << 20)));
       storage.flushLargeMemtable();
-      for (int i = 0; i < WalFiles.APPENDS_PER_CHECK; i++) {
-        storage.appendEntries(List.of(entry(3 + i)));
+      for (int i = 0; i < appends; i++) {
+        storage.appendEntries(List.of(entry(3 + i, bytes)));
       }
       Path second = newestWal(directory.raftLog());
       assertThat(second).isNotEqualTo(first).hasSize(RocksSettings.MEMTABLE_BYTES);
 
       storage.shutdown();
-      assertThat(Files.size(second)).isLessThan(WalBlock.BYTES);
+      assertThat(Files.size(second)).isLessThan((long) appends * bytes + WalBlock.BYTES);
       assertThat(directory.raftLog().resolve("PREALLOCATED")).doesNotExist();
     }
   }
