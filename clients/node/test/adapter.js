@@ -1,4 +1,4 @@
-// Lets the conformance suite drive this client; docs/use/locks.md lists the commands.
+// Lets the conformance suite drive this client; docs/reference/lock-protocol.md lists the commands.
 import { appendFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";

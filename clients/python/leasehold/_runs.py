@@ -1,4 +1,4 @@
-"""Checks and records the runs of a job under its lock; docs/use/locks.md has the format."""
+"""Checks and records the runs of a job under its lock; docs/reference/lock-protocol.md has the format."""
 
 import asyncio
 import os

@@ -25,7 +25,7 @@ public final class ShippedDocs {
    */
   private static final Pattern ALSO_AT_TOP =
       Pattern.compile(
-          "(architecture|client|configuration|console|deployment|divergence|gateway|glossary"
+          "(architecture|configuration|console|deployment|divergence|gateway|glossary"
               + "|leasectl|liquibase|metrics|migrating-from-etcd|operations|performance"
               + "|quarkus-micronaut|security|shedlock|sizing|spring-boot|spring-integration"
               + "|testcontainers|testing|testkit|threads|time|users|why)\\.md");

@@ -88,7 +88,7 @@ final class NightlyBackupTest {
     String example =
         String.join(
             "\n", lines.subList(begin, end).stream().map(l -> l.replaceFirst("^  ", "")).toList());
-    assertThat(Files.readString(Path.of("../../docs/use/testkit.md")))
+    assertThat(Files.readString(Path.of("../../docs/reference/testkit.md")))
         .contains("```java\n" + example + "\n```");
   }
 }

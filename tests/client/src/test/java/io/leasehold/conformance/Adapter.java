@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Drives one process of a client, by the commands in docs/use/locks.md. Any thread. */
+/**
+ * Drives one process of a client, by the commands in docs/reference/lock-protocol.md. Any thread.
+ */
 final class Adapter implements AutoCloseable {
   static final Duration SOON = Duration.ofSeconds(40);
   static final Path CLIENTS = Distribution.ROOT.resolve("clients");

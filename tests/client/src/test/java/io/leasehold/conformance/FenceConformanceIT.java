@@ -351,7 +351,8 @@ final class FenceConformanceIT {
    */
   @Test
   void aTransactionWithAUniqueRowRunsExactlyOnce() throws Exception {
-    List<String> manual = Files.readAllLines(Distribution.ROOT.resolve("docs/use/protect.md"));
+    List<String> manual =
+        Files.readAllLines(Distribution.ROOT.resolve("docs/reference/fence-and-runs.md"));
     List<String> recipe =
         manual.stream().filter(line -> line.matches("(CREATE|INSERT) .*job_run.*")).toList();
     database.execute(recipe.get(0));

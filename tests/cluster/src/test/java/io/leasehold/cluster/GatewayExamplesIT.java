@@ -70,7 +70,8 @@ final class GatewayExamplesIT {
    */
   private static void run(String url, String options) throws Exception {
     List<PageExample> examples = PageExample.read(PAGE, "curl ");
-    examples.addAll(PageExample.read(PAGE.resolveSibling("locks.md"), "curl "));
+    examples.addAll(
+        PageExample.read(PAGE.resolveSibling("../reference/lock-protocol.md"), "curl "));
     assertThat(examples).hasSizeGreaterThanOrEqualTo(COMMANDS_MIN);
     for (PageExample example : examples) {
       String command = example.command().replace(URL, url).replace("curl ", "curl " + options);

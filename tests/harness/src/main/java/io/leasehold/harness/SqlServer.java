@@ -86,7 +86,8 @@ public final class SqlServer implements AutoCloseable {
     SqlServer server = new SqlServer(kind);
     server.process.awaitOutput(
         kind == Kind.POSTGRESQL ? "ready to accept connections" : "ready for connections");
-    List<String> manual = Files.readAllLines(Distribution.ROOT.resolve("docs/use/protect.md"));
+    List<String> manual =
+        Files.readAllLines(Distribution.ROOT.resolve("docs/reference/fence-and-runs.md"));
     server.execute(
         manual.stream()
             .filter(line -> line.startsWith("CREATE TABLE"))

@@ -7,8 +7,8 @@ import io.leasehold.core.key.VersionedKeyValue;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Describes the latest run that clients have recorded under a lock; docs/use/locks.md has the
- * format.
+ * Describes the latest run that clients have recorded under a lock; docs/reference/lock-protocol.md
+ * has the format.
  */
 final class LastRun {
   /** Any client with the permission can write any value. */
