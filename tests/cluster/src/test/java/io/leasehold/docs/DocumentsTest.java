@@ -94,10 +94,10 @@ final class DocumentsTest {
   }
 
   @Test
-  void readmeListsEverySafetyRule() throws IOException {
-    String readme = Files.readString(ROOT.resolve("README.md"));
-    assertThat(IntStream.rangeClosed(1, 10).mapToObj(n -> "| S" + n + " |"))
-        .allMatch(readme::contains);
+  void manualListsEverySafetyRule() throws IOException {
+    String page = Files.readString(ROOT.resolve("docs/reference/guarantees.md"));
+    assertThat(IntStream.rangeClosed(1, 10).mapToObj(n -> "**S" + n + ": "))
+        .allMatch(page::contains);
   }
 
   @Test
