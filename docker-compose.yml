@@ -50,8 +50,8 @@ services:
     volumes:
       - n3:/data
 
-  # A separate cluster with mutual TLS and auth, on the loopback ports 3379, 23379 and 33379. This service is its
-  # client, with the certificate of the user root: docker compose run --rm secured lease grant 10
+  # A separate cluster with mutual TLS and auth, on the loopback ports 3379, 23379 and 33379. This service runs
+  # leasectl against it as the user root: docker compose run --rm secured lease grant 10
   secured:
     extends:
       file: deploy/secured.yml

@@ -2,12 +2,12 @@
 services:
   member:
     image: ${LEASEHOLD_IMAGE:-leasehold:local}
-    # The building member provides the image.
+    # The image is built locally, by the service that extends building-member.
     pull_policy: never
     environment:
-      # A restore sets a new one in .env; see docs/run/compose.md.
+      # A restore writes a new token to .env; see docs/run/compose.md.
       LEASEHOLD_INITIAL_CLUSTER_TOKEN: ${LEASEHOLD_INITIAL_CLUSTER_TOKEN:-compose}
-      # A published port does not arrive on the container's loopback.
+      # By default the console is served only on loopback, which a published port does not reach.
       LEASEHOLD_OPEN_CONSOLE: "true"
       # Set to true for one start of a member that has lost its volume; see docs/run/members.md.
       LEASEHOLD_REPLACE_MEMBER: ${LEASEHOLD_REPLACE_MEMBER:-false}
@@ -22,8 +22,8 @@ services:
       - ALL
     security_opt:
       - no-new-privileges:true
-  # One service of a cluster builds the image. Compose labels it with that service's name, so several would race for its
-  # tag, and each change of the winner would restart all members.
+  # Only one service builds the image, because Compose labels it with the service's name. Several services would build
+  # different images under one tag, and all members would restart whenever the tag moved.
   building-member:
     extends:
       service: member

@@ -12,7 +12,7 @@
 #   kubectl create secret generic leasehold-root --from-file=ca.crt=certs/ca.pem \
 #     --from-file=tls.crt=certs/root.pem --from-file=tls.key=certs/root.key
 #
-# Put the members' namespace for NAMESPACE; docs/run/security.md has the details. Apply rollout-guard.yaml first.
+# Replace NAMESPACE with the members' namespace; docs/run/security.md has the details. Apply rollout-guard.yaml first.
 #
 # To use another image: kustomize edit set image leasehold=registry.example/leasehold:0.5.0
 resources:

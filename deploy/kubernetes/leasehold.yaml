@@ -91,7 +91,7 @@ metadata:
   name: leasehold
   labels:
     app.kubernetes.io/name: leasehold
-    # Selects it for rollout-guard.yaml.
+    # This label makes rollout-guard.yaml apply to the StatefulSet.
     leasehold.io/rollout-guard: hold
 spec:
   serviceName: leasehold
@@ -102,7 +102,7 @@ spec:
     # Update one member at a time, each after the previous one is ready.
     type: RollingUpdate
     rollingUpdate:
-      # Without it, a pod that is deleted while the rollout is held comes back with the old settings.
+      # Without this field, a pod that is deleted while the rollout is held comes back with the old settings.
       partition: 0
   # A member must stay ready for this long before the next one is restarted.
   minReadySeconds: 10

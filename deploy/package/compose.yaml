@@ -19,7 +19,7 @@ x-cluster: &cluster
   # leasehold-compose sets these two when it restores or recovers the cluster.
   LEASEHOLD_INITIAL_CLUSTER_TOKEN: ${LEASEHOLD_INITIAL_CLUSTER_TOKEN:-compose}
   LEASEHOLD_REPLACE_MEMBER: ${LEASEHOLD_REPLACE_MEMBER:-false}
-  # A published port does not arrive on the container's loopback.
+  # By default the console is served only on loopback, which a published port does not reach.
   LEASEHOLD_OPEN_CONSOLE: "true"
 
 services:

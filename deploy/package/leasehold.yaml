@@ -1,4 +1,4 @@
-# Settings of the member on this machine. Unchanged, they run a single-member cluster that serves only local clients.
+# Settings of the member on this machine. As shipped, they run a single-member cluster for local clients only.
 # leasehold-server --help lists all settings; leasehold-server --config-file FILE --check-config validates them.
 
 # For a cluster, give each member its own name and all members the same initial-cluster. Set these before the first

@@ -1,12 +1,15 @@
 # The number of members: 3, 5, or 1 for a trial. "helm upgrade" adds or removes members when it changes.
 replicas: 3
 
-# running; stopped, without pods; or maintenance, in which the pods mount their volumes but start no member. Maintenance
-# begins and ends with stopped. See docs/run/backup-kubernetes.md.
+# running: the members run normally.
+# stopped: there are no pods.
+# maintenance: the pods mount their volumes but start no member.
+# Switch to stopped before and after maintenance. See docs/run/backup-kubernetes.md.
 mode: running
 
-# After a failed revision, "helm upgrade" refuses to stop the members or to drop auth.enabled, unless this is that
-# revision's number. See docs/run/kubernetes.md.
+# "helm upgrade --reuse-values" ignores the values of a failed revision. So after a failure, the chart rejects an
+# upgrade that would stop the members or drop auth.enabled. To allow that upgrade, set this to the number of the failed
+# revision. See docs/run/kubernetes.md.
 dropFailedValues: 0
 
 nameOverride: ""
@@ -19,7 +22,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Distinguishes clusters that can reach each other. It changes only in a restore, together with mode: maintenance.
+# Distinguishes clusters that can reach each other. Change it only during a restore, together with mode: maintenance.
 clusterToken: kubernetes
 
 # Additional member settings, named as in docs/reference/configuration.md, such as quota-backend-bytes: 4GiB.
@@ -29,7 +32,7 @@ javaOptions: ""
 
 tls:
   # Enables TLS for client and peer connections. Metrics and probes stay plaintext, for use inside the cluster.
-  # A running release also needs settings.tls-migration: see docs/run/kubernetes.md.
+  # To enable TLS on a running release, you also need settings.tls-migration: see docs/run/kubernetes.md.
   enabled: false
   # A secret with tls.crt, tls.key and ca.crt. For a release named leasehold, the certificate must cover the hosts
   # leasehold, leasehold-client, and for each member leasehold-0.leasehold and leasehold-0.leasehold.NAMESPACE.svc.
@@ -41,8 +44,8 @@ tls:
     # this ca.crt also signs client certificates, set settings.peer-cert-allowed-cn to the peer certificate's common
     # name.
     secretName: ""
-  # A cert-manager issuer: its name, its kind, and for an external issuer its group. It issues one certificate, which
-  # replaces tls.secretName and is the default for tls.peer.secretName.
+  # To get the certificate from cert-manager, give the issuer's name and kind, and for an external issuer its group.
+  # That certificate is used instead of tls.secretName, and also for peers unless tls.peer.secretName is set.
   issuerRef: {}
 
 auth:
@@ -67,7 +70,7 @@ backup:
   schedule: "0 * * * *"
   # How many backups to keep.
   keep: 24
-  # Renders a pod from which to copy backups; for "helm template --show-only templates/backupreader.yaml".
+  # Renders a pod from which you can copy backups. Use it with "helm template --show-only templates/backupreader.yaml".
   reader: false
 
 resources:
@@ -82,10 +85,11 @@ resources:
 podDisruptionBudget:
   enabled: true
 
-# What keeps a rollout from restarting a member while another is down.
-# hold: an admission policy holds every rollout. Creating it takes cluster-wide rights. Below Kubernetes 1.30: check.
-# check: "helm upgrade" fails if a member is down when it begins.
-# none: nothing.
+# How to keep a rollout from restarting a member while another member is down.
+# hold: an admission policy pauses the rollout. You need cluster-wide permissions to create the policy. Before
+#   Kubernetes 1.30, hold behaves like check.
+# check: "helm upgrade" fails if a member is down when the upgrade begins.
+# none: rollouts are not guarded.
 rolloutGuard: hold
 
 # required: never schedule two members on one node, where they would fail together.
@@ -98,7 +102,7 @@ preStopSeconds: 3
 terminationGracePeriodSeconds: 30
 
 serviceMonitor:
-  # For the Prometheus operator.
+  # Creates a ServiceMonitor for the Prometheus operator.
   enabled: false
   interval: 15s
   labels: {}
@@ -106,21 +110,22 @@ serviceMonitor:
 networkPolicy:
   # Allows only members to connect to the peer port. The release's members and jobs always reach the client port.
   enabled: true
-  # Who else may reach the client port and the metrics port, as entries of a NetworkPolicy's "from". An empty list
-  # admits nobody else. Without a list, the port is open to all sources, and no other policy can restrict it.
+  # List other sources for the client port under clients, and for the metrics port under scrapers, in the format of a
+  # NetworkPolicy's "from". An empty list allows no other source. If you omit a list, that port is open to all sources,
+  # and no other policy can restrict it.
   # clients:
   #   - podSelector: {matchLabels: {app: billing}}
   # scrapers:
   #   - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
 
-# The service NAME-client.
+# The Service that clients connect to, named NAME-client.
 service:
   # By default ClusterIP.
   type: ""
   port: 2379
   annotations: {}
 
-# For members and jobs. They do not call the API of Kubernetes.
+# The service account of members and jobs. It needs no permissions, because they do not call the Kubernetes API.
 serviceAccount:
   create: false
   name: ""
@@ -128,8 +133,8 @@ serviceAccount:
   # Mounts the account's token in the members' pods.
   automount: false
 
-# For members and jobs. Each field replaces that field of the defaults, which meet the restricted Pod Security Standard:
-# user, group and fsGroup 65532, a read-only root file system, and no capabilities.
+# Security contexts of members and jobs. Each field that you set overrides its default. The defaults meet the restricted
+# Pod Security Standard: user, group and fsGroup 65532, a read-only root file system, and no capabilities.
 podSecurityContext: {}
 securityContext: {}
 # Omits the default user, group and fsGroup, so that the platform can assign them.
@@ -149,8 +154,8 @@ topologySpreadConstraints: []
 extraEnv: []
 volumes: []
 volumeMounts: []
-# Each field, such as failureThreshold, replaces that field of the chart's probe. An exec, grpc or tcpSocket replaces
-# its httpGet.
+# Each field that you set, such as failureThreshold, overrides that field of the chart's probe. If you set exec, grpc or
+# tcpSocket, it replaces the probe's httpGet.
 startupProbe: {}
 livenessProbe: {}
 readinessProbe: {}
@@ -161,6 +166,6 @@ jobs:
   resources: {}
   podLabels: {}
   podAnnotations: {}
-  # By default those of the members.
+  # Jobs use the members' nodeSelector and tolerations unless you set them here.
   # nodeSelector: {}
   # tolerations: []

@@ -23,7 +23,7 @@ final class Help {
     flags(out, "Global flags", CommandTable.globalFlags());
     out.append(
         "\nGlobal flags can also be set in the environment, for example LEASECTL_ENDPOINTS or ETCDCTL_ENDPOINTS."
-            + "\nWithout both, LEASEHOLD_ENDPOINTS names the members, as for all clients."
+            + "\nIf neither is set, leasectl reads LEASEHOLD_ENDPOINTS, as all Leasehold clients do."
             + "\n\nExit codes\n");
     for (ExitCode code : ExitCode.values()) {
       line(out, Integer.toString(code.number()), code.about().replace("`", ""));

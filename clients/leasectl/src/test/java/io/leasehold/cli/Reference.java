@@ -20,12 +20,12 @@ final class Reference {
   }
 
   static String markdown() {
-    StringBuilder out = new StringBuilder("| command | does | flags |\n|---|---|---|\n");
+    StringBuilder out = new StringBuilder("| command | description | flags |\n|---|---|---|\n");
     for (CliCommand command : CommandTable.all()) {
       String words = (command.name() + " " + command.arguments()).strip().replace("|", "\\|");
       out.append("| `%s` | %s | %s |\n".formatted(words, command.about(), flags(command.flags())));
     }
-    out.append("\n| flag of all commands | unless given | is |\n|---|---|---|\n");
+    out.append("\n| global flag | default | description |\n|---|---|---|\n");
     for (Flag flag : CommandTable.globalFlags()) {
       String letter = flag.letter() == ' ' ? "" : ", `-" + flag.letter() + "`";
       String standard = flag.standard().isEmpty() ? "" : "`" + flag.standard() + "`";

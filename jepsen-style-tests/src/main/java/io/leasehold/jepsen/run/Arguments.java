@@ -19,31 +19,31 @@ final class Arguments {
   @Option(
       names = "--workload",
       paramLabel = "W",
-      description = "what clients do; several for a series: W,W")
+      description = "workload that the clients run; for a series, a comma-separated list")
   @Nullable String workload;
 
   @Option(
       names = "--faults",
       paramLabel = "F",
-      description = "what is broken; several groups for a series: F,F")
+      description = "group of faults to inject; for a series, a comma-separated list")
   @Nullable String faults;
 
-  @Option(names = "--seconds", paramLabel = "N", description = "for which clients act")
+  @Option(names = "--seconds", paramLabel = "N", description = "how long the workload runs")
   @Nullable Integer seconds;
 
-  @Option(names = "--seed", paramLabel = "N", description = "of all that chance decides")
+  @Option(names = "--seed", paramLabel = "N", description = "seed for all random choices")
   @Nullable Long seed;
 
-  @Option(names = "--size", paramLabel = "N", description = "members")
+  @Option(names = "--size", paramLabel = "N", description = "number of members")
   int size = SIZE;
 
   @Option(
       names = "--backend",
       paramLabel = "B",
-      description = "process, relay, netns or containers")
+      description = "how to run members and inject faults: process, relay, netns or containers")
   @Nullable FaultBackend backend;
 
-  @Option(names = "--target", paramLabel = "T", description = "leasehold or etcd")
+  @Option(names = "--target", paramLabel = "T", description = "server to test: leasehold or etcd")
   ServerProgram target = ServerProgram.LEASEHOLD;
 
   @Option(
@@ -55,18 +55,20 @@ final class Arguments {
   @Option(
       names = "--snapshot-count",
       paramLabel = "N",
-      description = "log entries between snapshots of members")
+      description = "number of log entries between a member's snapshots")
   @Nullable Integer snapshotCount;
 
   @Option(
       names = "--tls",
-      description = "members and clients speak mutual TLS, and rights are checked")
+      description = "use mutual TLS for members and clients, and enforce permissions")
   boolean hasTls;
 
   @Option(
       names = "--sizes",
       paramLabel = "S",
-      description = "of values, heaps and disks: small, large (drawn from the seed) or chart")
+      description =
+          "sizes of values, heaps and disks: small, large (chosen by the seed) or chart"
+              + " (as in the Helm chart)")
   @Nullable Scale scale;
 
   @Option(names = "--out", paramLabel = "DIRECTORY", description = "where runs are stored")
@@ -75,7 +77,7 @@ final class Arguments {
   @Option(
       names = "--continue",
       paramLabel = "FILE",
-      description = "go on with the series that this file tells of")
+      description = "resume the series that is recorded in this file")
   @Nullable Path series;
 
   /** Returns the names in a comma-separated list, or the defaults if there is no list. */

@@ -30,7 +30,7 @@ import picocli.CommandLine.ScopeType;
 /** Runs the commands of the fault tests. The exit code is 0 only if every run is OK. */
 @Command(
     name = "jepsen",
-    description = "Lets clients use a real cluster, breaks it, and judges what was recorded.")
+    description = "Runs clients against a real cluster, injects faults, and checks the history.")
 public final class JepsenCommands {
   private static final List<String> MATRIX_FAULTS =
       List.of("kill", "pause", "partition", "restart-all", "mixed");
@@ -130,7 +130,7 @@ public final class JepsenCommands {
     return isOk ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
-  @Command(description = "one run")
+  @Command(description = "run one workload with one group of faults")
   int run(@Mixin Arguments arguments) throws IOException {
     return run(RunPlan.of(arguments.spec()), arguments.runs());
   }
@@ -144,14 +144,14 @@ public final class JepsenCommands {
     return exitCode(result.isOk());
   }
 
-  @Command(description = "judge what a run recorded once more")
+  @Command(description = "check the recorded history of a run again")
   int check(@Parameters(paramLabel = "DIRECTORY") Path directory) throws IOException {
     RunResult result = Run.judgeStored(directory, report);
     result.print(out);
     return exitCode(result.isOk());
   }
 
-  @Command(description = "run the same plan again; processes are never quite the same")
+  @Command(description = "repeat the plan of a run; timing, and so the result, may differ")
   int replay(
       @Parameters(paramLabel = "DIRECTORY|plan.json") Path stored, @Mixin Arguments arguments)
       throws IOException {
@@ -159,7 +159,7 @@ public final class JepsenCommands {
     return run(Run.storedPlan(plan), arguments.runs());
   }
 
-  @Command(description = "all combinations of workloads and faults, then tables")
+  @Command(description = "run all combinations of workloads and faults, and print the results")
   int matrix(@Mixin Arguments arguments) throws IOException {
     RunSpec common = arguments.spec(MATRIX_FAULTS.get(0), MATRIX_SECONDS);
     FaultRunSeries series =
@@ -169,7 +169,7 @@ public final class JepsenCommands {
 
   @Command(
       description =
-          "the power of all members fails, their writes are torn, or a bit of one's log flips")
+          "test for data loss: cut the power of all members, tear their writes, or flip a bit")
   int losses(@Mixin Arguments arguments) throws IOException {
     RunSpec common = arguments.spec(LOSSES_FAULTS.get(0), LOSSES_SECONDS, LOSSES_SNAPSHOT_COUNT);
     FaultRunSeries series =
@@ -177,7 +177,8 @@ public final class JepsenCommands {
     return conclude(series, series.lossesTable());
   }
 
-  @Command(description = "a thousand steady leases, while each thing happens that one can suffer")
+  @Command(
+      description = "renew 1,000 leases while single members crash, pause, restart or are cut off")
   int renewals(@Mixin Arguments arguments) throws IOException {
     List<String> kinds = Arguments.names(arguments.faults, RENEWALS_FAULTS);
     RunSpec common = arguments.spec(kinds.get(0), RENEWALS_SECONDS);
@@ -195,7 +196,7 @@ public final class JepsenCommands {
   }
 
   /** The comparison is meant to show etcd's violations; only Leasehold must pass. */
-  @Command(description = "the same on Leasehold and on etcd, side by side")
+  @Command(description = "run the same tests on Leasehold and etcd, and compare the results")
   int compare(@Mixin Arguments arguments) throws IOException {
     List<String> groups = Arguments.names(arguments.faults, COMPARED_FAULTS);
     RunSpec common = arguments.spec(groups.get(0), COMPARED_SECONDS);
@@ -213,7 +214,7 @@ public final class JepsenCommands {
             .allMatch(run -> run.spec().target() == ServerProgram.ETCD || run.isOk()));
   }
 
-  @Command(description = "the tables of series that were written down")
+  @Command(description = "print the result tables of recorded series")
   int table(@Parameters(paramLabel = "FILE", arity = "1..*") List<Path> files) throws IOException {
     FaultRunSeries series = FaultRunSeries.read(files);
     return conclude(
@@ -233,21 +234,21 @@ public final class JepsenCommands {
     return exitCode(series.isOk());
   }
 
-  @Command(description = "runs of all kinds that chance chooses, for some hours")
+  @Command(description = "run random workloads and faults for a number of hours")
   int soak(
       @Mixin Arguments arguments,
       @Option(
               names = "--hours",
               paramLabel = "H",
               defaultValue = "1",
-              description = "after which no run begins")
+              description = "start no new run after this many hours")
           double hours,
       @Option(
               names = "--keep-going",
               arity = "1",
               paramLabel = "true|false",
               defaultValue = "true",
-              description = "whether runs go on after one that is not OK")
+              description = "whether to continue after a failed run")
           boolean keepsGoing)
       throws IOException {
     long endNanos = System.nanoTime() + (long) (hours * Duration.ofHours(1).toNanos());
@@ -279,21 +280,26 @@ public final class JepsenCommands {
     return conclude(series, series.table() + "\n" + series.summary());
   }
 
-  @Command(description = "life-cycle runs: random operations, faults and mistakes")
+  @Command(
+      description =
+          "test a cluster's life cycle with random operations, faults and operator mistakes")
   int life(@Mixin LifeCycleCommand command) {
     return exitCode(command.run(out));
   }
 
-  @Command(description = "members with known bugs, which must show; with none, nothing may show")
+  @Command(description = "run members with known bugs, and check that the tests find each bug")
   int bugs(
       @Mixin Arguments arguments,
       @Option(
               names = "--bug",
               paramLabel = "NAME|none",
               defaultValue = "",
-              description = "one of the bank, or the product itself")
+              description =
+                  "bug to test, by default all; none runs the unchanged product, which must pass")
           String name,
-      @Option(names = "--all-steps", description = "life-cycle hunts take all kinds of steps")
+      @Option(
+              names = "--all-steps",
+              description = "use all kinds of steps when a life-cycle run looks for a bug")
           boolean takesAllSteps)
       throws IOException {
     if (name.equals(NO_BUG)) {

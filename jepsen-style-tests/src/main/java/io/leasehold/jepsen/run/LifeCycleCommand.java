@@ -19,41 +19,56 @@ import picocli.CommandLine.Option;
 
 /** Holds the options of the command {@code life}, and runs its series. */
 final class LifeCycleCommand {
-  @Option(names = "--runs", paramLabel = "N", description = "how many; 10 unless --hours is given")
+  @Option(
+      names = "--runs",
+      paramLabel = "N",
+      description = "number of runs; by default 10, or no limit with --hours")
   @Nullable Integer runs;
 
-  @Option(names = "--hours", paramLabel = "H", description = "after which no run begins")
+  @Option(
+      names = "--hours",
+      paramLabel = "H",
+      description = "start no new run after this many hours")
   @Nullable Double hours;
 
-  @Option(names = "--seed", paramLabel = "N", description = "of the first run; the others follow")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "seed of the first run; each later run adds 1")
   long seed = new SecureRandom().nextInt(1_000_000_000);
 
-  @Option(names = "--steps", paramLabel = "N", description = "of each run")
+  @Option(names = "--steps", paramLabel = "N", description = "number of steps in each run")
   int steps = LifeCyclePlan.STEPS;
 
-  @Option(names = "--jobs", paramLabel = "N", description = "runs at a time")
+  @Option(names = "--jobs", paramLabel = "N", description = "number of parallel runs")
   int jobs = 1;
 
-  @Option(names = "--bound", paramLabel = "SECONDS", description = "for all that must happen")
+  @Option(
+      names = "--bound",
+      paramLabel = "SECONDS",
+      description = "timeout for each thing that the cluster must do")
   int boundSeconds = LifeCyclePlan.BOUND_SECONDS;
 
-  @Option(names = "--processes", description = "each member and command is a process")
+  @Option(
+      names = "--processes",
+      description = "run each member and command in its own process, not in one shared JVM")
   boolean usesProcesses;
 
   @Option(
       names = "--sizes",
       paramLabel = "S",
-      description = "of values and heaps: small, large or chart; by default the seed decides")
+      description =
+          "sizes of values and heaps: small, large or chart; by default chosen by the seed")
   @Nullable Scale scale;
 
-  @Option(names = "--no-former-release", description = "no run begins with the former release")
+  @Option(names = "--no-former-release", description = "skip upgrades from the previous release")
   boolean skipsFormerRelease;
 
   @Option(
       names = "--only",
       paramLabel = "STEP",
       split = ",",
-      description = "kinds of steps to take")
+      description = "take only these kinds of steps")
   Set<String> only = new HashSet<>();
 
   @Option(names = "--out", paramLabel = "DIRECTORY", description = "where failed runs are kept")

@@ -57,7 +57,7 @@ public final class EtcdGauges {
         .register(registry);
     gauge(
         "etcd.server.proposals.pending",
-        "Commands of this member that wait for the log.",
+        "Commands of this member that are waiting to be committed.",
         pending::size);
   }
 
@@ -95,7 +95,7 @@ public final class EtcdGauges {
   private void label(String name, String label, String value) {
     Gauge.builder(name, () -> 1)
         .tag(label, value)
-        .description("1, with the value as a label.")
+        .description("Always 1; the label holds the value.")
         .register(registry);
   }
 }

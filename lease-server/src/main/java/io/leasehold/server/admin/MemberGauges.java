@@ -64,11 +64,12 @@ public final class MemberGauges implements AutoCloseable {
         "requests.waiting",
         "Requests waiting for the leader, a commit or a leadership confirmation.",
         router::waiting);
-    gauge("streams.open", "Client streams.", openStreams::size);
-    gauge("watchers", "Watchers.", watchHub::watchers);
+    gauge("streams.open", "Open client streams.", openStreams::size);
+    gauge("watchers", "Watchers that clients have open on this member.", watchHub::watchers);
     gauge(
         "lock.claims",
-        "Keys of locks whose grant or loss clients are waiting for.",
+        "Lock keys that this member tracks, to notify clients when they acquire or lose"
+            + " a lock.",
         lockClaims::size);
     gauge(
         "watchers.slow",
@@ -91,19 +92,24 @@ public final class MemberGauges implements AutoCloseable {
         () -> log.leadership().leader() == null ? 0 : 1);
     gauge("raft.term", "Raft term.", () -> log.leadership().term());
     gauge(
-        "raft.last.log.index", "Last entry in the log.", () -> maintenance.status().lastLogIndex());
+        "raft.last.log.index",
+        "Index of the last entry in the log.",
+        () -> maintenance.status().lastLogIndex());
     gauge(
         "raft.committed.index",
-        "Last entry known to be committed.",
+        "Index of the last entry known to be committed.",
         () -> maintenance.status().committedIndex());
-    gauge("raft.applied.index", "Last entry applied.", () -> maintenance.status().appliedIndex());
+    gauge(
+        "raft.applied.index",
+        "Index of the last applied entry.",
+        () -> maintenance.status().appliedIndex());
     gauge(
         "raft.apply.lag",
         "Entries committed and not yet applied.",
         () -> applyLag(maintenance.status()));
     gauge(
         "raft.snapshot.index",
-        "Last entry covered by a snapshot.",
+        "Index of the last entry covered by a snapshot.",
         () -> maintenance.status().snapshotIndex());
     for (EngineMetric metric : EngineMetric.values()) {
       gauge(
@@ -113,7 +119,7 @@ public final class MemberGauges implements AutoCloseable {
     }
     Gauge.builder("leasehold.state.size", replica, r -> r.maintenance().status().stateBytes())
         .baseUnit("bytes")
-        .description("RocksDB: size of the applied state on disk.")
+        .description("Size of the applied state on disk, in RocksDB.")
         .register(registry);
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);

@@ -46,7 +46,7 @@ public enum Option {
       "initial-cluster-state",
       "new|existing",
       "new",
-      "existing: this member joins a cluster that already has data."),
+      "Use new to create a cluster, or existing to join a cluster that already has data."),
   INITIAL_CLUSTER_TOKEN(
       "initial-cluster-token",
       "TOKEN",
@@ -56,17 +56,20 @@ public enum Option {
       "replace-member",
       "true|false",
       "false",
-      "Set for one start only, to replace a member of the same name that has lost its data."),
+      "Replaces the member of the same name after it has lost its data. Set this for"
+          + " one start only."),
   AUTO_REPLACE_MEMBER(
       "auto-replace-member",
       "true|false",
       "false",
-      "With an empty data directory, replace the lost member of the same name; bootstrap only if all listed members are empty."),
+      "If the data directory is empty, replaces the lost member of the same name. A"
+          + " new cluster is created only if none of the listed members has data."),
   HEARTBEAT_INTERVAL(
       "heartbeat-interval",
       "MS",
       "100",
-      "Time between leader heartbeats, in milliseconds; at most a tenth of the election timeout is used."),
+      "Time between leader heartbeats, in milliseconds. A value above 10% of"
+          + " election-timeout is lowered to that limit."),
   ELECTION_TIMEOUT(
       "election-timeout",
       "MS",
@@ -78,13 +81,14 @@ public enum Option {
       "quota-backend-bytes",
       "BYTES",
       "2147483648",
-      "Maximum size of the state on disk. Beyond it the cluster refuses new data. 0 means 2 GiB,"
-          + " a negative number no limit."),
+      "Maximum size of the state on disk. Above this size, the cluster rejects new"
+          + " data. 0 means 2 GiB, and a negative number means no limit."),
   AUTO_COMPACTION_MODE(
       "auto-compaction-mode",
       "periodic|revision",
       "periodic",
-      "periodic: auto-compaction-retention is a time; revision: a number of revisions."),
+      "Whether auto-compaction-retention is a duration (periodic) or a number of"
+          + " revisions (revision)."),
   AUTO_COMPACTION_RETENTION(
       "auto-compaction-retention",
       "DURATION|N",
@@ -110,12 +114,15 @@ public enum Option {
       "lease-expiry-margin",
       "DURATION",
       "0s",
-      "How long after its TTL an unrenewed lease expires, for etcd's clients, which notice the end late."),
+      "Extra time after the TTL before an unrenewed lease expires. It protects etcd"
+          + " clients, which can be late to notice that a lease has expired."),
   LEADER_LEASE(
       "leader-lease",
       "true|false",
       "true",
-      "If false, the leader confirms its leadership with a quorum before each response. Set to false on virtual machines whose clocks all stop during a pause or migration."),
+      "Lets the leader rely on its clock to know that it still leads. If false, it"
+          + " checks with a quorum before each response. Set to false on virtual machines"
+          + " whose clocks all stop during a pause or migration."),
   MIN_LEASE_TTL(
       "min-lease-ttl",
       "SECONDS",
@@ -162,7 +169,9 @@ public enum Option {
       "open-console",
       "true|false",
       "false",
-      "Serves the read-only console on all addresses while authentication is off, as for a published container port."),
+      "Serves the read-only console on all addresses, not only on loopback, while"
+          + " authentication is off. A container needs this to show the console on a"
+          + " published port."),
   HOST_WHITELIST(
       "host-whitelist",
       "HOST,...",
@@ -279,7 +288,7 @@ public enum Option {
       "bcrypt-cost",
       "N",
       "10",
-      "Cost of password hashes, as a power of two; applies to new passwords."),
+      "The bcrypt cost for new passwords. Adding 1 doubles the time that a hash takes."),
   CLIENT_CERT_USER(
       "client-cert-user",
       "cn|dns|email|uri",
@@ -295,8 +304,10 @@ public enum Option {
   AUDIT_LOG_MAX_BYTES(
       "audit-log-max-bytes", "BYTES", "104857600", "Maximum size of an audit log file."),
   AUDIT_LOG_FILES("audit-log-files", "N", "10", "Number of audit log files to keep."),
-  LOG_LEVEL("log-level", "LEVEL", "info", "trace, debug, info, warn or error."),
-  LOG_FORMAT("log-format", "text|json", "text", "text, or json with one object per line."),
+  LOG_LEVEL(
+      "log-level", "LEVEL", "info", "Lowest level to log: trace, debug, info, warn or error."),
+  LOG_FORMAT(
+      "log-format", "text|json", "text", "Log format: text, or json with one object per line."),
   CONFIG_FILE(
       "config-file",
       "FILE",

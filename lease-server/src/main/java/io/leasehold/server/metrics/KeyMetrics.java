@@ -80,7 +80,8 @@ public final class KeyMetrics implements KeyListener {
     return Counter.builder("leasehold.key.events")
         .tag("type", type)
         .description(
-            "Keys written and deleted, as applied by this member, excluding keys deleted when a lease with many keys ends.")
+            "Key writes and deletes that this member applied. Excludes the keys that are"
+                + " deleted when a lease with many keys ends.")
         .register(registry);
   }
 

@@ -108,12 +108,23 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
             .register(registry);
     this.renewalAnswers =
         Timer.builder("leasehold.renewal.duration")
-            .description("Renewal latency; renewals served from memory are sampled 1 in 64.")
+            .description("Renewal latency. Only 1 in 64 renewals served from memory is measured.")
             .serviceLevelObjectives(ANSWER_BUCKETS)
             .register(registry);
-    this.granted = counter(registry, "leasehold.grants", "result", "granted", "Grants answered.");
+    this.granted =
+        counter(
+            registry,
+            "leasehold.grants",
+            "result",
+            "granted",
+            "Lease grant requests answered, by result.");
     this.grantsRefused =
-        counter(registry, "leasehold.grants", "result", "refused", "Grants answered.");
+        counter(
+            registry,
+            "leasehold.grants",
+            "result",
+            "refused",
+            "Lease grant requests answered, by result.");
     String revokesHelp = "Leases revoked through this member or expired by it.";
     this.revokesRequested =
         counter(registry, "leasehold.revokes", "reason", "requested", revokesHelp);
@@ -158,7 +169,8 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
         .register(registry);
     this.fencedOff =
         Counter.builder("leasehold.fenced.off")
-            .description("Leases a deposed leader tried to end and could not.")
+            .description(
+                "Lease expirations that were rejected because this member was no longer the leader.")
             .register(registry);
     String proposals = "leasehold.proposals";
     String proposalsHelp =

@@ -131,7 +131,7 @@ final class MemberAuth implements AutoCloseable {
             this,
             auth -> auth.audit == null ? 0 : lines.applyAsDouble(auth.audit))
         .tag("result", result)
-        .description("Lines for the audit log.")
+        .description("Audit log lines that were written or dropped.")
         .register(registry);
   }
 

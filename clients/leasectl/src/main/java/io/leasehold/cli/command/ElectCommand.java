@@ -39,11 +39,12 @@ final class ElectCommand {
         Flag.seconds(
             "ttl",
             "60",
-            "lease TTL in seconds: leadership lasts for up to this long if this process crashes"),
+            "lease TTL in seconds; if this process crashes, it stays leader for up to this long"),
         Flag.number(
             "priority",
             "",
-            "ask a leader of lower priority to hand over after twice the TTL; campaign again after a hand-over"));
+            "priority of this candidate; after twice the TTL, it asks a leader with a lower"
+                + " priority to hand over. It campaigns again if it has to hand over itself"));
   }
 
   private static void run(Invocation call) throws InterruptedException {

@@ -12,10 +12,12 @@ public enum ExitCode {
   BAD_INPUT(3, "standard input is not a valid transaction or watch request"),
   NOT_SUPPORTED(4, "the output format, sort order or consistency is not supported"),
   ENDED(5, "the cluster cancelled a watch"),
-  NOT_ACQUIRED(124, "`lock`: not acquired within `--wait`; nothing was run"),
+  NOT_ACQUIRED(
+      124, "`lock`: the lock was not acquired within `--wait`, so the command did not run"),
   LOST(
       125,
-      "`lock`, `elect`: the lock was lost, or the leadership lost or handed over; the command was terminated"),
+      "`lock`: the lock was lost, and the command was terminated; `elect`: leadership"
+          + " was lost or handed over"),
   CANNOT_RUN(126, "`lock`: the command was found but cannot be run"),
   NOT_FOUND(127, "`lock`: the command was not found"),
   BAD_ARGUMENTS(128, "missing, extra or malformed arguments");

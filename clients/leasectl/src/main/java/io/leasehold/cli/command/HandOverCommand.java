@@ -18,10 +18,17 @@ final class HandOverCommand {
         "<name>",
         "Asks the holder of a lock or the leader of an election to release it",
         HandOverCommand::run,
-        Flag.text("to", "", "the waiter that is to be next: its name, proposal or lease ID"),
+        Flag.text(
+            "to",
+            "",
+            "name, proposal or lease ID of the waiter that should become the next holder"),
         Flag.seconds(
-            "within", "", "a deadline, after which the holder's lease expires with all its locks"),
-        Flag.text("reason", "", "text for the holder, why and events"),
+            "within",
+            "",
+            "time that the holder has to release, such as 30s; otherwise its lease expires"
+                + " and it loses all locks on that lease"),
+        Flag.text(
+            "reason", "", "reason to show to the holder, and in leasectl why and leasectl events"),
         Flag.number("token", "", "ask only the holder with this fencing token"));
   }
 

@@ -35,7 +35,7 @@ final class InsightCommands {
   private static final int LEASES_MAX = 100_000;
 
   private static final Flag CONTAINS =
-      Flag.text("contains", "", "only names that contain this text");
+      Flag.text("contains", "", "list only names that contain this text");
 
   private InsightCommands() {}
 
@@ -69,7 +69,8 @@ final class InsightCommands {
         CliCommand.of(
             "partitions",
             "[name]",
-            "Lists the names that have partitions, or shows who holds those of one and which are moving",
+            "Lists the sets of partitions; with a name, shows who holds each partition and"
+                + " which are moving",
             InsightCommands::partitions),
         CliCommand.of(
             "events",

@@ -26,9 +26,12 @@ final class KeyRequests {
   };
 
   static final Flag[] GET_FLAGS = {
-    Flag.text("consistency", "l", "linearizable (l) or serializable (s)"),
-    Flag.text("order", "", "ASCEND or DESCEND"),
-    Flag.text("sort-by", "", "CREATE, KEY, MODIFY, VALUE or VERSION"),
+    Flag.text(
+        "consistency",
+        "l",
+        "l for a linearizable read, or s for a serializable read, which may be stale"),
+    Flag.text("order", "", "sort order: ASCEND or DESCEND"),
+    Flag.text("sort-by", "", "field to sort by: CREATE, KEY, MODIFY, VALUE or VERSION"),
     Flag.number("limit", "0", "maximum number of keys; 0 for all"),
     Flag.number("rev", "0", "the revision to read; 0 for the latest"),
     Flag.toggle("prefix", "all keys with this prefix"),

@@ -67,17 +67,23 @@ final class LockCommand {
         Flag.seconds(
             "ttl",
             "10",
-            "lease TTL in seconds: the lock is held for up to this long if this process crashes"),
+            "lease TTL in seconds; if this process crashes, the lock stays held for up to"
+                + " this long"),
         Flag.text(
-            "wait", "", "how long to wait for the lock, such as 30s or 0; forever if not given"),
+            "wait",
+            "",
+            "how long to wait for the lock, such as 30s, or 0 not to wait; by default there"
+                + " is no limit"),
         Flag.text(
             "once",
             "",
-            "name of this run, such as a date: skip the command if that run has succeeded"),
+            "name of this run, such as a date; skip the command if a run with this name has"
+                + " already succeeded"),
         Flag.text(
             "once-per",
             "",
-            "as --once, for each minute, hour, day, week, or part of a day such as 15m or 6h"),
+            "skip the command if it has already succeeded in this period: minute, hour,"
+                + " day, week, or a part of a day such as 15m or 6h"),
         Flag.text(
             "from",
             "",
@@ -85,7 +91,7 @@ final class LockCommand {
         Flag.text(
             "zone",
             "",
-            "time zone of --once-per, such as Europe/Berlin; this host's if not given"));
+            "time zone for --once-per, such as Europe/Berlin; by default this host's time zone"));
   }
 
   private static int run(Invocation call) throws InterruptedException {

@@ -29,7 +29,8 @@ final class MembershipCommands {
   private static final int HEX = 16;
 
   private static final Flag PEER_URLS = Flag.text("peer-urls", "", "peer URL of the member");
-  private static final Flag LEARNER = Flag.toggle("learner", "add it as a learner, without a vote");
+  private static final Flag LEARNER =
+      Flag.toggle("learner", "add the member as a learner, which does not vote");
 
   private MembershipCommands() {}
 

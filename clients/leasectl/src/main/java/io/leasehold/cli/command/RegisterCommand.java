@@ -46,14 +46,15 @@ final class RegisterCommand {
     return CliCommand.of(
         "register",
         "<key> <value>",
-        "Keeps an instance registered while its check passes, until interrupted",
+        "Keeps a service instance registered while its health check passes, until interrupted",
         call -> new RegisterCommand(call).run(),
         Flag.text("check", "", "shell command that succeeds while the instance is healthy"),
         Flag.seconds("interval", "2", "pause between two checks, in seconds"),
         Flag.seconds(
             "ttl",
             "10",
-            "lease TTL in seconds: how long the key outlasts a crash of this process, and a check may take"));
+            "lease TTL in seconds: how long the key stays if this process crashes; also the"
+                + " timeout of a check"));
   }
 
   private void run() {

@@ -44,7 +44,8 @@ final class RevokeCommand {
     return CliCommand.of(
         "cert revoke",
         "[name|serial|file...]",
-        "Revokes certificates and reissues the revocation list; a name revokes all certificates issued to it",
+        "Revokes certificates and reissues the revocation list; given a name, revokes"
+            + " all its certificates",
         call -> {
           try {
             new RevokeCommand(call).run();
@@ -57,7 +58,10 @@ final class RevokeCommand {
         Flag.toggle(
             "keep-current",
             "revoke only the older certificates of a name, not the one in NAME.pem"),
-        Flag.text("serial", "", "serial number of a certificate that is not on record"));
+        Flag.text(
+            "serial",
+            "",
+            "serial number to revoke, for a certificate that cert list does not show"));
   }
 
   private void run() throws IOException, TlsException {

@@ -39,7 +39,7 @@ final class WatchCommand {
     return CliCommand.of(
         "watch",
         "<key> [range_end] [-- command...]",
-        "Watches keys and prints events, or runs a command for each",
+        "Watches keys and prints each event, or runs a command for each event",
         WatchCommand::run,
         FLAGS);
   }
