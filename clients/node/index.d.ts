@@ -1,49 +1,69 @@
 /// <reference lib="esnext.disposable" />
 
-/** Connects to a cluster, such as "n1:2379,n2:2379"; by default to LEASE_CLIENT_ENDPOINTS or LEASEHOLD_ENDPOINTS. */
+/**
+ * Connects to a cluster, such as "n1:2379,n2:2379". The endpoints default to the environment variable
+ * LEASE_CLIENT_ENDPOINTS, or else LEASEHOLD_ENDPOINTS. All durations in this API are in seconds, not milliseconds.
+ */
 export function connect(endpoints?: string | readonly string[], options?: Options): Promise<Client>;
 
-/** Each text defaults to its variable, such as LEASE_CLIENT_USER. */
+/**
+ * Configures a client. Each string option defaults to an environment variable: `user` to LEASE_CLIENT_USER, and so on.
+ */
 export interface Options {
   /** Names this process in `leasectl why`. */
   name?: string | undefined;
-  /** Precedes all names. */
+  /** A prefix for all keys and names, such as "team-a/". */
   namespace?: string | undefined;
   user?: string | undefined;
   password?: string | undefined;
-  /** Paths of PEM files; each enables TLS. */
+  /** The path of the CA's PEM file. `cert` and `key` are paths too, and setting any of the three enables TLS. */
   cacert?: string | undefined;
   cert?: string | undefined;
   key?: string | undefined;
-  /** Seconds after which a call without a wait fails with Unavailable; 10 by default. */
+  /**
+   * The request timeout in seconds, after which a call fails with Unavailable; 10 by default. It does not limit the
+   * wait for a lock.
+   */
   timeout?: number | undefined;
   /** Whether to use the addresses that members advertise when no endpoint works; true by default. */
   discoverMembers?: boolean | undefined;
-  /** Lets tests use SQLite, where only the hold is checked. Defaults to LEASE_CLIENT_ALLOW_UNFENCED_DATABASES. */
+  /**
+   * Lets tests run transactions on SQLite, which cannot stop a former holder. Defaults to
+   * LEASE_CLIENT_ALLOW_UNFENCED_DATABASES.
+   */
   allowUnfencedDatabases?: boolean | undefined;
 }
 
 export interface LeaseOptions {
-  /** Seconds for which the lock or registration outlasts a dead process; 10 by default. */
+  /**
+   * How many seconds the lock or registration outlives a process that dies; 10 by default. The TTL does not limit your
+   * work, because the client keeps renewing the lease. To limit how long a lock is held, use `maxHold`.
+   */
   ttl?: number | undefined;
 }
 
 export interface HoldOptions extends LeaseOptions {
-  /** Seconds after which the hold counts as lost. It is released when its work ends, or expires within a TTL. */
+  /**
+   * The longest time to hold the lock, in seconds. The hold then counts as lost, and its signal aborts. The lock is
+   * released when the work ends, or expires within one TTL if the work hangs.
+   */
   maxHold?: number | undefined;
 }
 
 export interface LockOptions extends HoldOptions {
-  /** Seconds after which the wait fails with NotAcquired. Without it, the wait goes on, also through outages. */
+  /**
+   * The longest wait in seconds, after which the call fails with NotAcquired. By default, the call waits indefinitely,
+   * even through outages.
+   */
   wait?: number | undefined;
-  /** Ends the wait. It has no effect on a held lock. */
+  /** Cancels the wait. It has no effect once the lock is held. */
   signal?: AbortSignal | undefined;
 }
 
 export interface PriorityOptions {
-  /** A leader and candidates of lower priority give way to this one; 0 by default. */
+  /** Lets this candidate overtake candidates of lower priority, and ask such a leader to hand over; 0 by default. */
   priority?: number | undefined;
-  /** Seconds for which it waits before that; twice the TTL by default. */
+  /** How many seconds the candidate waits before its priority takes effect; twice the TTL by default. */
   priorityAfter?: number | undefined;
 }
 
@@ -78,47 +98,73 @@ export type OptionsAndWork<O, Argument, T> =
 
 /** Takes locks and registers instances. One client serves a whole process. */
 export interface Client extends AsyncDisposable {
-  /** Waits for a lock, and runs work under it as {@link Hold.run} does. */
+  /**
+   * Waits for a lock, runs the work, and releases the lock. The lock is fair and not reentrant. The work must stop when
+   * {@link Hold.signal} aborts: pass the signal on, or call {@link Hold.require} before each step.
+   *
+   * Rejects with NotAcquired if the lock is still taken after `wait` seconds, and with LockLost if the lock was lost
+   * before the work ended.
+   */
   withLock<T>(name: string, work: Work<T>): Promise<T>;
   withLock<T>(name: string, options: LockOptions | undefined, work: Work<T>): Promise<T>;
   /**
-   * Campaigns until it is closed, and runs the work whenever this candidate leads. A risk, a hand-over and the close
-   * ask the work to stop. If the work ends unasked, the candidate warns, resigns, and backs off for 1 to 10 seconds.
+   * Runs the work whenever this process leads the election, until the result is closed. Returns at once.
+   *
+   * {@link Hold.signal} aborts when the leadership is at risk, a hand-over is requested, or the result is closed. If
+   * the work ends by itself, the candidate logs a warning, resigns, and campaigns again after 1 to 10 seconds.
    */
   lead(name: string, ...rest: OptionsAndWork<LeadOptions, Hold, unknown>): Leadership;
   /** Takes a lease, and renews it until it is released. The TTL is in seconds; 10 by default. */
   lease(ttl?: number): Promise<Lease>;
   /** Returns the value of a key, or null if the key does not exist. */
   get(key: string): Promise<string | null>;
-  /** Follows the values of the keys that start with a prefix, by whole key. */
+  /** Watches the keys that start with a prefix. The view maps each full key to its value. */
   view(prefix: string): Promise<View<ReadonlyMap<string, string>>>;
-  /** Waits for a lock. It is fair, and not reentrant. */
+  /**
+   * Waits for a lock, which stays held until you release it. The lock is fair and not reentrant. Prefer
+   * {@link Client.withLock}, which releases the lock for you.
+   */
   lock(name: string, options?: LockOptions): Promise<Hold>;
-  /** Takes a lock if it is free. */
+  /** Acquires a lock if it is free now, or returns null. Use {@link Hold.run} to do the work and release the lock. */
   tryLock(name: string, options?: HoldOptions): Promise<Hold | null>;
-  /** Waits until no earlier writer holds or awaits a read-write lock. */
+  /** Acquires a read-write lock for reading, shared with other readers. Waits for all earlier writers. */
   readLock(name: string, options?: LockOptions): Promise<Hold>;
-  /** Waits until no earlier reader or writer holds or awaits a read-write lock. */
+  /** Acquires a read-write lock for writing. Waits for all earlier readers and writers. */
   writeLock(name: string, options?: LockOptions): Promise<Hold>;
-  /** Waits for one of a number of permits. All clients must give the same number. */
+  /** Waits for one permit of a semaphore. All clients must pass the same total number of `permits`. */
   semaphore(name: string, permits: number, options?: LockOptions): Promise<Hold>;
-  /** Waits to become the leader of an election. Observers see the value. */
+  /**
+   * Waits to become the leader of an election once. Observers see the value. Prefer {@link Client.lead}, which
+   * campaigns again after a loss.
+   */
   campaign(name: string, value: string, options?: CampaignOptions): Promise<Hold>;
-  /** Asks the holder of a lock or leadership to release it. Returns whether the holder can be told. */
+  /**
+   * Asks a lock's holder or an election's leader to release it, without waiting for the release. Returns false if the
+   * holder's client cannot receive such requests, as with etcd's clients.
+   */
   handOver(name: string, options?: HandOverOptions): Promise<boolean>;
-  /** Returns who holds a lock. */
+  /** Returns the holder of a lock, or null if the lock is free. */
   holder(name: string): Promise<Holder | null>;
-  /** Follows the leader of an election. */
+  /** Watches the leader of an election without campaigning. The view's value is null while there is no leader. */
   observe(name: string): Promise<View<Leader | null>>;
   /** Registers an instance of a service, with a value such as its address. */
   register(service: string, instance: string, value: string, options?: LeaseOptions): Promise<Registration>;
-  /** Follows the values of a service's instances, by instance. */
+  /** Watches the instances of a service. The view maps each instance's name to its value. */
   discover(service: string): Promise<View<ReadonlyMap<string, string>>>;
-  /** Ends all locks, leases, registrations and views, and closes all leaderships. */
+  /**
+   * Ends all locks, leases, registrations and views, and closes all leaderships.
+   *
+   * A lock in `withLock`, `run` or `await using` stays taken until its work ends or its TTL expires. A hold that you
+   * manage yourself is released at once, even if your code is still working. In a signal handler, stop such code before
+   * you close the client.
+   */
   close(): Promise<void>;
 }
 
-/** Awaiting it ends when it or its client is closed, and the work has ended. */
+/**
+ * Controls the campaign that {@link Client.lead} started. Await it to wait until the leadership or its client is closed
+ * and the work has ended.
+ */
 export interface Leadership extends PromiseLike<void>, AsyncDisposable {
   /** Whether the work runs, and has not been asked to stop. */
   readonly isLeader: boolean;
@@ -126,10 +172,10 @@ export interface Leadership extends PromiseLike<void>, AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** A lease that belongs to no lock. */
+/** A lease for your own keys. The client renews it until you release it. */
 export interface Lease extends AsyncDisposable {
   readonly id: bigint;
-  /** The state by the clock. */
+  /** The current state, computed from the local clock without a request. */
   readonly state: State;
   /** Aborts with LockLost when the lease is at risk, lost or released. */
   readonly signal: AbortSignal;
@@ -137,13 +183,19 @@ export interface Lease extends AsyncDisposable {
   require(): void;
   /** Writes a key that ends with the lease. Retries through outages, and throws LockLost once the lease is lost. */
   put(key: string, value: string): Promise<void>;
-  /** Runs work, and releases the lease when no other work uses it. Throws LockLost if it was lost before that. */
+  /**
+   * Runs the work and then releases the lease, unless another `run` or `await using` block still uses it. Throws
+   * LockLost if the lease was lost before the work ended.
+   */
   run<T>(work: (lease: Lease) => T | Promise<T>): Promise<T>;
   /** Revokes the lease, which deletes its keys. */
   release(): Promise<void>;
 }
 
-/** A lock is at risk after two thirds of its TTL without a renewal. */
+/**
+ * A lease or lock is "at_risk" when no renewal has succeeded for two thirds of its TTL: about 20 seconds, with a TTL of
+ * 30. Stop the work then. The state "lost" is final.
+ */
 export type State = "alive" | "at_risk" | "lost";
 
 /** A held lock, permit or leadership. */
@@ -151,9 +203,14 @@ export interface Hold extends AsyncDisposable {
   readonly name: string;
   /** The fencing token. Each later holder has a larger one. */
   readonly token: bigint;
-  /** The state by the clock. */
+  /** The current state, computed from the local clock without a request. */
   readonly state: State;
-  /** Aborts with LockLost when the lock is at risk, lost or released, and when a leader is asked to hand over. */
+  /**
+   * Aborts with LockLost when the lock is at risk, lost or released, and when a leader is asked to hand over.
+   *
+   * A child process that is aborted through this signal may still be running when its promise rejects. Wait for the
+   * child's "exit" event before your work returns, or the child can overlap with the next holder.
+   */
   readonly signal: AbortSignal;
   /** Aborts with HandOver when the holder is asked to release. Finish the current step then, and release. */
   readonly handOver: AbortSignal;
@@ -161,25 +218,39 @@ export interface Hold extends AsyncDisposable {
   readonly runName: string | null;
   /** Returns the fencing token, or throws LockLost if the work must stop. Call it before each step. */
   require(): bigint;
-  /** Runs work, and releases the lock when no other work uses it. Throws LockLost if it was lost before that. */
+  /**
+   * Runs the work and then releases the lock, unless another `run` or `await using` block still uses it. Throws
+   * LockLost if the lock was lost before the work ended.
+   */
   run<T>(work: Work<T>): Promise<T>;
   /**
-   * Writes a key that outlasts the lock if the cluster confirms the token, or throws LockLost. Retries through outages.
-   * Refuses keys that start with the lock's name and a slash.
+   * Writes a key, such as a checkpoint, only if the cluster confirms that the lock is still held. Otherwise throws
+   * LockLost. The key remains after the release. The call retries through outages, and rejects keys that start with the
+   * lock's name and a slash.
    */
   put(key: string, value: string): Promise<void>;
   /**
-   * Begins a transaction, raises the fence, runs the work, and commits. Rolls back if the work throws, and with
-   * LockLost if the lock was at risk meanwhile. Refuses an enclosing transaction.
+   * Runs the work in a database transaction that is protected from former holders of the lock, and commits. Rolls back
+   * if the work throws. If the lock was at risk in the meantime, rolls back and throws LockLost. Cannot be called
+   * within another transaction.
    */
   transaction<Tx, T>(database: SqlAdapter<Tx>, ...rest: OptionsAndWork<FenceOptions, Tx, T>): Promise<T>;
   transaction<D extends SqlConnection, T>(
     database: D,
     ...rest: OptionsAndWork<FenceOptions, ConnectionOf<D>, T>
   ): Promise<T>;
-  /** Keeps former holders out of a transaction that the caller manages, or throws LockLost. Call it first in each. */
+  /**
+   * Protects a transaction that you manage yourself from former holders of the lock. Call it first in each transaction.
+   * Throws LockLost if the lock is at risk or lost. Prefer {@link Hold.transaction}, which also checks the lock before
+   * the commit.
+   */
   fence(connection: SqlConnection, options?: FenceOptions): Promise<Fence>;
-  /** Runs work and records the run, or returns the record of an earlier run of this name. It does not release. */
+  /**
+   * Runs a job unless the named run is already recorded as done, and records the run when the job succeeds. Returns
+   * null if the job ran, or the earlier run's record if it was skipped. Does not release the lock.
+   *
+   * If the process dies after the job's last step but before the run is recorded, the job can run again.
+   */
   runOnce(run: string, work: Work<unknown>): Promise<RecordedRun | null>;
   release(): Promise<void>;
 }
@@ -215,7 +286,7 @@ export interface Fence extends AsyncDisposable {
 export interface RecordedRun {
   readonly name: string;
   readonly time: Date;
-  /** The name or process ID of its runner, and its host. */
+  /** The client name or process ID, and the host, that ran the job. */
   readonly by: string;
 }
 
@@ -237,7 +308,7 @@ export interface ScheduleOptions {
  */
 export function runName(period: Period, options?: ScheduleOptions): string;
 
-/** Iteration yields the current value, and then each new one. */
+/** Keeps a local copy of watched data. `for await` yields the current value, and then each new value. */
 export interface View<T> extends AsyncIterable<T>, AsyncDisposable {
   /** The last known value, which is stale while no member answers. */
   readonly current: T;
@@ -252,7 +323,7 @@ export interface Registration extends AsyncDisposable {
 export interface Holder {
   /** The name of its client. */
   readonly name: string;
-  /** When it asked for the lock, by its own clock. */
+  /** When the holder requested the lock, by the holder's clock. */
   readonly since: Date | null;
   readonly token: bigint;
 }
@@ -268,7 +339,7 @@ export class LockLost extends LeaseholdError {}
 /** The holder is asked to release the lock. It still holds it. */
 export class HandOver extends LockLost {
   readonly reason: string;
-  /** The user that asked, or its address. */
+  /** The requesting user, or the client's address if there is no user. */
   readonly by: string;
   /** The deadline, in seconds from the request. */
   readonly within: number | null;
@@ -279,7 +350,7 @@ export class NotAcquired extends LeaseholdError {}
 export class Unavailable extends LeaseholdError {}
 /** The cluster rejected the request, and would do so again. */
 export class Refused extends LeaseholdError {}
-/** The transaction's snapshot is older than its fence. Roll it back, and repeat it. */
+/** The transaction's snapshot may miss writes of an earlier fenced transaction. Roll back and retry. */
 export class StaleSnapshot extends LeaseholdError {
   readonly code: "40001";
 }

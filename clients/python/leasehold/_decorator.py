@@ -58,7 +58,11 @@ class BaseClient:
     def locked(
         self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
     ) -> Callable[[F], F]:
-        """Decorate a function or coroutine. The name is a format of its arguments, such as "order-{order.id}"."""
+        """Decorate a function or coroutine function so that each call runs under a lock.
+
+        The name may refer to the function's arguments, as in "order-{order.id}". The options and exceptions are those
+        of ``lock``. Inside the function, ``leasehold.current_hold()`` returns the hold.
+        """
         if not isinstance(name, str):
             raise TypeError('the decorator needs the name of a lock: @client.locked("name")')
         whole_seconds(ttl)

@@ -2,7 +2,7 @@
 
 
 class Error(Exception):
-    """Is the base of all exceptions of this package."""
+    """The base class of this package's exceptions."""
 
 
 class LockLost(Error):
@@ -22,4 +22,4 @@ class Refused(Error):
 
 
 class StaleSnapshot(Error):
-    """The transaction's snapshot is older than its fence. Roll it back, and repeat it."""
+    """The transaction's snapshot may miss writes of an earlier fenced transaction. Roll back and retry."""

@@ -190,7 +190,7 @@ class FenceSteps:
 
 
 class Fence:
-    """Is a raised fence. Close it after the commit or rollback, before the connection returns to its pool."""
+    """Protects one transaction. Close it after the commit or rollback, before the connection returns to its pool."""
 
     def __init__(self, core: Core, claim: Claim, connection: Connection, idle: Duration | None) -> None:
         self._restores: list[str] = []

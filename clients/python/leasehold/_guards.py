@@ -28,7 +28,10 @@ class Guard:
 
     @property
     def state(self) -> State:
-        """The state by the clock. It is at risk after two thirds of its TTL without a renewal."""
+        """The state by the local clock: "alive", "at_risk" or "lost".
+
+        A lease is at risk when no renewal has succeeded for two thirds of its TTL. Stop the work then.
+        """
         return self._claim.state
 
     def put(self, key: str, value: str) -> Any:
@@ -73,11 +76,15 @@ class Guard:
 
 class BlockingGuard(Guard):
     def put(self, key: str, value: str) -> None:
-        """Write a key, or raise LockLost. The key of a hold lasts, and the key of a lease ends with the lease."""
+        """Write a key, or raise LockLost if the lock or lease is lost.
+
+        A key written through a hold remains after the release. A key written through a lease is deleted when the lease
+        ends.
+        """
         self._put(key, value).get()
 
     def wait_for_risk(self, timeout: Duration | None = None) -> bool:
-        """Wait until require() fails. Return False after the timeout."""
+        """Wait until the work must stop, and return True. Return False after ``timeout`` seconds."""
         return not self._claim.is_safe or self._claim.risk.wait(None if timeout is None else seconds_of(timeout))
 
     def release(self) -> None:
@@ -109,12 +116,16 @@ class AsyncGuard(Guard):
         self._blocks: dict[_Block, Callable[[], None]] = {}
 
     async def wait_for_risk(self) -> None:
-        """Wait until require() fails."""
+        """Wait until the work must stop, which is when ``require()`` starts to raise LockLost."""
         if self._claim.is_safe:
             await self._claim.risk
 
     async def put(self, key: str, value: str) -> None:
-        """Write a key, or raise LockLost. The key of a hold lasts, and the key of a lease ends with the lease."""
+        """Write a key, or raise LockLost if the lock or lease is lost.
+
+        A key written through a hold remains after the release. A key written through a lease is deleted when the lease
+        ends.
+        """
         await self._put(key, value)
 
     async def release(self) -> None:

@@ -28,7 +28,7 @@ def _cancellations() -> int:
 
 
 class BaseHold(Guard):
-    """Is a held lock, permit or leadership. Any thread may use it."""
+    """Represents a held lock, permit or leadership. Any thread may use it."""
 
     _claim: Claim
 
@@ -43,7 +43,7 @@ class BaseHold(Guard):
 
     @property
     def run_name(self) -> str | None:
-        """The name of the run, within the work of run_once."""
+        """The name of the run in progress under :meth:`run_once`, or None."""
         return current_run(self._claim)
 
     @property
@@ -70,22 +70,34 @@ class BaseHold(Guard):
     @overload
     def transaction(self, db: object, *, idle: Duration | None = None) -> Transaction[Any]: ...
     def transaction(self, db: object, *, idle: Duration | None = None) -> Transaction[Any]:
-        """Run a ``with`` or ``async with`` block in a fenced transaction, and commit unless the lock was at risk.
+        """Run a ``with`` or ``async with`` block in a transaction that is protected from former holders of the lock.
 
-        ``db`` is a DB-API connection or pool, a connection of Django, an engine, connection, session or sessionmaker
-        of SQLAlchemy, or a TransactionAdapter. The block gets the connection or session. ``idle`` is as for fence.
+        The transaction commits when the block ends, and rolls back if the block raises. If the lock was at risk in the
+        meantime, it rolls back and raises LockLost.
+
+        ``db`` is a DB-API connection or pool; a Django connection; a SQLAlchemy engine, connection, session or
+        sessionmaker; or a TransactionAdapter. The block receives the connection or session. The database ends a
+        transaction that runs no statement for ``idle`` seconds, which defaults to the TTL.
         """
         return Transaction(self._core, self._claim, db, idle)
 
     def fence(self, connection: Connection, *, idle: Duration | None = None) -> Fence:
-        """Keep former holders out of a transaction that you manage, or raise LockLost. Call it first in each.
+        """Protect a transaction that you manage yourself from former holders. Call it first in each transaction.
 
-        The database ends a transaction that is idle for longer than ``idle``; by default for the TTL.
+        Prefer :meth:`transaction`, which also checks the lock before the commit.
+
+        Raise LockLost if the lock is at risk or lost. The database ends a transaction that runs no statement for
+        ``idle`` seconds, which defaults to the TTL.
         """
         return Fence(self._core, self._claim, connection, idle)
 
     def run_once(self, run: str, work: Callable[[], object]) -> RecordedRun | None:
-        """Call work and record the run, or return the record of an earlier run of this name."""
+        """Call ``work()`` unless the named run is already recorded as done, and record the run when it returns.
+
+        Return None if the work ran, or the earlier run's record if it was skipped. If the lock was at risk during the
+        work, raise LockLost and record nothing. The work can also run again if the process dies just before the run is
+        recorded.
+        """
         with NamedRun(self._core.cluster, self._claim, run).in_progress() as named:
             if earlier := self._core.submit(named.earlier).get():
                 return earlier
@@ -96,7 +108,7 @@ class BaseHold(Guard):
         return None
 
     async def run_once_async(self, run: str, work: Callable[[], Awaitable[object]]) -> RecordedRun | None:
-        """As run_once, for a coroutine function."""
+        """Await ``work()`` unless the named run is already recorded as done; see :meth:`run_once`."""
         with NamedRun(self._core.cluster, self._claim, run).in_progress() as named:
             if earlier := await self._core.submit(named.earlier):
                 return earlier
@@ -113,17 +125,25 @@ class BaseHold(Guard):
 
 
 class Hold(BaseHold, BlockingGuard):
-    """Is a held lock. Its last with statement releases it, and each raises LockLost if it was lost before."""
+    """Represents a held lock, which is released at the end of its ``with`` block.
+
+    If several blocks share the hold, the last block to end releases it. Each block raises LockLost at its end if the
+    lock was lost. A block is never interrupted, so call :meth:`require` before each step.
+    """
 
     def wait_for_hand_over(self, timeout: Duration | None = None) -> HandOver | None:
-        """Wait for a request to release the lock. Return None after the timeout, or once it is lost."""
+        """Wait for a hand-over request. Return None after ``timeout`` seconds, or once the lock is lost."""
         if self.state != "lost":
             self._claim.notice.wait(None if timeout is None else seconds_of(timeout))
         return self.hand_over
 
 
 class AsyncHold(BaseHold, AsyncGuard):
-    """Is a held lock. ``async with`` cancels its task when the work must stop, and then raises LockLost."""
+    """Represents a held lock, which is released at the end of its ``async with`` block.
+
+    When the lock is at risk, the block's task is cancelled and the block raises LockLost. Cancellation does not stop
+    threads or child processes: stop them and wait for them before you leave the block.
+    """
 
     async def wait_for_hand_over(self) -> HandOver | None:
         """Wait for a request to release the lock. Return None once it is lost or released."""

@@ -215,7 +215,10 @@ class Leadership(BaseLeadership):
 
 
 class AsyncLeadership(BaseLeadership):
-    """Runs work in a task whenever this candidate leads. ``await`` waits for the close; cancelling it closes."""
+    """Runs work in a task whenever this candidate leads.
+
+    Await this object to wait until it is closed and the work has ended. Cancelling that wait closes the leadership.
+    """
 
     def __init__(
         self, core: Core, new_claim: Callable[[], Claim], work: Callable[[AsyncHold], Awaitable[object]]

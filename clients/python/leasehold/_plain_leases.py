@@ -71,14 +71,17 @@ class _BaseLease(Guard):
 
 
 class Lease(_BaseLease, BlockingGuard):
-    """Renews a lease until its release or the end of its with statement, which deletes its keys."""
+    """Renews a lease until it is released or its ``with`` block ends. The lease's keys are then deleted."""
 
     def close(self) -> None:
         self.release()
 
 
 class AsyncLease(_BaseLease, AsyncGuard):
-    """Renews a lease until its release. ``async with`` cancels its task at a risk, and then raises LockLost."""
+    """Renews a lease until it is released or its ``async with`` block ends. The lease's keys are then deleted.
+
+    When the lease is at risk, the block's task is cancelled and the block raises LockLost.
+    """
 
     async def close(self) -> None:
         await self.release()

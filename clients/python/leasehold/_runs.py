@@ -25,7 +25,7 @@ _current: ContextVar["NamedRun"] = ContextVar("leasehold.run")
 
 @dataclass(frozen=True)
 class RecordedRun:
-    """Describes a run that is on record: its name, when it was recorded, and its runner."""
+    """Describes a completed run of a job: its name, when it was recorded, and which process ran it."""
 
     name: str
     time: datetime

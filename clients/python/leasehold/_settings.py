@@ -52,7 +52,11 @@ def millis(duration: Duration) -> int:
 
 
 class Options(TypedDict, total=False):
-    """Lists the options of ``connect``. Each text defaults to its variable, such as LEASE_CLIENT_USER."""
+    """Lists the options of ``connect``.
+
+    Each string or path defaults to an environment variable: ``user`` to LEASE_CLIENT_USER, and so on. ``timeout`` is
+    the request timeout in seconds, 10 by default.
+    """
 
     name: str
     namespace: str

@@ -25,7 +25,7 @@ _QUIET_SECONDS = 5
 
 @dataclass(frozen=True)
 class Holder:
-    """Describes the holder of a lock: its client's name, since when it asked for the lock, and its fencing token."""
+    """Describes the holder of a lock: its client's name, when it requested the lock, and its fencing token."""
 
     name: str
     since: datetime | None

@@ -43,7 +43,7 @@ C = TypeVar("C", bound=AbstractAsyncContextManager[Any])
 
 
 class Opening(Generic[C]):
-    """Is the result of a call, for ``await`` or ``async with``."""
+    """Wraps a call that does nothing until you use it, once, with ``await`` or ``async with``."""
 
     def __init__(self, open_: Callable[[], Coroutine[Any, Any, C]], what: str = "the call") -> None:
         self._unused = [open_]
@@ -81,9 +81,10 @@ def connect(
 def connect(
     endpoints: str | Sequence[str] | None = None, *, lazy: bool = False, **options: Unpack[Options]
 ) -> Opening[Client] | Client:
-    """Connect to a cluster, such as "n1:2379,n2:2379"; by default to LEASE_CLIENT_ENDPOINTS or LEASEHOLD_ENDPOINTS.
+    """Connect to a cluster, such as "n1:2379,n2:2379". Raise Unavailable if no member responds in time.
 
-    A ``lazy`` client is returned without ``await``. It reads its settings and connects at its first use.
+    The endpoints default to the environment variable LEASE_CLIENT_ENDPOINTS, or else LEASEHOLD_ENDPOINTS. With
+    ``lazy=True``, the client reads its settings and connects on first use, and this call needs no ``await``.
     """
 
     async def open_() -> Client:
@@ -126,7 +127,7 @@ class Registration(_Closing):
 
 
 class View(BaseView[T], _Closing):
-    """Follows a leader, a service or a prefix. Iteration yields the current value, and then each new one."""
+    """Watches a leader, a service or a key prefix. Iteration yields the current value, and then each new value."""
 
     async def _started(self) -> Self:
         await self._open()
@@ -142,14 +143,29 @@ class View(BaseView[T], _Closing):
 
 
 class Client(_Closing, BaseClient):
-    """Takes locks and registers instances. One client serves all tasks of a process."""
+    """Provides locks, elections, leases and service discovery. One client serves all tasks of a process.
+
+    Durations are seconds or ``timedelta`` objects. See :meth:`lock` for ``ttl``, ``wait`` and ``max_hold``.
+    """
 
     def lock(
         self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
     ) -> Opening[Hold]:
+        """Wait for a lock, which is fair and not reentrant. Durations are seconds or ``timedelta`` objects.
+
+        Use the result in ``async with``. When the lock is at risk, the task is cancelled and the block raises LockLost.
+        With a plain ``await``, you must check and release the hold yourself.
+
+        ``ttl`` is how long the lock outlives a process that dies. It does not limit your work, because the client keeps
+        renewing the lock. ``max_hold`` sets such a limit, after which the lock counts as lost.
+
+        If the lock is still taken after ``wait``, raise NotAcquired. By default, wait indefinitely, even through
+        outages.
+        """
         return self._hold(lambda locks: Claim(locks, "EXCLUSIVE", name, ttl).with_max_hold(max_hold), wait)
 
     async def try_lock(self, name: str, *, ttl: Duration = 10, max_hold: Duration | None = None) -> Hold | None:
+        """Acquire a lock if it is free now, or return None. See :meth:`lock` for the options."""
         try:
             return await self.lock(name, ttl=ttl, wait=0, max_hold=max_hold)
         except NotAcquired:
@@ -158,11 +174,13 @@ class Client(_Closing, BaseClient):
     def read_lock(
         self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
     ) -> Opening[Hold]:
+        """Acquire a read-write lock for reading, shared with other readers. Wait for all earlier writers."""
         return self._hold(lambda locks: Claim(locks, "READ", name, ttl).with_max_hold(max_hold), wait)
 
     def write_lock(
         self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
     ) -> Opening[Hold]:
+        """Acquire a read-write lock for writing. Wait for all earlier readers and writers."""
         return self._hold(lambda locks: Claim(locks, "WRITE", name, ttl).with_max_hold(max_hold), wait)
 
     def semaphore(
@@ -174,6 +192,7 @@ class Client(_Closing, BaseClient):
         wait: Duration | None = None,
         max_hold: Duration | None = None,
     ) -> Opening[Hold]:
+        """Wait for one permit of a semaphore. All clients must pass the same total number of ``permits``."""
         return self._hold(
             lambda locks: Claim(locks, "PERMIT", name, ttl, permits=permits).with_max_hold(max_hold), wait
         )
@@ -188,6 +207,14 @@ class Client(_Closing, BaseClient):
         priority: int = 0,
         priority_after: Duration | None = None,
     ) -> Leadership:
+        """Run ``work(hold)`` whenever this process leads the election, until the result is closed. Return at once.
+
+        The work runs in its own task, which is cancelled when the leadership is at risk, a hand-over is requested, or
+        the result is closed. If the work ends by itself, the candidate resigns, and campaigns again after 1 to 10
+        seconds.
+
+        Observers see ``value``, which defaults to the client's name. See :meth:`campaign` for priorities.
+        """
         core = self._cores.get()
         return Leadership(core, candidate(core, name, value, ttl, priority, priority_after), work)
 
@@ -201,6 +228,11 @@ class Client(_Closing, BaseClient):
         priority: int = 0,
         priority_after: Duration | None = None,
     ) -> Opening[Hold]:
+        """Wait to become the leader of an election once. Prefer :meth:`lead`, which campaigns again after a loss.
+
+        Observers see ``value``. After waiting for ``priority_after`` seconds (twice the TTL by default), the candidate
+        asks a leader of lower ``priority`` to hand over.
+        """
         return self._hold(
             lambda locks: Claim(locks, "CANDIDATE", name, ttl, value).with_priority(priority, priority_after), wait
         )
@@ -211,16 +243,27 @@ class Client(_Closing, BaseClient):
         return Opening(lambda: acquire_async(core, claim, wait), f"lock {claim.name}")
 
     async def holder(self, name: str) -> Holder | None:
+        """Return the holder of a lock, or None if the lock is free."""
         core = self._cores.get()
         return await core.submit(lambda: find_holder(core.cluster, name))
 
     async def hand_over(
         self, name: str, *, reason: str = "", to: str = "", within: Duration | None = None, token: int = 0
     ) -> bool:
+        """Ask a lock's holder or an election's leader to release it, without waiting for the release.
+
+        ``to`` chooses the next holder by name, value or hexadecimal lease ID. ``within`` is a deadline in seconds,
+        after which the holder's lease is no longer renewed. ``token`` restricts the request to the holder with that
+        fencing token.
+
+        Return False if the holder's client cannot receive such requests, as with etcd's clients. Raise Refused if the
+        lock is not held.
+        """
         core = self._cores.get()
         return await core.submit(lambda: ask_holder(core.cluster, name, reason, to, within, token))
 
     def lease(self, ttl: Duration = 10) -> Opening[Lease]:
+        """Grant a lease of ``ttl`` seconds, and renew it until it is released. Its keys are deleted when it ends."""
         core = self._cores.get()
         claim = LeaseClaim(core.locks, ttl)
 
@@ -232,24 +275,38 @@ class Client(_Closing, BaseClient):
         return Opening(grant, "lease")
 
     async def get(self, key: str) -> str | None:
+        """Return the value of a key, or None if the key does not exist."""
         core = self._cores.get()
         return await core.submit(lambda: read_value(core.cluster, key))
 
     def view(self, prefix: str) -> Opening[View[Mapping[str, str]]]:
+        """Watch the keys that start with a prefix. The view maps each full key to its value."""
         return Opening(View(self._cores, prefix, values_under(prefix))._started, f"view {prefix}")
 
     def observe(self, name: str) -> Opening[View[Leader | None]]:
+        """Watch the leader of an election. The view's value is None while there is no leader."""
         return Opening(View(self._cores, name + "/", leader_of)._started, f"observe {name}")
 
     def register(self, service: str, instance: str, value: str, *, ttl: Duration = 10) -> Opening[Registration]:
+        """Register an instance of a service, with a value such as its address.
+
+        Close the result to unregister. If this process dies, the registration expires after ``ttl`` seconds.
+        """
         core = self._cores.get()
         registration = Registration(core, core.registrar(service, instance, value, ttl))
         return Opening(registration._started, f"register {service}")
 
     def discover(self, service: str) -> Opening[View[Mapping[str, str]]]:
+        """Watch the instances of a service. The view maps each instance's name to its value."""
         return Opening(View(self._cores, service_prefix(service), instances_of)._started, f"discover {service}")
 
     async def close(self) -> None:
+        """Close all views, stop and await the work of :meth:`lead`, and end all locks, leases and registrations.
+
+        A lock that a with statement or ``@client.locked`` is using stays taken until that work ends or the TTL expires.
+        A hold that you manage yourself is released at once, even if your code is still working. In a shutdown handler,
+        stop such code before you close the client.
+        """
         ends, closes_client = stop_leaderships(self._cores)
         for end in ends:
             await end

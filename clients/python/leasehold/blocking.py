@@ -35,9 +35,10 @@ T = TypeVar("T")
 
 
 def connect(endpoints: str | Sequence[str] | None = None, *, lazy: bool = False, **options: Unpack[Options]) -> Client:
-    """Connect to a cluster, such as "n1:2379,n2:2379"; by default to LEASE_CLIENT_ENDPOINTS or LEASEHOLD_ENDPOINTS.
+    """Connect to a cluster, such as "n1:2379,n2:2379". Raise Unavailable if no member responds in time.
 
-    A ``lazy`` client reads its settings and connects at its first use.
+    The endpoints default to the environment variable LEASE_CLIENT_ENDPOINTS, or else LEASEHOLD_ENDPOINTS. With
+    ``lazy=True``, the client reads its settings and connects on first use.
     """
     cores = Cores(endpoints, options, lazy)
     if not lazy:
@@ -74,7 +75,7 @@ class Registration(_Closing):
 
 
 class View(BaseView[T], _Closing):
-    """Follows a leader, a service or a prefix. Iteration yields the current value, and then each new one."""
+    """Watches a leader, a service or a key prefix. Iteration yields the current value, and then each new value."""
 
     def _started(self) -> Self:
         self._open().get()
@@ -90,20 +91,29 @@ class View(BaseView[T], _Closing):
 
 
 class Client(_Closing, BaseClient):
-    """Takes locks and registers instances. One client serves all threads of a process.
+    """Provides locks, elections, leases and service discovery. One client serves all threads of a process.
 
-    ``ttl`` is how many seconds a lock outlasts a dead holder. ``wait`` limits the wait, after which NotAcquired is
-    raised; None waits for ever, also through outages. After ``max_hold``, a lock counts as lost.
+    Durations are seconds or ``timedelta`` objects. See :meth:`lock` for ``ttl``, ``wait`` and ``max_hold``.
     """
 
     def lock(
         self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
     ) -> Hold:
-        """Wait for a lock. It is fair, and not reentrant."""
+        """Wait for a lock, which is fair and not reentrant. Durations are seconds or ``timedelta`` objects.
+
+        Use the result in a ``with`` statement. The block is not interrupted when the lock is at risk, so call
+        ``hold.require()`` before each step.
+
+        ``ttl`` is how long the lock outlives a process that dies. It does not limit your work, because the client keeps
+        renewing the lock. ``max_hold`` sets such a limit, after which the lock counts as lost.
+
+        If the lock is still taken after ``wait``, raise NotAcquired. By default, wait indefinitely, even through
+        outages.
+        """
         return self._hold(lambda locks: Claim(locks, "EXCLUSIVE", name, ttl).with_max_hold(max_hold), wait)
 
     def try_lock(self, name: str, *, ttl: Duration = 10, max_hold: Duration | None = None) -> Hold | None:
-        """Take a lock if it is free."""
+        """Acquire a lock if it is free now, or return None. See :meth:`lock` for the options."""
         try:
             return self.lock(name, ttl=ttl, wait=0, max_hold=max_hold)
         except NotAcquired:
@@ -112,13 +122,13 @@ class Client(_Closing, BaseClient):
     def read_lock(
         self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
     ) -> Hold:
-        """Wait until no earlier writer holds or awaits a read-write lock."""
+        """Acquire a read-write lock for reading, shared with other readers. Wait for all earlier writers."""
         return self._hold(lambda locks: Claim(locks, "READ", name, ttl).with_max_hold(max_hold), wait)
 
     def write_lock(
         self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
     ) -> Hold:
-        """Wait until no earlier reader or writer holds or awaits a read-write lock."""
+        """Acquire a read-write lock for writing. Wait for all earlier readers and writers."""
         return self._hold(lambda locks: Claim(locks, "WRITE", name, ttl).with_max_hold(max_hold), wait)
 
     def semaphore(
@@ -130,7 +140,7 @@ class Client(_Closing, BaseClient):
         wait: Duration | None = None,
         max_hold: Duration | None = None,
     ) -> Hold:
-        """Wait for one of a number of permits. All clients must give the same number."""
+        """Wait for one permit of a semaphore. All clients must pass the same total number of ``permits``."""
         return self._hold(
             lambda locks: Claim(locks, "PERMIT", name, ttl, permits=permits).with_max_hold(max_hold), wait
         )
@@ -145,7 +155,14 @@ class Client(_Closing, BaseClient):
         priority: int = 0,
         priority_after: Duration | None = None,
     ) -> Leadership:
-        """Run work whenever this client leads an election. Return at once. The value defaults to the client's name."""
+        """Run ``work(hold)`` whenever this process leads the election, until the result is closed. Return at once.
+
+        The work runs on a daemon thread, and must call ``hold.require()`` before each step. That call raises LockLost
+        when the leadership is at risk, a hand-over is requested, or the result is closed. If the work ends by itself,
+        the candidate resigns, and campaigns again after 1 to 10 seconds.
+
+        Observers see ``value``, which defaults to the client's name. See :meth:`campaign` for priorities.
+        """
         core = self._cores.get()
         return Leadership(core, candidate(core, name, value, ttl, priority, priority_after), work)
 
@@ -159,7 +176,11 @@ class Client(_Closing, BaseClient):
         priority: int = 0,
         priority_after: Duration | None = None,
     ) -> Hold:
-        """Wait to become the leader of an election. Observers see the value, and lower priorities give way."""
+        """Wait to become the leader of an election once. Prefer :meth:`lead`, which campaigns again after a loss.
+
+        Observers see ``value``. After waiting for ``priority_after`` seconds (twice the TTL by default), the candidate
+        asks a leader of lower ``priority`` to hand over.
+        """
         return self._hold(
             lambda locks: Claim(locks, "CANDIDATE", name, ttl, value).with_priority(priority, priority_after), wait
         )
@@ -169,19 +190,27 @@ class Client(_Closing, BaseClient):
         return acquire(core, claim(core.locks), wait)
 
     def holder(self, name: str) -> Holder | None:
-        """Return who holds a lock."""
+        """Return the holder of a lock, or None if the lock is free."""
         core = self._cores.get()
         return core.submit(lambda: find_holder(core.cluster, name)).get()
 
     def hand_over(
         self, name: str, *, reason: str = "", to: str = "", within: Duration | None = None, token: int = 0
     ) -> bool:
-        """Ask the holder of a lock or leadership to release it. Return whether the holder can be told."""
+        """Ask a lock's holder or an election's leader to release it, without waiting for the release.
+
+        ``to`` chooses the next holder by name, value or hexadecimal lease ID. ``within`` is a deadline in seconds,
+        after which the holder's lease is no longer renewed. ``token`` restricts the request to the holder with that
+        fencing token.
+
+        Return False if the holder's client cannot receive such requests, as with etcd's clients. Raise Refused if the
+        lock is not held.
+        """
         core = self._cores.get()
         return core.submit(lambda: ask_holder(core.cluster, name, reason, to, within, token)).get()
 
     def lease(self, ttl: Duration = 10) -> Lease:
-        """Take a lease, which is renewed until its release. Its keys end with it."""
+        """Grant a lease of ``ttl`` seconds, and renew it until it is released. Its keys are deleted when it ends."""
         core = self._cores.get()
         claim = LeaseClaim(core.locks, ttl)
         with core.releasing_on_failure(claim):
@@ -194,24 +223,32 @@ class Client(_Closing, BaseClient):
         return core.submit(lambda: read_value(core.cluster, key)).get()
 
     def view(self, prefix: str) -> View[Mapping[str, str]]:
-        """Follow the values of the keys that start with a prefix, by their whole keys."""
+        """Watch the keys that start with a prefix. The view maps each full key to its value."""
         return View(self._cores, prefix, values_under(prefix))._started()
 
     def observe(self, name: str) -> View[Leader | None]:
-        """Follow the leader of an election."""
+        """Watch the leader of an election. The view's value is None while there is no leader."""
         return View(self._cores, name + "/", leader_of)._started()
 
     def register(self, service: str, instance: str, value: str, *, ttl: Duration = 10) -> Registration:
-        """Register an instance of a service, with a value such as its address."""
+        """Register an instance of a service, with a value such as its address.
+
+        Close the result to unregister. If this process dies, the registration expires after ``ttl`` seconds.
+        """
         core = self._cores.get()
         return Registration(core, core.registrar(service, instance, value, ttl))
 
     def discover(self, service: str) -> View[Mapping[str, str]]:
-        """Follow the values of a service's instances, by instance."""
+        """Watch the instances of a service. The view maps each instance's name to its value."""
         return View(self._cores, service_prefix(service), instances_of)._started()
 
     def close(self) -> None:
-        """End all views, stop the work of lead and wait for it. Then end all locks, leases and registrations."""
+        """Close all views, stop and await the work of :meth:`lead`, and end all locks, leases and registrations.
+
+        A lock that a with statement or ``@client.locked`` is using stays taken until that work ends or the TTL expires.
+        A hold that you manage yourself is released at once, even if your code is still working. In a shutdown handler,
+        stop such code before you close the client.
+        """
         ends, closes_client = stop_leaderships(self._cores)
         for end in ends:
             end.wait()

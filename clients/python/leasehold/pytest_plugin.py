@@ -9,7 +9,7 @@ from . import testing
 
 @pytest.fixture(scope="session")
 def leasehold_endpoints() -> Iterator[str]:
-    """The endpoints in LEASE_TEST_ENDPOINTS, or else that of a member which runs until the last test has ended."""
+    """The endpoints in LEASE_TEST_ENDPOINTS, or else the endpoint of a server started for this test session."""
     with testing.cluster() as endpoints:
         yield endpoints
 

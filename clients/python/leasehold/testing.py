@@ -29,7 +29,7 @@ _SUPERVISOR = 'exec 3<&0; (read -r _ <&3; kill -9 $$; rm -rf "$0") & exec "$@" >
 
 @contextmanager
 def cluster() -> Iterator[str]:
-    """Yield the endpoints in LEASE_TEST_ENDPOINTS, or else that of a new member."""
+    """Yield the endpoints in LEASE_TEST_ENDPOINTS. If it is not set, start leasehold-server and yield its endpoint."""
     if given := os.getenv("LEASE_TEST_ENDPOINTS"):
         yield given
         return
@@ -75,7 +75,10 @@ class Sandbox:
         self.client = client
 
     def lose(self, name: str) -> None:
-        """Make the oldest hold of a name lost. A holder in this process knows it when the call returns."""
+        """Make the oldest holder of the named lock lose it. Raise Error if the lock is not held.
+
+        A holder in this process sees the loss before the call returns.
+        """
         own = self.client._cores.get()
         prefix = f"{self.namespace}{name}/"
         request = {**under(prefix.encode()), "sort_target": "CREATE", "sort_order": "ASCEND"}

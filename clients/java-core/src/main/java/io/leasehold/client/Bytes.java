@@ -16,7 +16,7 @@ public final class Bytes implements Comparable<Bytes> {
     this.bytes = bytes;
   }
 
-  /** Returns no bytes. */
+  /** Returns the empty byte sequence. */
   public static Bytes empty() {
     return EMPTY;
   }
@@ -41,7 +41,7 @@ public final class Bytes implements Comparable<Bytes> {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** Returns how many bytes these are. */
+  /** Returns the length in bytes. */
   public int size() {
     return bytes.length;
   }
@@ -59,7 +59,7 @@ public final class Bytes implements Comparable<Bytes> {
     return new Bytes(both);
   }
 
-  /** Returns these bytes without the first ones. */
+  /** Returns the bytes from the given index, inclusive, to the end. */
   public Bytes from(int begin) {
     return new Bytes(Arrays.copyOfRange(bytes, begin, bytes.length));
   }

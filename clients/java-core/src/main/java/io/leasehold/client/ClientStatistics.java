@@ -10,7 +10,7 @@ import java.util.Map;
  * @param renewalsSent how many renewals were sent
  * @param renewalsAnswered how many of them were answered in time
  * @param renewalRoundTrips the total round-trip time of those renewals
- * @param streamsOpened how many streams of renewals were opened, one after the other
+ * @param streamsOpened how many renewal streams the client has opened since it started
  * @param leasesLost how many leases were lost, by reason
  */
 public record ClientStatistics(

@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>Only the client implements this: methods will be added.
  */
 public interface Cluster {
-  /** Lists the members, as they agreed on them. */
+  /** Lists the members in the cluster's committed configuration. */
   CompletableFuture<List<ClusterMember>> membersAsync();
 
-  /** Lists the members, as they agreed on them. */
+  /** Lists the members in the cluster's committed configuration. */
   List<ClusterMember> members();
 
   /** Finds the leader; empty if there is none. */
@@ -32,7 +32,7 @@ public interface Cluster {
    */
   CompletableFuture<List<EndpointReport>> reportsAsync();
 
-  /** Queries the status of all endpoints and waits for the reports, as above. */
+  /** Queries the status of all endpoints. This is the blocking form of {@link #reportsAsync}. */
   List<EndpointReport> reports();
 
   /** Lists the alarms that are raised. */

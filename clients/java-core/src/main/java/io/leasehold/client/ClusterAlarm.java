@@ -6,7 +6,7 @@ package io.leasehold.client;
  * @param memberId the affected member
  */
 public record ClusterAlarm(long memberId, Kind kind) {
-  /** What is the matter. */
+  /** Lists the kinds of alarm. */
   public enum Kind {
     /** The member's storage is full: it rejects writes that add data. */
     NO_SPACE,
@@ -14,7 +14,7 @@ public record ClusterAlarm(long memberId, Kind kind) {
     /** The member's data differs from that of other members. */
     CORRUPT,
 
-    /** Something this client does not know of. */
+    /** An alarm that this version of the client does not recognise. */
     OTHER
   }
 }

@@ -8,7 +8,7 @@ package io.leasehold.client;
  * @param value what a value is compared with; empty otherwise
  */
 public record Condition(Bytes key, Target target, Relation relation, long number, Bytes value) {
-  /** What is compared. */
+  /** Selects the property of the key to compare. */
   public enum Target {
     /** The revision at which the key was created. */
     CREATE_REVISION,
@@ -22,46 +22,47 @@ public record Condition(Bytes key, Target target, Relation relation, long number
     VALUE
   }
 
-  /** How it must compare with what is given. */
+  /** Selects the comparison operator. */
   public enum Relation {
-    /** It is the same. */
+    /** The key's property equals the given number or value. */
     EQUAL,
-    /** It is another. */
+    /** The key's property differs from the given number or value. */
     NOT_EQUAL,
-    /** The key's is greater than what is given. */
+    /** The key's property is greater than the given number or value. */
     GREATER,
-    /** The key's is less than what is given. */
+    /** The key's property is less than the given number or value. */
     LESS
   }
 
-  /** The key is not there. */
+  /** Requires that the key does not exist. */
   public static Condition missing(Bytes key) {
     return createdAt(key, 0);
   }
 
-  /** The key is there. */
+  /** Requires that the key exists. */
   public static Condition exists(Bytes key) {
     return new Condition(key, Target.CREATE_REVISION, Relation.GREATER, 0, Bytes.empty());
   }
 
   /**
-   * The key was created at a revision. With a lock's key and token, this means the lock is held.
+   * Requires that the key was created at the given revision. Pass a lock's key and fencing token to
+   * require that the lock is still held.
    */
   public static Condition createdAt(Bytes key, long revision) {
     return new Condition(key, Target.CREATE_REVISION, Relation.EQUAL, revision, Bytes.empty());
   }
 
-  /** The key was last changed at a revision. */
+  /** Requires that the key was last changed at the given revision. */
   public static Condition modifiedAt(Bytes key, long revision) {
     return new Condition(key, Target.MOD_REVISION, Relation.EQUAL, revision, Bytes.empty());
   }
 
-  /** The key is there with a value. */
+  /** Requires that the key exists and has the given value. */
   public static Condition valueIs(Bytes key, Bytes value) {
     return new Condition(key, Target.VALUE, Relation.EQUAL, 0, value);
   }
 
-  /** The key is attached to a lease; 0 means no lease. */
+  /** Requires that the key is attached to the given lease; 0 means no lease. */
   public static Condition leaseIs(Bytes key, long leaseId) {
     return new Condition(key, Target.LEASE, Relation.EQUAL, leaseId, Bytes.empty());
   }

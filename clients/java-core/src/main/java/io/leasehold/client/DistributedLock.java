@@ -19,16 +19,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides a lock that one thread in the whole cluster holds, as long as its session's lease is
- * alive.
+ * alive. Prefer {@link LeaseClient#withLock}, which also interrupts your work before the lock is
+ * lost.
  *
- * <p>Fair: waiters acquire it in request order. Reentrant per thread, without a further request.
- * Threads of one session wait for each other in this process. Queries apply to the calling thread:
- * any thread but the holder sees the lock as not held.
+ * <p>The lock is fair: waiters acquire it in request order. The thread that holds it can acquire it
+ * again without a request. Threads of one session wait for each other within this process.
  *
- * <p><b>A lock is not a mutex.</b> Its holder may be paused for longer than the TTL; another client
- * then holds the lock while the old holder's last write is still in flight. {@link #isHeld()}
- * reports the loss as soon as this process resumes, {@link #runWhileHeld} interrupts the work
- * before the loss, and the {@link #fencingToken()} lets a resource reject late writes.
+ * <p><b>The lock belongs to a thread.</b> Other threads see it as not held, and cannot unlock it.
+ * Do not use it in coroutines or reactive code: a coroutine may resume on another thread, and two
+ * coroutines on one thread would both get the lock. Use {@link LeaseClient#withLockAsync} there.
+ *
+ * <p><b>The lock can be lost while you work.</b> If the holder is paused for longer than the TTL,
+ * another client gets the lock while the old holder's last write may still be in flight. {@link
+ * #isHeld()} reports the loss as soon as this process resumes, and the {@link #fencingToken()} lets
+ * a resource reject the late write.
  */
 public final class DistributedLock implements Lock {
   private final Session session;
@@ -50,7 +54,10 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Takes the lock, however long that takes; an interrupt does not end the wait.
+   * Acquires the lock for this thread, waiting indefinitely. An interrupt does not end the wait.
+   *
+   * <p>Your code is not interrupted if the lock is lost afterwards. For that, use {@link
+   * #runWhileHeld(HeldWork)} or {@link LeaseClient#withLock}.
    *
    * @throws LeaseLostException when the session's lease is lost
    * @throws LeaseholdException if the cluster is unreachable or does not respond; the lock is not
@@ -68,7 +75,7 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Takes the lock, however long that takes.
+   * Acquires the lock like {@link #lock()}, but stops waiting if the thread is interrupted.
    *
    * @throws LeaseLostException when the session's lease is lost
    */
@@ -118,14 +125,14 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Takes the lock within a timeout, as {@link #tryLock(Duration)} does, but keeps trying while the
-   * cluster does not respond or the session replaces a lost lease. For sessions that live as long
-   * as their application.
+   * Acquires the lock like {@link #tryLock(Duration)}, but keeps trying while the cluster does not
+   * respond or the session replaces a lost lease. Use it with sessions that live as long as the
+   * application.
    *
-   * @param most zero: takes the lock if it is free now, and waits briefly for a session that has no
-   *     lease yet
-   * @throws LeaseLostException if this thread has the lock already and has lost it, or the session
-   *     will have no lease
+   * @param most the timeout. With zero, the lock is acquired only if it is free now, after a brief
+   *     wait if the session has no lease yet
+   * @throws LeaseLostException if this thread acquired the lock earlier and has lost it, or if the
+   *     session will never get another lease
    */
   public boolean tryLockThroughOutages(Duration most) throws InterruptedException {
     return tryLock(session::anyLease, most);
@@ -161,9 +168,11 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Releases the lock. If the cluster is unreachable, or does not respond before the lease is lost,
-   * the release is retried in the background until the lease ends. Never fails because the lock was
-   * lost before; that is logged as a warning, and {@link #release} returns it.
+   * Releases the lock. If the cluster does not respond, the client retries in the background until
+   * the lease ends.
+   *
+   * <p>If the lock was already lost, this method only logs a warning. To detect that case, call
+   * {@link #release} instead.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
@@ -203,7 +212,7 @@ public final class DistributedLock implements Lock {
     }
   }
 
-  /** Not supported: a condition would have to be waited for in the whole cluster. */
+  /** Always throws {@link UnsupportedOperationException}: distributed locks have no conditions. */
   @Override
   public java.util.concurrent.locks.Condition newCondition() {
     throw new UnsupportedOperationException("a distributed lock has no conditions");
@@ -215,14 +224,14 @@ public final class DistributedLock implements Lock {
     return key != null && key.isHeld();
   }
 
-  /** The same as {@link #isHeld}, by the name that it has in {@link ReentrantLock}. */
+  /** Returns {@link #isHeld}. This alias matches the method of {@link ReentrantLock}. */
   public boolean isHeldByCurrentThread() {
     return isHeld();
   }
 
   /**
-   * Returns whether any thread of this session holds the lock: for displays, and for lock
-   * management. To work for the thread that has it, take its {@link Hold}.
+   * Returns whether any thread of this session holds the lock. Use it for monitoring. A thread that
+   * works on behalf of the holder should check the holder's {@link Hold} instead.
    */
   public boolean isHeldInSession() {
     HeldKey key = held;
@@ -232,9 +241,9 @@ public final class DistributedLock implements Lock {
   /**
    * Asks the cluster whether this thread holds the lock, and does not rely on a clock.
    *
-   * <p>For virtual machines that may be paused or migrated, which stops all their clocks. It costs
-   * a round trip, and the result is valid as of the response. Only the {@link #fencingToken()}
-   * protects against writes after a later pause.
+   * <p>Use it on virtual machines that may be paused or migrated, which stops all their clocks. It
+   * costs a round trip, and the result is valid as of the response. Only the {@link
+   * #fencingToken()} protects against writes after a later pause.
    *
    * @throws LeaseholdException if the cluster is unreachable
    */
@@ -258,9 +267,9 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Returns a number that is larger for every later holder. Send it with each write; the resource
-   * should reject writes with a smaller token than it has seen. For threads that work for the
-   * holder, hand them the {@link Hold} of {@link #runWhileHeld(HeldWork)}.
+   * Returns the fencing token, a number that is larger for every later holder. Send it with each
+   * write, so that the resource can reject tokens smaller than the largest it has seen. To use the
+   * token on other threads, pass them the {@link Hold} from {@link #runWhileHeld(HeldWork)}.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
@@ -280,7 +289,8 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * As {@link Hold#handOverRequested}.
+   * Returns a future that completes when the holder is asked to release the lock; see {@link
+   * Hold#handOverRequested}.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
@@ -296,7 +306,8 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Looks for a run of this name on record, and proves that it can be recorded.
+   * Checks whether the named run of a job is already done, and that its completion can be recorded.
+   * Prefer {@link Hold#runOnce}, which also runs the job and records it.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    * @throws RefusedException if the record cannot be written
@@ -330,19 +341,20 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Takes the lock, runs some work, and releases the lock. The thread is interrupted as soon as the
-   * lease is at risk, a third of its TTL before it is lost; the work should end then.
+   * Acquires the lock, runs the work on this thread, and releases the lock. The thread is
+   * interrupted when the lock is {@linkplain LeaseState#AT_RISK at risk}, and the work must then
+   * stop.
    *
-   * @throws LeaseLostException if the lock was lost or at risk before the work was done. Only the
-   *     work itself knows how far it got, whatever it returned or threw
+   * @throws LeaseLostException if the lock was lost or at risk before the work ended. This replaces
+   *     the work's own result or exception, and the work may be partly or fully done
    */
   public <T> T runWhileHeld(Callable<T> work) throws Exception {
     return runWhileHeld(hold -> work.call());
   }
 
   /**
-   * Takes the lock, runs some work, and releases the lock, as above. The work receives the lock as
-   * a {@link Hold}, which it may pass to other threads.
+   * Runs work under the lock like {@link #runWhileHeld(Callable)}. The work receives a {@link
+   * Hold}, which it may pass to other threads.
    */
   public <T> T runWhileHeld(HeldWork<T> work) throws Exception {
     lockInterruptibly();

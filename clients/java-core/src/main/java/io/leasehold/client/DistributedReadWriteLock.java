@@ -9,8 +9,8 @@ import java.util.Optional;
  * Provides a cluster-wide lock for many readers or one writer.
  *
  * <p>Fair: a reader waits for earlier writers, and a writer for all earlier readers and writers. So
- * a writer is not overtaken by readers that come later. Not reentrant, and bound to no thread: a
- * reader that requests the write lock waits for itself.
+ * a writer is not overtaken by readers that come later. The lock does not belong to a thread and is
+ * not reentrant: a reader that also requests the write lock deadlocks.
  *
  * <p>A writer's {@link Hold#fencingToken} is larger than those of all writers and readers before
  * it. Readers that share the lock have different ones.
@@ -27,7 +27,7 @@ public final class DistributedReadWriteLock {
   }
 
   /**
-   * Takes the read lock, however long that takes.
+   * Acquires the read lock, waiting indefinitely. Close the result to release the lock.
    *
    * @throws LeaseLostException when the session's lease is lost
    */
@@ -35,13 +35,13 @@ public final class DistributedReadWriteLock {
     return Hold.await(session, readers);
   }
 
-  /** Takes the read lock within a timeout; with zero, only if it is available now. */
+  /** Acquires the read lock, or returns empty after the timeout. A timeout of zero tries once. */
   public Optional<Hold> tryRead(Duration most) throws InterruptedException {
     return Hold.within(session, readers, most);
   }
 
   /**
-   * Takes the write lock, however long that takes.
+   * Acquires the write lock, waiting indefinitely. Close the result to release the lock.
    *
    * @throws LeaseLostException when the session's lease is lost
    */
@@ -49,7 +49,7 @@ public final class DistributedReadWriteLock {
     return Hold.await(session, writers);
   }
 
-  /** Takes the write lock within a timeout; with zero, only if it is available now. */
+  /** Acquires the write lock, or returns empty after the timeout. A timeout of zero tries once. */
   public Optional<Hold> tryWrite(Duration most) throws InterruptedException {
     return Hold.within(session, writers, most);
   }

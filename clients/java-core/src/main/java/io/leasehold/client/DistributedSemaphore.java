@@ -21,7 +21,7 @@ public final class DistributedSemaphore {
   }
 
   /**
-   * Takes a permit, however long that takes.
+   * Acquires a permit, waiting indefinitely. Close the result to release the permit.
    *
    * @throws LeaseLostException when the session's lease is lost
    */
@@ -29,7 +29,7 @@ public final class DistributedSemaphore {
     return Hold.await(session, queue);
   }
 
-  /** Takes a permit within a timeout; with zero, only if one is available now. */
+  /** Acquires a permit, or returns empty after the timeout. A timeout of zero tries once. */
   public Optional<Hold> tryAcquire(Duration most) throws InterruptedException {
     return Hold.within(session, queue, most);
   }

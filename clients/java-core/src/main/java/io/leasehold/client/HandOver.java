@@ -4,8 +4,8 @@ import io.leasehold.client.internal.grpc.GrpcHandOvers;
 import java.time.Duration;
 
 /**
- * Prepares a request that the holder of a lock, or the leader of an election, release it. One
- * thread.
+ * Builds a request that asks a lock's holder to release it, or an election's leader to resign. Send
+ * it with {@link #request}. Not thread-safe.
  */
 public final class HandOver {
   private final GrpcHandOvers cluster;
@@ -27,8 +27,7 @@ public final class HandOver {
   }
 
   /**
-   * Names the waiter that is to be next: by its value, its client's name, or its lease ID in
-   * hexadecimal.
+   * Chooses the next holder among the waiters, by its value, client name or hexadecimal lease ID.
    */
   public HandOver to(String candidate) {
     to = candidate;
@@ -36,8 +35,8 @@ public final class HandOver {
   }
 
   /**
-   * Sets a deadline. After it the holder's lease is no longer renewed, and expires with all its
-   * locks. This needs the rights of a revoke.
+   * Sets a deadline. If the holder misses it, the cluster stops renewing the holder's lease, which
+   * then expires with all its locks. The caller needs permission to revoke that lease.
    *
    * @throws IllegalArgumentException if the time is not positive
    */

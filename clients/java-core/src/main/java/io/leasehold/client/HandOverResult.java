@@ -3,13 +3,14 @@ package io.leasehold.client;
 import java.util.List;
 
 /**
- * Describes a request to hand over that the cluster has recorded.
+ * Describes a hand-over request that the cluster has recorded.
  *
  * @param token the fencing token of the holder that was asked
- * @param isTold false if the holder's client never hears of the request, as those of etcd and of
- *     0.2
- * @param steppedBack how many waiters went behind the chosen one
- * @param leaseKeys with a deadline: the first keys that expire with the holder's lease
+ * @param isTold whether the holder can be notified; false for clients without hand-over support,
+ *     such as etcd's
+ * @param steppedBack how many waiters were moved behind the chosen waiter
+ * @param leaseKeys up to 100 keys that are deleted if the holder misses the deadline; empty if
+ *     there is no deadline
  */
 public record HandOverResult(long token, boolean isTold, int steppedBack, List<Bytes> leaseKeys) {
   public HandOverResult {

@@ -18,13 +18,16 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Represents an acquired lock, permit or leadership, held until this is closed, its key is deleted,
- * or its session's lease is lost. It covers a share of a {@link DistributedReadWriteLock}, a permit
- * of a {@link DistributedSemaphore}, a {@link DistributedLock} under which work runs, or one term
- * of a {@link LeaderElection}. It belongs to no thread.
+ * Represents an acquired lock, semaphore permit or leadership. The hold ends when it is closed, its
+ * key is deleted, or its lease is lost. Any thread may use or close it.
  *
- * <p>Like a lock, it does not keep the last write of a paused holder from arriving late: see {@link
- * DistributedLock}.
+ * <p>A hold is <em>at risk</em> when no renewal has succeeded for two thirds of the TTL: after
+ * about 20 seconds, with a TTL of 30. Work should stop then. Call {@link #requireHeld} before each
+ * step.
+ *
+ * <p>A hold alone cannot stop a paused holder's write from arriving late. Write through {@link
+ * #transaction(DataSource, TransactionTask)} or {@link #put(String, String)}, or have your resource
+ * check the {@link #fencingToken()}.
  */
 public final class Hold implements AutoCloseable {
   private final HeldKey held;
@@ -97,9 +100,11 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * Limits how much longer this is held, regardless of renewals. After that it is lost, guarded
-   * work is interrupted, and it is released when that work has ended, at the latest one TTL later.
-   * Call it again to extend the time.
+   * Limits how much longer the hold lasts, regardless of renewals. Call it again to extend the
+   * limit.
+   *
+   * <p>At the limit, the hold counts as lost, and work in {@link #runWhileHeld(HeldWork)} is
+   * interrupted. The lock is released when that work ends, or one TTL later at the latest.
    *
    * @return this
    * @throws LeaseLostException if this is not held any more
@@ -110,10 +115,13 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * As {@link #atMost}, and the lock is free by then even if this process dies: the last renewal is
-   * sent one TTL before. The lease ends later only if an outage delays that renewal, or if the time
-   * is shorter than the TTL. Guarded work gets no time to stop, and this process counts the hold as
-   * lost a little earlier, by the {@link LeaseClient.Builder#clockDrift} of the TTL.
+   * Limits the hold like {@link #atMost}, and ensures that the lock is free at the limit even if
+   * this process dies. To do so, the client sends its last renewal one TTL before the limit. The
+   * lease ends later only if an outage delays that renewal, or if the limit is shorter than the
+   * TTL.
+   *
+   * <p>Running work gets no extra time to stop. This process treats the hold as lost slightly
+   * early, to allow for {@link LeaseClient.Builder#clockDrift}.
    *
    * @return this
    * @throws LeaseLostException if this is not held any more
@@ -130,9 +138,9 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * Excludes other holders for at least the given time from now, even if this is closed earlier and
-   * the process then exits. For short work that must not be repeated by another holder whose clock
-   * is a little late.
+   * Keeps the lock taken for at least the given time from now, even if you close the hold earlier
+   * and the process then exits. This stops a host with a slightly late clock from repeating a short
+   * job. For scheduled jobs, prefer {@link #runOnce}.
    *
    * @return this
    * @throws UnsupportedOperationException if this is a term of an election, or the lock of {@link
@@ -147,29 +155,30 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * Returns a future that completes when this is not held any more: with why it was lost, or with
-   * {@link LossReason#CLOSED} when it is released. Call this once and keep the future.
+   * Returns a future that completes with the reason when the hold ends. After a normal release, the
+   * reason is {@link LossReason#CLOSED}. Call this method once and keep the future.
    */
   public CompletableFuture<LossReason> lost() {
     return held.core().told(held.ended());
   }
 
   /**
-   * Returns a future that completes as soon as this is at risk, a third of the lease's TTL before
-   * it is lost, and at the latest when it is not held any more. For work that an interrupt does not
-   * end, such as a statement in a database. Call this once and keep the future.
+   * Returns a future that completes when the hold becomes {@linkplain LeaseState#AT_RISK at risk}
+   * or ends. Use it to cancel work that ignores interrupts, such as a SQL statement or a child
+   * process. Call this method once and keep the future.
    */
   public CompletableFuture<Void> atRisk() {
     return held.core().told(held.atRisk());
   }
 
   /**
-   * Returns a future that completes when the holder is asked to hand over: finish the current step,
-   * and release. It never completes otherwise. A later request may set a deadline: once the future
-   * is complete, each further call returns the latest request.
+   * Returns a future that completes only when the holder is asked to hand over. Finish the current
+   * step then, and release the hold. A later request may add a deadline; call this method again to
+   * get the latest request.
    *
-   * <p>A leader resigns by itself when it is asked, unless this or {@link #isHandOverRequested} was
-   * called before.
+   * <p>A {@link LeaderElection} normally resigns as soon as it is asked. Once you have called this
+   * method or {@link #isHandOverRequested}, resigning is up to you. {@link LeaseClient#lead} always
+   * stops its work on a request.
    */
   public CompletableFuture<HandOverRequest> handOverRequested() {
     return held.core().told(held.handOvers().heed());
@@ -183,9 +192,9 @@ public final class Hold implements AutoCloseable {
   /**
    * Asks the cluster whether this is held, and does not rely on a clock.
    *
-   * <p>For virtual machines that may be paused or migrated, which stops all their clocks. It costs
-   * a round trip, and the result is valid as of the response. Only the {@link #fencingToken()}
-   * protects against writes after a later pause.
+   * <p>Use it on virtual machines that may be paused or migrated, which stops all their clocks. It
+   * costs a round trip, and the result is valid as of the response. Only the {@link
+   * #fencingToken()} protects against writes after a later pause.
    *
    * @throws LeaseholdException if the cluster is unreachable
    */
@@ -198,7 +207,10 @@ public final class Hold implements AutoCloseable {
     return held.remaining();
   }
 
-  /** Returns a number that is larger for every holder that joined the queue later. */
+  /**
+   * Returns the fencing token, a number that is larger for every holder that joined the queue
+   * later. This method does not check that the lock is still held; {@link #requireHeld} does.
+   */
   public long fencingToken() {
     return held.fencingToken();
   }
@@ -212,9 +224,9 @@ public final class Hold implements AutoCloseable {
    * Returns the {@link #fencingToken()} if this is held and not at risk. Call it before each step
    * that must not be done twice, and send the token with the step.
    *
-   * @throws LeaseLostException from when the lease is {@link LeaseState#AT_RISK}. Within {@link
-   *     #runOnce}, {@link LeaseClient#withLock} and {@link LeaseClient#lead}, it keeps failing even
-   *     if the lease recovers
+   * @throws LeaseLostException if the hold has ended, or its lease is {@link LeaseState#AT_RISK}.
+   *     Within {@link #runOnce}, {@link LeaseClient#withLock} and {@link LeaseClient#lead}, it
+   *     keeps failing even if the lease recovers
    */
   public long requireHeld() {
     held.requireSafe();
@@ -241,22 +253,28 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * Runs work in a transaction that former holders cannot overlap or follow. It takes a connection,
-   * raises the {@link SqlFence}, runs the work, and commits unless the work throws or the lock has
-   * been at risk meanwhile.
+   * Runs work in a database transaction that is protected from former holders of the lock. The
+   * method takes a connection, records the fencing token in the database (see {@link SqlFence}),
+   * runs the work, and commits. It rolls back if the work throws, or if the lock was at risk in the
+   * meantime.
    *
-   * @throws LeaseLostException if the lock has been at risk, or a later holder has raised the
-   *     fence. Nothing is committed
-   * @throws IllegalStateException within another transaction, or if the work commits or rolls back
-   * @throws IllegalArgumentException for a read hold, a permit, or an unsupported database
-   * @throws SQLException if the database fails. For the state 40001, repeat the transaction
+   * @throws LeaseLostException if the lock was at risk, or the database has seen a later holder.
+   *     Nothing is committed
+   * @throws IllegalStateException if called within another transaction, or if the work itself
+   *     commits or rolls back
+   * @throws IllegalArgumentException for a read lock, a semaphore permit, or an unsupported
+   *     database
+   * @throws SQLException if the database fails. If the SQL state is 40001, retry the transaction
    */
   public <E extends Exception> void transaction(
       DataSource database, TransactionTask<Connection, E> work) throws SQLException, E {
     transaction(TransactionAdapter.of(database), work);
   }
 
-  /** As {@link #transaction(DataSource, TransactionTask)}, for another library or idle time. */
+  /**
+   * Runs a fenced transaction like {@link #transaction(DataSource, TransactionTask)}. The adapter
+   * lets you use another database library or set the idle timeout.
+   */
   public <T, E extends Exception> void transaction(
       TransactionAdapter<T> database, TransactionTask<T, E> work) throws SQLException, E {
     boolean unused =
@@ -268,14 +286,18 @@ public final class Hold implements AutoCloseable {
             });
   }
 
-  /** As {@link #transaction(DataSource, TransactionTask)}, and returns the work's result. */
+  /**
+   * Runs a fenced transaction like {@link #transaction(DataSource, TransactionTask)}, and returns
+   * the work's result.
+   */
   public <R, E extends Exception> R callInTransaction(
       DataSource database, TransactionWork<Connection, R, E> work) throws SQLException, E {
     return callInTransaction(TransactionAdapter.of(database), work);
   }
 
   /**
-   * As {@link #transaction(TransactionAdapter, TransactionTask)}, and returns the work's result.
+   * Runs a fenced transaction like {@link #transaction(TransactionAdapter, TransactionTask)}, and
+   * returns the work's result.
    */
   public <T, R, E extends Exception> R callInTransaction(
       TransactionAdapter<T> database, TransactionWork<T, R, E> work) throws SQLException, E {
@@ -283,17 +305,18 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * Runs some work. The thread is interrupted as soon as the lease is at risk, a third of its TTL
-   * before it is lost; the work should end then. Does not release the hold.
+   * Runs the work on this thread, and interrupts it when the hold is {@linkplain LeaseState#AT_RISK
+   * at risk}. The work must then stop. This method does not release the hold.
    *
-   * @throws LeaseLostException if this was lost or at risk before the work was done. Only the work
-   *     itself knows how far it got, whatever it returned or threw
+   * @throws LeaseLostException if the hold was lost or at risk before the work ended. This replaces
+   *     the work's own result or exception, and the work may be partly or fully done
+   * @throws IllegalStateException if the hold was already released
    */
   public <T> T runWhileHeld(Callable<T> work) throws Exception {
     return runWhileHeld(hold -> work.call());
   }
 
-  /** Runs some work, as above, and passes this hold to it. */
+  /** Runs work like {@link #runWhileHeld(Callable)}, and passes this hold to it. */
   public <T> T runWhileHeld(HeldWork<T> work) throws Exception {
     if (isGivenBack.get()) {
       throw new IllegalStateException("the hold was released");
@@ -305,15 +328,18 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * Runs work as {@link #runWhileHeld(HeldWork)} does, unless a run of this name is on record, and
-   * records it when the work returns. Work that dies between its last step and the record runs
-   * again.
+   * Runs a job unless the named run is already recorded as done, and records the run when the job
+   * returns. The job is interrupted as in {@link #runWhileHeld(HeldWork)}.
    *
-   * @param run names the run, such as a date; see {@link RunSchedule}
-   * @return the record of the earlier run if the work was skipped
-   * @throws LeaseLostException if the work was told to stop, so that the run is not recorded. A
-   *     request to hand over counts if the work has looked for one
-   * @throws RefusedException before the work starts, if the record cannot be written
+   * <p>If the process dies after the job's last step but before the run is recorded, the job can
+   * run again.
+   *
+   * @param run the name of the run, such as a date; see {@link RunSchedule}
+   * @return empty if the job ran, or the earlier run's record if the job was skipped
+   * @throws LeaseLostException if the job was asked to stop, in which case the run is not recorded.
+   *     A hand-over request counts only if the job has checked for hand-over requests
+   * @throws RefusedException if the record cannot be written. This is also checked before the job
+   *     starts
    */
   public Optional<RecordedRun> runOnce(String run, HeldWork<?> work) throws Exception {
     if (!held.runs().addIfAbsent(run)) {
@@ -332,7 +358,7 @@ public final class Hold implements AutoCloseable {
     }
   }
 
-  /** As {@link #runOnce}, for work without a result. */
+  /** Runs a job that has no result, unless the named run is already done; see {@link #runOnce}. */
   public Optional<RecordedRun> once(String run, HeldTask<Exception> work) throws Exception {
     return runOnce(
         run,
@@ -342,7 +368,7 @@ public final class Hold implements AutoCloseable {
         });
   }
 
-  /** Returns the name of the run that {@link #runOnce} is doing under this lock. */
+  /** Returns the name of the run in progress under {@link #runOnce}; empty if there is none. */
   public Optional<String> runName() {
     return held.runs().stream().reduce((outer, inner) -> inner);
   }
@@ -374,9 +400,11 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * Releases this hold; idempotent. If the cluster is unreachable, the release is retried in the
-   * background until the lease ends. Never fails because this was lost before; that is logged as a
-   * warning, and {@link #release} returns it.
+   * Releases the hold. Further calls do nothing. If the cluster is unreachable, the client retries
+   * in the background until the lease ends.
+   *
+   * <p>If the hold was already lost, this method only logs a warning. To detect that case, call
+   * {@link #release} instead.
    */
   @Override
   public void close() {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the keys of a prefix in memory and keeps them up to date. Reads need no request, and
- * return the last known state while the cluster is unreachable. Any thread.
+ * return the last known state while the cluster is unreachable. Thread-safe.
  */
 public final class KeyCache implements AutoCloseable {
   private final KeyCacheListener listener;
@@ -47,7 +47,7 @@ public final class KeyCache implements AutoCloseable {
     return view.get(key);
   }
 
-  /** Follows no longer. */
+  /** Stops watching for changes. */
   @Override
   public void close() {
     view.close();

@@ -7,11 +7,11 @@ package io.leasehold.client;
  * @param entry the key after the change; for a deletion, only the key and revision
  */
 public record KeyChange(Kind kind, KeyEntry entry) {
-  /** What happened. */
+  /** Lists the kinds of change. */
   public enum Kind {
-    /** It was written. */
+    /** The key was written. */
     PUT,
-    /** It was deleted, or ended with its lease. */
+    /** The key was deleted by a client, or because its lease ended. */
     DELETE
   }
 

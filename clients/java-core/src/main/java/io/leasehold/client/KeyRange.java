@@ -10,12 +10,12 @@ package io.leasehold.client;
 public record KeyRange(Bytes from, Bytes end) {
   private static final Bytes NO_END = Bytes.copyOf(new byte[1]);
 
-  /** Returns one key alone. */
+  /** Returns a range that contains only the given key. */
   public static KeyRange of(Bytes key) {
     return new KeyRange(key, Bytes.empty());
   }
 
-  /** Returns one key alone. */
+  /** Returns a range that contains only the given key. */
   public static KeyRange of(String key) {
     return of(Bytes.of(key));
   }

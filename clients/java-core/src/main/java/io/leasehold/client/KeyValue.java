@@ -20,13 +20,13 @@ import java.util.concurrent.CompletableFuture;
  * <p>Only the client implements this: methods will be added.
  */
 public interface KeyValue {
-  /** Reads one key. */
+  /** Reads one key. The result is empty if the key does not exist. */
   CompletableFuture<Optional<KeyEntry>> getAsync(Bytes key);
 
-  /** Reads one key. */
+  /** Reads one key. The result is empty if the key does not exist. */
   Optional<KeyEntry> get(Bytes key);
 
-  /** Returns the value of a key as text. */
+  /** Returns the value of a key as UTF-8 text; empty if the key does not exist. */
   default Optional<String> get(String key) {
     return get(Bytes.of(key)).map(entry -> entry.value().text());
   }
@@ -46,10 +46,19 @@ public interface KeyValue {
   /** Reads keys. */
   Found read(Read read);
 
-  /** Writes a key attached to a lease, or to none if that is 0; completes with the revision. */
+  /**
+   * Writes a key and completes with the new revision. The key is deleted when the given lease ends;
+   * pass 0 for no lease.
+   */
   CompletableFuture<Long> putAsync(Bytes key, Bytes value, long leaseId);
 
-  /** Writes a key attached to a lease, or to none if that is 0; returns the revision. */
+  /**
+   * Writes a key and returns the new revision. The key is deleted when the given lease ends; pass 0
+   * for no lease.
+   *
+   * @throws LeaseNotFoundException if the lease does not exist
+   * @throws OutcomeUnknownException if the response was lost, so the key may have been written
+   */
   long put(Bytes key, Bytes value, long leaseId);
 
   /** Writes a key without a lease; returns the revision. */
@@ -57,7 +66,13 @@ public interface KeyValue {
     return put(key, value, 0);
   }
 
-  /** Writes text to a key attached to a lease, or to none if that is 0; returns the revision. */
+  /**
+   * Writes a key and returns the new revision. The key is deleted when the given lease ends; pass 0
+   * for no lease.
+   *
+   * @throws LeaseNotFoundException if the lease does not exist
+   * @throws OutcomeUnknownException if the response was lost, so the key may have been written
+   */
   default long put(String key, String value, long leaseId) {
     return put(Bytes.of(key), Bytes.of(value), leaseId);
   }
@@ -67,10 +82,10 @@ public interface KeyValue {
     return put(key, value, 0);
   }
 
-  /** Deletes keys; answers how many there were. */
+  /** Deletes a range of keys, and completes with the number of keys deleted. */
   CompletableFuture<Long> deleteAsync(KeyRange range);
 
-  /** Deletes keys; returns how many there were. */
+  /** Deletes a range of keys, and returns the number of keys deleted. */
   long delete(KeyRange range);
 
   /** Deletes one key; returns whether it existed. */
@@ -78,9 +93,15 @@ public interface KeyValue {
     return delete(KeyRange.of(key)) > 0;
   }
 
-  /** Makes a transaction. */
+  /**
+   * Executes a transaction atomically. A false condition is not an error: check {@link
+   * TxnResult#succeeded()}.
+   */
   CompletableFuture<TxnResult> commitAsync(Txn txn);
 
-  /** Makes a transaction. */
+  /**
+   * Executes a transaction atomically. A false condition is not an error: check {@link
+   * TxnResult#succeeded()}.
+   */
   TxnResult commit(Txn txn);
 }

@@ -229,9 +229,9 @@ public final class LeaderElection implements AutoCloseable {
   /**
    * Asks the cluster whether this candidate leads, and does not rely on a clock.
    *
-   * <p>For virtual machines that may be paused or migrated, which stops all their clocks. It costs
-   * a round trip, and the result is valid as of the response. Only the {@link #fencingToken()}
-   * protects against writes after a later pause.
+   * <p>Use it on virtual machines that may be paused or migrated, which stops all their clocks. It
+   * costs a round trip, and the result is valid as of the response. Only the {@link
+   * #fencingToken()} protects against writes after a later pause.
    *
    * @throws LeaseholdException if the cluster is unreachable
    */
@@ -254,10 +254,12 @@ public final class LeaderElection implements AutoCloseable {
   }
 
   /**
-   * Returns the current leadership, if this candidate has it. Each period of leadership has its own
-   * hold and token. Work that {@link Hold#runWhileHeld(HeldWork)} runs under it is interrupted when
-   * the leadership is at risk, lost or given up, and another candidate leads when that work has
-   * ended. Closing it is equivalent to {@link #resign}.
+   * Returns the current leadership as a hold; empty if this candidate does not lead. Each period of
+   * leadership has its own hold and token. Closing the hold is equivalent to {@link #resign}.
+   *
+   * <p>Work in {@link Hold#runWhileHeld(HeldWork)} is interrupted when the leadership is at risk,
+   * lost or given up. After a resignation, the next leader waits for that work to end, but for no
+   * longer than the lease's remaining time.
    */
   public Optional<Hold> leadership() {
     return Optional.ofNullable(leading).map(Term::hold).filter(Hold::isHeld);
@@ -266,7 +268,7 @@ public final class LeaderElection implements AutoCloseable {
   /**
    * Waits until this candidate leads and its leadership is not at risk, so that work may begin.
    *
-   * @return whether it does; false on timeout, or if this or its client was closed
+   * @return true if this candidate leads; false on timeout, or if this or its client was closed
    */
   public boolean awaitLeadership(Duration most) throws InterruptedException {
     turns.await(
@@ -295,8 +297,8 @@ public final class LeaderElection implements AutoCloseable {
    * Resigns leadership and stops campaigning. Returns when the listener has returned from {@link
    * Deposed} and the cluster has deleted the key, and after 15 s at the latest. Never fails.
    *
-   * <p>The listener, and work under the leadership, may call it. Nothing waits then for the caller,
-   * which has to stop its own work before the call.
+   * <p>The listener or the leader's work may call this method, but must finish working first: the
+   * resignation does not wait for the calling thread.
    *
    * <p>An already interrupted thread still waits. A new interrupt ends the wait, and the rest
    * happens in the background.

@@ -45,7 +45,7 @@ public final class LeaderView implements AutoCloseable {
             .map(entry -> new Leader(entry.value().text(), entry.createRevision()));
   }
 
-  /** Follows no longer. */
+  /** Stops watching for changes. */
   @Override
   public void close() {
     view.close();

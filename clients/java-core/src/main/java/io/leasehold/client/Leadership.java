@@ -223,8 +223,8 @@ public final class Leadership implements AutoCloseable {
   }
 
   /**
-   * Tells the work to stop, waits until it has ended, and resigns. If the work itself calls this,
-   * or the caller is interrupted while it waits, the rest happens in the background. Never fails.
+   * Interrupts the work, waits until it has ended, and resigns. If the work itself calls this, or
+   * the caller is interrupted while it waits, the rest happens in the background. Never fails.
    */
   @Override
   public void close() {

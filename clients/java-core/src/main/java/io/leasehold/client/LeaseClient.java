@@ -26,15 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects an application to a Leasehold or etcd cluster. One is enough for a process; it takes two
- * threads however many leases it keeps, and one more for each concurrently running callback.
+ * Connects an application to a Leasehold or etcd cluster. Start with {@link #withLock} to run code
+ * under a lock, {@link #lead} to keep one leader working, or {@link #registry()} to register and
+ * find services.
  *
- * <p>It can use several clusters, each of which owns the keys, locks, elections and services that
- * begin with a prefix: see {@link Builder#endpoints}.
+ * <p>The client is thread-safe, and one is enough for a process. It connects on first use. It needs
+ * two threads for any number of leases, plus one for each running callback. To divide keys among
+ * several clusters, see {@link Builder#endpoints}.
  *
- * <p>It connects when it is first used. Closing it revokes the leases of its open sessions, for
- * which it waits a second at most, and stops all renewals: listeners receive {@link
- * LossReason#CLOSED}, and leases that are not revoked expire after their TTL.
+ * <p>{@link #close} revokes the leases of open sessions and stops all renewals. Listeners receive
+ * {@link LossReason#CLOSED}, and leases that are not revoked expire after their TTL.
  */
 public final class LeaseClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseClient.class);
@@ -56,12 +57,18 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Returns a builder configured from the environment: {@code LEASE_CLIENT_ENDPOINTS} or else
-   * {@code LEASEHOLD_ENDPOINTS}, separated by commas, and optionally {@code LEASE_CLIENT_NAME} and
-   * {@code LEASE_CLIENT_NAMESPACE}; for TLS {@code LEASE_CLIENT_CACERT}, {@code LEASE_CLIENT_CERT}
-   * and {@code LEASE_CLIENT_KEY}, which name files as {@link Builder#tls(Path, Path, Path)} takes
-   * them; to log in {@code LEASE_CLIENT_USER} and {@code LEASE_CLIENT_PASSWORD}; for tests {@code
-   * LEASE_CLIENT_ALLOW_UNFENCED_DATABASES}.
+   * Returns a builder configured from environment variables. Only the endpoints are required.
+   *
+   * <ul>
+   *   <li>{@code LEASE_CLIENT_ENDPOINTS}, or else {@code LEASEHOLD_ENDPOINTS}: comma-separated
+   *       endpoints
+   *   <li>{@code LEASE_CLIENT_NAME}: see {@link Builder#name(String)}
+   *   <li>{@code LEASE_CLIENT_NAMESPACE}: see {@link Builder#namespace(String)}
+   *   <li>{@code LEASE_CLIENT_CACERT}, {@code LEASE_CLIENT_CERT} and {@code LEASE_CLIENT_KEY}: the
+   *       PEM files for {@link Builder#tls(Path, Path, Path)}
+   *   <li>{@code LEASE_CLIENT_USER} and {@code LEASE_CLIENT_PASSWORD}: the login
+   *   <li>{@code LEASE_CLIENT_ALLOW_UNFENCED_DATABASES}: see {@link Builder#allowUnfencedDatabases}
+   * </ul>
    *
    * @throws IllegalArgumentException if no endpoints are set, or one is invalid, or a file cannot
    *     be used
@@ -70,7 +77,9 @@ public final class LeaseClient implements AutoCloseable {
     return fromEnvironment(System.getenv());
   }
 
-  /** As {@link #fromEnvironment()}, with these variables instead of those of the process. */
+  /**
+   * Returns a builder like {@link #fromEnvironment()}, but reads the variables from the given map.
+   */
   public static Builder fromEnvironment(Map<String, String> environment) {
     String endpoints = environment.getOrDefault(ENDPOINTS, "");
     if (endpoints.isBlank()) {
@@ -111,14 +120,19 @@ public final class LeaseClient implements AutoCloseable {
     return value.isBlank() ? null : Path.of(value);
   }
 
-  /** Returns a client with default settings. */
+  /**
+   * Returns a client with default settings for endpoints such as {@code localhost:2379}. The client
+   * connects on first use, so this call succeeds even if the cluster is down.
+   */
   public static LeaseClient connect(String... endpoints) {
     return builder(endpoints).build();
   }
 
   /**
-   * As {@link #withLock(String, LockOptions, HeldTask)}, with a TTL of 10 seconds and an endless
-   * wait.
+   * Waits indefinitely for a lock, runs the work on this thread, and releases the lock. The TTL is
+   * 10 seconds. See {@link #withLock(String, LockOptions, HeldTask)} for details.
+   *
+   * @throws LeaseLostException if the work was interrupted because the lock was at risk or lost
    */
   public <E extends Exception> void withLock(String name, HeldTask<E> work)
       throws E, InterruptedException {
@@ -126,14 +140,21 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Waits for a lock, runs work on this thread, and releases the lock. The thread is interrupted
-   * when the lock is at risk, a third of the TTL before another client can get it. The lock is
-   * fair, and not reentrant.
+   * Waits for a lock, runs the work on this thread, and releases the lock. The client renews the
+   * lock while the work runs. The lock is fair and not reentrant: pass the {@link Hold} to nested
+   * code instead of locking again.
+   *
+   * <p>If renewals fail, the thread is interrupted a third of the TTL before another client can get
+   * the lock. An interrupt does not stop child processes or other threads: stop them and wait for
+   * them before the work returns.
    *
    * @throws NotAcquiredException if other clients held the lock for the whole {@link
-   *     LockOptions#maxWait}
-   * @throws UnavailableException if the cluster did not answer within that time
-   * @throws LeaseLostException if the work was told to stop, whatever it then returned or threw
+   *     LockOptions#maxWait(Duration)}
+   * @throws UnavailableException if the cluster did not respond within that time
+   * @throws LeaseLostException if the lock was at risk or lost while the work ran, regardless of
+   *     what the work returned or threw
+   * @throws IllegalStateException if this thread is already in such a call for the same lock, and
+   *     would wait for itself indefinitely
    */
   public <E extends Exception> void withLock(String name, LockOptions options, HeldTask<E> work)
       throws E, InterruptedException {
@@ -147,21 +168,26 @@ public final class LeaseClient implements AutoCloseable {
             });
   }
 
-  /** As {@link #withLock(String, HeldTask)}, and returns the result of the work. */
+  /**
+   * Runs work under a lock like {@link #withLock(String, HeldTask)}, and returns the work's result.
+   */
   public <T, E extends Exception> T callWithLock(String name, HeldCall<T, E> work)
       throws E, InterruptedException {
     return callWithLock(name, LockOptions.defaults(), work);
   }
 
-  /** As {@link #withLock(String, LockOptions, HeldTask)}, and returns the result of the work. */
+  /**
+   * Runs work under a lock like {@link #withLock(String, LockOptions, HeldTask)}, and returns the
+   * work's result.
+   */
   public <T, E extends Exception> T callWithLock(
       String name, LockOptions options, HeldCall<T, E> work) throws E, InterruptedException {
     return new LockedCall(clusters.ofName(name), name, options).run(work);
   }
 
   /**
-   * As {@link #withLockAsync(String, LockOptions, Function)}, with a TTL of 10 seconds and an
-   * endless wait.
+   * Runs asynchronous work under a lock, with a TTL of 10 seconds and no limit on the wait. See
+   * {@link #withLockAsync(String, LockOptions, Function)} for details.
    */
   public <T> CompletableFuture<T> withLockAsync(
       String name, Function<Hold, ? extends CompletionStage<T>> work) {
@@ -169,12 +195,12 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Waits for a lock without blocking, starts work on a thread of the client, and releases the lock
-   * when the work's stage has ended. There is no thread to interrupt, so the work must use {@link
-   * Hold#requireHeld} or {@link Hold#atRisk}.
+   * Waits for a lock without blocking, starts the work on a client thread, and releases the lock
+   * when the work's stage completes. Use it for coroutines and reactive code. There is no thread to
+   * interrupt, so the work must check {@link Hold#requireHeld} or {@link Hold#atRisk}.
    *
-   * <p>Cancelling the result, or a timeout on it, leaves the queue. Work that has begun goes on,
-   * and keeps the lock until it ends.
+   * <p>If the returned future is cancelled or times out, the client stops waiting for the lock.
+   * Work that has already started continues, and keeps the lock until it ends.
    *
    * @return the result of the work, or one of the exceptions of {@link #withLock(String,
    *     LockOptions, HeldTask)}
@@ -185,8 +211,9 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * As {@link #lead(String, LeadOptions, HeldTask)}, with a TTL of 10 seconds and the client's name
-   * as the value.
+   * Runs work whenever this process leads an election, and returns at once. The TTL is 10 seconds,
+   * and observers see the client's name. See {@link #lead(String, LeadOptions, HeldTask)} for
+   * details.
    */
   public Leadership lead(String name, HeldTask<Exception> work) {
     return lead(name, LeadOptions.defaults(), work);
@@ -196,21 +223,24 @@ public final class LeaseClient implements AutoCloseable {
    * Campaigns in an election, and runs work each time this process leads, until the result is
    * closed. Returns at once, and keeps trying through outages.
    *
-   * <p>The work is told to stop when the leadership is at risk, or a hand-over is requested: its
-   * thread is interrupted, and {@link Hold#requireHeld} fails. The candidate resigns only after the
-   * work has ended. If the work returns or throws by itself, the candidate logs that, resigns, and
+   * <p>The work must stop when the leadership is at risk, or a hand-over is requested: its thread
+   * is interrupted, and {@link Hold#requireHeld} fails. The candidate resigns only after the work
+   * has ended. If the work returns or throws by itself, the candidate logs that, resigns, and
    * campaigns again after 1 to 10 seconds.
    */
   public Leadership lead(String name, LeadOptions options, HeldTask<Exception> work) {
     return Leadership.start(clusters.ofName(name), name, options, work);
   }
 
-  /** Returns the lease API of the cluster without a prefix. */
+  /**
+   * Returns the API for granting, renewing and revoking leases. With several clusters, it uses the
+   * cluster that has no prefix.
+   */
   public Leases leases() {
     return clusters.main().leases();
   }
 
-  /** Returns what reads and changes keys. */
+  /** Returns the API for reading and writing keys. */
   public KeyValue keys() {
     return clusters.keys();
   }
@@ -234,8 +264,10 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Opens a session whose lease, once lost, is not replaced: everything that depends on it ends.
-   * Waits for the lease to be granted.
+   * Opens a session: a lease that the client renews until you close it. Waits for the lease to be
+   * granted. If the lease is lost, the session ends with all its locks and keys.
+   *
+   * <p>To run code under a lock, {@link #withLock} is simpler and needs no session.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
    * @throws LeaseholdException if no lease can be granted
@@ -255,10 +287,10 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Begins a session without waiting for the cluster, for applications that may start before it.
-   * The session is lost at first, and has a lease as soon as one can be granted; a lease that is
-   * lost is replaced, as with {@link OnLoss#GRANT_ANEW}. Listeners receive {@link
-   * LeaseEvent.Granted} each time.
+   * Starts a session without waiting for the cluster, for applications that may start before the
+   * cluster does. The state is {@link LeaseState#LOST} until the first lease is granted. A lost
+   * lease is replaced, as with {@link OnLoss#GRANT_ANEW}. Listeners receive {@link
+   * LeaseEvent.Granted} for each new lease.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
    */
@@ -267,15 +299,17 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Takes a lock with a lease of its own, which ends when the result is closed. It excludes {@link
-   * Session#lock} of the same name.
+   * Acquires a lock on its own lease, and renews it until you close the result. This is the same
+   * lock as the {@link Session#lock} of that name. Prefer {@link #withLock}, which also releases
+   * the lock and interrupts your work before the lock is lost.
    *
-   * @param wait the maximum wait, even if the cluster does not respond; zero: it is taken if it is
-   *     free now
-   * @param ttl the longest that other clients wait if this process dies; rounded up to seconds, and
-   *     raised to the cluster's minimum
-   * @return the lock, or empty on timeout
-   * @throws LeaseholdException if the cluster refuses it, or this client is closed
+   * @param wait the maximum wait, even if the cluster does not respond. With zero, the lock is
+   *     acquired only if it is free now
+   * @param ttl how long the lock outlives this process if it dies; rounded up to seconds, and
+   *     raised to the cluster's minimum. Unlike Redisson's {@code leaseTime}, it does not limit how
+   *     long you hold the lock; {@link Hold#atMost} does
+   * @return the hold, or empty on timeout
+   * @throws LeaseholdException if the cluster rejects the request, or this client is closed
    */
   public Optional<Hold> tryHold(String lock, Duration wait, Duration ttl)
       throws InterruptedException {
@@ -283,10 +317,11 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Takes a lock as {@link #tryHold} does, without blocking. The result completes on a thread of
-   * the client, where callbacks may block. A caller that cancels the result before it completes
-   * does not get the lock. A timeout can come just after that, and drop a hold that is never
-   * closed: use {@link #withLockAsync} with timeouts and coroutines.
+   * Acquires a lock like {@link #tryHold}, without blocking. The future completes on a client
+   * thread, where callbacks may block. Cancelling the future before it completes gives up the lock.
+   *
+   * <p>With timeouts or coroutines, use {@link #withLockAsync} instead. A cancellation that arrives
+   * just after this future completes leaves a hold that is never closed.
    */
   public CompletableFuture<Optional<Hold>> tryHoldAsync(String lock, Duration wait, Duration ttl) {
     return LeasedLocks.takeAsync(clusters.ofName(lock), lock, wait, ttl);
@@ -295,6 +330,9 @@ public final class LeaseClient implements AutoCloseable {
   /**
    * Campaigns in an election repeatedly until the result is closed. Returns at once. If the cluster
    * is unreachable, the candidate logs that and keeps trying.
+   *
+   * <p>The listener must start and stop the leader's work. Prefer {@link #lead}, which does that
+   * for you.
    *
    * @param name the election's name, the same for all candidates; it must not be a lock's name,
    *     because the two would exclude each other
@@ -308,8 +346,8 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Campaigns as above, and asks a leader of lower priority to hand over. etcd has no priorities,
-   * which is logged.
+   * Campaigns like {@link #campaign(String, String, Duration, ElectionListener)}, and asks a leader
+   * of lower priority to hand over. On etcd, the client logs that the priority has no effect.
    */
   public LeaderElection campaign(
       String name, String value, Duration ttl, Priority priority, ElectionListener listener) {
@@ -317,14 +355,18 @@ public final class LeaseClient implements AutoCloseable {
         clusters.ofName(name), name, Bytes.of(value), ttl, priority, listener);
   }
 
-  /** Begins a request that the holder of a lock, or the leader of an election, release it. */
+  /**
+   * Builds a request that asks a lock's holder to release it, or an election's leader to resign.
+   * Nothing is sent until you call {@link HandOver#request}.
+   */
   public HandOver handOver(String name) {
     return new HandOver(clusters.ofName(name).handOvers(), Bytes.of(name));
   }
 
   /**
-   * Shares partitions with the other instances of a name, until the result is closed. Waits until
-   * this instance has joined, but not for its partitions.
+   * Divides partitions among all instances that use the same name, and runs the consumer for each
+   * partition that this instance owns. Returns once this instance has joined, possibly before it
+   * owns any partition. Close the result to leave.
    *
    * @param name the prefix of the keys, which must not be used for anything else
    * @param count the number of partitions, the same for all instances; at most 16,384
@@ -337,7 +379,8 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Shares partitions as above, as an instance that keeps its partitions over a restart.
+   * Shares partitions like {@link #partitions(String, int, Duration, PartitionConsumer)}, but lets
+   * this instance keep its partitions across a restart.
    *
    * @param instance a name that survives the restart. A second process with this name waits until
    *     the first has left or died
@@ -376,9 +419,9 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Keeps a key in the cluster until the result is closed, or this process has been gone for a TTL.
-   * When the key or its lease is lost it is written again. Waits until it is written for the first
-   * time.
+   * Writes a key and keeps it until the result is closed. If this process dies, the key expires
+   * after the TTL. If the key is deleted or its lease is lost, the client writes it again. Waits
+   * for the first write.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
    * @throws LeaseholdException if it cannot be written for the first time
@@ -389,24 +432,23 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Returns the registry of services that the Python and Node clients use too. Sends no request.
+   * Returns the service registry under {@code services/}, which the Python and Node clients also
+   * use. Sends no request.
    */
   public ServiceRegistry registry() {
     return registry("services/");
   }
 
-  /**
-   * Returns a registry whose keys begin with another prefix than {@code services/}. No slash is
-   * added to it.
-   */
+  /** Returns a service registry with a custom key prefix. No slash is appended to the prefix. */
   public ServiceRegistry registry(String prefix) {
     return new ServiceRegistry(clusters.main(), Bytes.of(prefix));
   }
 
   /**
-   * Finds who holds a lock. A client that was given a {@link Builder#name} is known by it.
+   * Returns the holder of a lock, with its client's {@link Builder#name(String)}; empty if the lock
+   * is free.
    *
-   * @throws LeaseholdException if that cannot be read
+   * @throws LeaseholdException if the holder cannot be read
    */
   public Optional<LockHolder> holder(String lock) {
     return LockHolders.find(clusters.ofName(lock), lock);
@@ -416,6 +458,8 @@ public final class LeaseClient implements AutoCloseable {
    * Takes a lock from its holder and passes it to the next waiter. The holder notices the loss
    * within moments. Its writes in flight are not cancelled: only the fencing token protects against
    * them.
+   *
+   * <p>To let the holder finish its current step first, use {@link #handOver}.
    *
    * @return whether there was a holder
    * @throws LeaseholdException if the cluster is unreachable
@@ -429,7 +473,7 @@ public final class LeaseClient implements AutoCloseable {
     return clusters.main().name();
   }
 
-  /** Returns what has happened so far. */
+  /** Returns a snapshot of this client's lease and renewal counters. */
   public ClientStatistics statistics() {
     return clusters.statistics();
   }
@@ -439,17 +483,23 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Revokes the leases of its open sessions, and ends all renewals, watches and pending requests.
-   * Waits one second at most; the lease of guarded work that takes longer to stop is revoked when
-   * that work has ended. Then waits up to half a second for the client's threads, and logs those
-   * that still run. Never fails; idempotent.
+   * Revokes the leases of open sessions, and ends all renewals, watches and pending requests. Never
+   * throws, and may be called more than once.
+   *
+   * <p>Work in {@link #withLock}, {@link #lead} or {@code runWhileHeld} is interrupted, and its
+   * lease is revoked only after the work has ended. <b>The revocation does not wait for code
+   * between {@code lock()} and {@code unlock()}, or for code that only keeps a {@link Hold}
+   * open.</b> In a shutdown hook, stop such code before you close the client.
+   *
+   * <p>The call waits up to one second for the revocations, which then continue in the background.
+   * It waits another half second at most for the client's threads, and logs any that still run.
    */
   @Override
   public void close() {
     clusters.close();
   }
 
-  /** Collects the settings of a client. One thread. */
+  /** Collects the settings of a client. Not thread-safe. */
   public static final class Builder {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -477,10 +527,11 @@ public final class LeaseClient implements AutoCloseable {
     /**
      * Adds endpoints, as {@code host:port}, {@code http://...} or {@code https://...}.
      *
-     * <p>With a prefix and an equals sign before it, such as {@code orders/=10.0.1.1:2379}, it is a
-     * member of another cluster, which has all keys that begin with the prefix, and the locks,
-     * elections and services whose keys do. The longest prefix wins, and a {@link #namespace} is a
-     * part of each key. Keys that match no prefix belong to the cluster without one.
+     * <p>To use several clusters, put a key prefix before an endpoint. For example, {@code
+     * orders/=10.0.1.1:2379} routes all keys that start with {@code orders/} to that member's
+     * cluster, including the keys of locks, elections and services. The longest prefix wins, and
+     * the {@link #namespace(String)} counts as part of the key. All other keys go to the endpoints
+     * without a prefix.
      */
     public Builder endpoints(List<String> endpoints) {
       for (String endpoint : endpoints) {
@@ -535,10 +586,10 @@ public final class LeaseClient implements AutoCloseable {
     }
 
     /**
-     * Names the client, such as by host and purpose. The name is found in its threads' names, in
-     * the tag {@code client} of its metrics, with its leases, where {@code leasectl why} finds it,
-     * and with the time in the keys of its locks, where {@link LeaseClient#holder} reads it. A line
-     * end at its end is dropped, and any other becomes a space.
+     * Names the client, for example by host and purpose, so that operators can see who holds a
+     * lock. The name appears in {@code leasectl why}, {@link LeaseClient#holder}, thread names and
+     * the {@code client} tag of metrics. Trailing line breaks are dropped, and other line breaks
+     * become spaces.
      */
     public Builder name(String text) {
       name = String.join(" ", text.split("\\R+", 0));
@@ -546,9 +597,9 @@ public final class LeaseClient implements AutoCloseable {
     }
 
     /**
-     * Puts a prefix before all keys, such as {@code team-a/}: those of locks, elections and
-     * registries as well as those that are read and written. The client sees only these keys, with
-     * the prefix removed; only {@link LeaseStatus#keys} returns full keys.
+     * Adds a prefix, such as {@code team-a/}, to all keys, including those of locks, elections and
+     * services. The client sees only these keys, with the prefix removed; only {@link
+     * LeaseStatus#keys} returns full keys.
      */
     public Builder namespace(String prefix) {
       namespace = prefix;
@@ -624,13 +675,15 @@ public final class LeaseClient implements AutoCloseable {
     }
 
     /**
-     * Sets the executor for listeners and future callbacks; the client's threads by default. Those
-     * threads also run tasks that the executor rejects because it is full or was shut down, and
-     * events of leases that it has not begun to run within half a second: no loss waits for a busy
-     * executor. The client does not shut it down.
+     * Sets the executor for listeners and future callbacks. The default is the client's own
+     * threads. The client never shuts your executor down.
      *
-     * <p>It needs threads of its own. One that runs tasks on the calling thread, such as {@code
-     * Runnable::run}, blocks the renewal of all leases.
+     * <p>The client falls back to its own threads if the executor rejects a task, or does not start
+     * a lease event within half a second. A busy executor therefore cannot hide the loss of a
+     * lease.
+     *
+     * <p>Do not pass an executor that runs tasks on the calling thread, such as {@code
+     * Runnable::run}: your callbacks would block the renewal of all leases.
      */
     public Builder callbackExecutor(Executor executor) {
       callbacks = executor;

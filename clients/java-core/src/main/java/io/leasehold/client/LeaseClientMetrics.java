@@ -31,7 +31,7 @@ public final class LeaseClientMetrics implements MeterBinder {
 
   private final LeaseClient client;
 
-  /** Shows the figures of a client. */
+  /** Creates the metrics of a client. Register them with {@link #bindTo}. */
   public LeaseClientMetrics(LeaseClient client) {
     this.client = client;
   }

@@ -2,7 +2,7 @@ package io.leasehold.client;
 
 import io.leasehold.client.internal.time.SystemMonotonicClock;
 
-/** Reads the clock that all clients in this process use for lease deadlines. Any thread. */
+/** Reads the clock that all clients in this process use for lease deadlines. Thread-safe. */
 public final class LeaseClock {
   private LeaseClock() {}
 

@@ -1,9 +1,9 @@
 package io.leasehold.client;
 
 /**
- * Reports that a lease was lost, with everything held under it, or that a lock's key was deleted.
- * Also thrown while the lease is {@link LeaseState#AT_RISK}, when work was interrupted for that or
- * must not begin.
+ * Reports that a lease or lock is lost or {@linkplain LeaseState#AT_RISK at risk}. Stop the work
+ * that depends on it: another client may hold the lock now or soon. A lock is lost when its lease
+ * ends or its key is deleted.
  */
 public final class LeaseLostException extends LeaseholdException {
   private static final long serialVersionUID = 1;
@@ -15,7 +15,7 @@ public final class LeaseLostException extends LeaseholdException {
     this.reason = reason;
   }
 
-  /** Returns why it was lost, or will be unless a renewal is answered. */
+  /** Returns why the lease or lock is lost or at risk. */
   public LossReason reason() {
     return reason;
   }

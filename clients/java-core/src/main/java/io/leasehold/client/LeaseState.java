@@ -6,8 +6,8 @@ public enum LeaseState {
   ALIVE,
 
   /**
-   * The cluster still holds the lease, but renewals have not been answered for two thirds of its
-   * TTL. Stop work that depends on it.
+   * No renewal has succeeded for two thirds of the TTL: about 20 seconds, with a TTL of 30. The
+   * lease is still valid and may recover, but work that depends on it should stop now.
    */
   AT_RISK,
 

@@ -14,13 +14,16 @@ import java.util.concurrent.CompletableFuture;
  * <p>Only the client implements this: methods will be added.
  */
 public interface Leases {
-  /**
-   * Grants a lease. The TTL is rounded up to seconds and raised to the cluster's minimum. Retried
-   * until it succeeds: a lease whose response was lost simply expires.
-   */
+  /** Grants a lease without blocking; see {@link #grant(Duration)}. */
   CompletableFuture<GrantedLease> grantAsync(Duration ttl);
 
-  /** Grants a lease and waits for it, as above. */
+  /**
+   * Grants a lease. The TTL is rounded up to seconds and raised to the cluster's minimum. The
+   * client retries until the request timeout; a lease whose response was lost simply expires.
+   *
+   * <p>The lease is not renewed automatically. Pass it to {@link #keepAlive(GrantedLease,
+   * LeaseListener)}, or use {@link LeaseClient#openSession(Duration)}, which does both.
+   */
   GrantedLease grant(Duration ttl);
 
   /**
@@ -29,7 +32,10 @@ public interface Leases {
    */
   CompletableFuture<GrantedLease> grantAsync(Duration ttl, long id);
 
-  /** Grants a lease with an ID of the caller's choice and waits for it, as above. */
+  /**
+   * Grants a lease with the given ID. This is the blocking form of {@link #grantAsync(Duration,
+   * long)}.
+   */
   GrantedLease grant(Duration ttl, long id);
 
   /**
@@ -38,7 +44,11 @@ public interface Leases {
    */
   CompletableFuture<Void> revokeAsync(long id);
 
-  /** Revokes a lease and waits until it is gone, as above. */
+  /**
+   * Revokes a lease, deletes its keys, and waits until they are gone.
+   *
+   * @throws LeaseNotFoundException if the lease had already ended
+   */
   void revoke(long id);
 
   /**
@@ -46,7 +56,9 @@ public interface Leases {
    */
   CompletableFuture<Optional<LeaseStatus>> timeToLiveAsync(long id, boolean withKeys);
 
-  /** Queries a lease's remaining time and waits for the response, as above. */
+  /**
+   * Returns a lease's remaining time and, optionally, its keys; empty if the lease does not exist.
+   */
   Optional<LeaseStatus> timeToLive(long id, boolean withKeys);
 
   /** Lists the IDs of all leases. */
@@ -58,10 +70,17 @@ public interface Leases {
   /** Renews a lease once; fails with a {@link LeaseNotFoundException} if it is gone. */
   CompletableFuture<GrantedLease> keepAliveOnceAsync(long id);
 
-  /** Renews a lease once and waits for the response. */
+  /**
+   * Renews a lease once and waits for the response.
+   *
+   * @throws LeaseNotFoundException if the lease has ended
+   */
   GrantedLease keepAliveOnce(long id);
 
-  /** Keeps a lease alive that was just granted or renewed, until the result is closed. */
+  /**
+   * Renews a newly granted or renewed lease in the background until the result is closed. Closing
+   * the result does not revoke the lease.
+   */
   KeptLease keepAlive(GrantedLease lease, LeaseListener listener);
 
   /**

@@ -20,23 +20,27 @@ public final class LockOptions {
     this.maxHold = maxHold;
   }
 
-  /**
-   * Returns a TTL of 10 seconds, an endless wait, and no limit on the time that the lock is held.
-   */
+  /** Returns the defaults: a TTL of 10 seconds, and no limit on waiting for or holding the lock. */
   public static LockOptions defaults() {
     return new LockOptions(DEFAULT_TTL, null, null);
   }
 
   /**
-   * Sets how long the lock outlasts a dead process. It does not limit the work, since the client
-   * renews the lock. It is rounded up to seconds, and raised to the cluster's minimum.
+   * Sets how long the lock outlives a process that dies; 10 seconds by default. The TTL is rounded
+   * up to seconds, and raised to the cluster's minimum.
+   *
+   * <p>Unlike Redisson's {@code leaseTime}, the TTL does not limit how long you hold the lock,
+   * because the client keeps renewing it. For such a limit, use {@link #maxHold(Duration)}.
    */
   public LockOptions ttl(Duration time) {
     DeadlineRule.requireTtl(time);
     return new LockOptions(time, maxWait, maxHold);
   }
 
-  /** Limits the wait for the lock. With zero, the lock is taken only if it is free now. */
+  /**
+   * Limits the wait for the lock. If the lock is still taken after this time, the call fails with
+   * {@link NotAcquiredException}. With zero, the lock is acquired only if it is free now.
+   */
   public LockOptions maxWait(Duration time) {
     if (time.isNegative()) {
       throw new IllegalArgumentException("maxWait must not be negative: " + time);
@@ -45,8 +49,8 @@ public final class LockOptions {
   }
 
   /**
-   * Limits how long the work may run. It is then told to stop, and the lock is released when it has
-   * ended, or one TTL later if it hangs.
+   * Limits how long the work may run. At the limit, the hold counts as lost and blocking work is
+   * interrupted. The lock is released when the work ends, or one TTL later if the work hangs.
    */
   public LockOptions maxHold(Duration time) {
     if (time.isNegative() || time.isZero()) {

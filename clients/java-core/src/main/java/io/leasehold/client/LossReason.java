@@ -24,8 +24,6 @@ public enum LossReason {
   /** It is no longer renewed, because its holder or the client was closed. */
   CLOSED,
 
-  /**
-   * The cluster was restored or set up again, and its new incarnation lacks the lease or the hold.
-   */
+  /** The cluster was restored from a backup or recreated, and no longer has the lease or lock. */
   HISTORY_CHANGED
 }

@@ -29,7 +29,7 @@ public record MemberStatus(
     problems = List.copyOf(problems);
   }
 
-  /** Returns whether it takes itself for the leader. */
+  /** Returns whether the member considers itself the leader. */
   public boolean isLeader() {
     return leaderId != 0 && leaderId == memberId;
   }

@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks and records one run of a job under its lock, so that other hosts skip it. {@link
- * Hold#runOnce} does both around some work. The cluster keeps the last 64 runs of a lock. One
- * thread.
+ * Checks and records one run of a job under its lock, so that other hosts skip it. Prefer {@link
+ * Hold#runOnce}, which checks, runs the job and records it in one call. The cluster keeps the last
+ * 64 runs of a lock. Not thread-safe.
  */
 public final class NamedRun {
   private static final int RUNS_MAX = 64;
@@ -41,9 +41,9 @@ public final class NamedRun {
   }
 
   /**
-   * Returns the name of the run for the minute, hour or day of a time. A day is the local date.
-   * Take the time before you wait for the lock. For a job that may start after midnight, use {@link
-   * RunSchedule}.
+   * Returns a run name for the minute, hour or day that contains the given time. A day is named by
+   * its local date. Read the time before you wait for the lock. If a delay could push the job past
+   * midnight, use {@link RunSchedule}.
    */
   public static String nameOf(ChronoUnit period, ZonedDateTime time) {
     return switch (period) {
@@ -57,9 +57,10 @@ public final class NamedRun {
   }
 
   /**
-   * Returns the name of a run.
+   * Validates a run name and returns it.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the name is empty, is longer than 200 characters, or
+   *     contains a control character
    */
   public static String checkName(String name) {
     if (!NAME.matcher(name).matches()) {
@@ -75,11 +76,12 @@ public final class NamedRun {
   }
 
   /**
-   * Records that the work has succeeded. Waits through an outage for as long as the lock is held,
-   * and through refusals for a TTL.
+   * Records that the job has succeeded. During an outage, the client retries for as long as the
+   * lock is held. If the cluster rejects the write, the client retries for one TTL.
    *
-   * @throws LeaseLostException if the lock was lost first; another host may run the work again
-   * @throws RefusedException if the refusals last; another host may run the work again
+   * @throws LeaseLostException if the lock was lost first; another host may run the job again
+   * @throws RefusedException if the cluster keeps rejecting the write; another host may run the job
+   *     again
    */
   public void record() {
     ClientContext core = held.core();

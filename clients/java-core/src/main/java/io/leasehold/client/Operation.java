@@ -2,13 +2,13 @@ package io.leasehold.client;
 
 /** Describes an operation on keys, run alone or as part of a {@link Txn}. */
 public sealed interface Operation {
-  /** In which order keys are read. */
+  /** Selects the sort order of a read. */
   enum Order {
-    /** As the bytes of the keys are ordered. */
+    /** By key, in ascending byte order. */
     KEY,
-    /** By when they came to be. */
+    /** By create revision, ascending. */
     OLDEST_FIRST,
-    /** By when they came to be, backwards. */
+    /** By create revision, descending. */
     NEWEST_FIRST
   }
 

@@ -24,6 +24,6 @@ public sealed interface OperationResult {
   /** A key was written. */
   record Written() implements OperationResult {}
 
-  /** Keys were deleted, so many. */
+  /** Reports how many keys were deleted. */
   record Deleted(long count) implements OperationResult {}
 }

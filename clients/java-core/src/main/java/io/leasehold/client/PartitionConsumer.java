@@ -4,11 +4,12 @@ package io.leasehold.client;
 @FunctionalInterface
 public interface PartitionConsumer {
   /**
-   * Consumes a partition, on a thread of its own, until {@link Hold#isHandOverRequested} or an
-   * interrupt. The interrupt comes a second after that request, or when the hold is at risk.
+   * Consumes one partition on a dedicated thread. Return when {@link Hold#isHandOverRequested} is
+   * true or the thread is interrupted. The thread is interrupted one second after a hand-over
+   * request, or as soon as the hold is at risk.
    *
-   * <p>The partition is released only after this has returned. If it returns or throws while the
-   * partition stays here, it is called again a second later.
+   * <p>The partition is released only after this method returns. If it returns or throws while this
+   * instance still owns the partition, it is called again one second later.
    *
    * @param partition from 0 to the number of partitions - 1
    */

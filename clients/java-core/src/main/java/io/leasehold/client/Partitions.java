@@ -20,12 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shares a fixed number of partitions with the other instances of a name, and runs a consumer for
- * each partition that this instance owns. Any thread.
+ * Divides a fixed number of partitions among instances, and runs a consumer for each partition that
+ * this instance owns. Thread-safe.
  *
- * <p>Each partition is a lock, and only the locks exclude. One thread follows the keys under {@code
- * NAME/} and starts or stops a thread for each partition. It continues through outages and the loss
- * of the lease.
+ * <p>Each partition is protected by a lock, so it has one owner even while instances disagree about
+ * the assignment. A background thread watches the keys under {@code NAME/}, and starts or stops one
+ * thread per partition. It keeps running through outages and lost leases.
  */
 public final class Partitions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Partitions.class);

@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ranks a candidate. One that has campaigned without interruption for a while asks a leader of
- * lower priority to hand over; equal ones never do. Immutable.
+ * Ranks the candidates of an election. After a delay (see {@link #after}), a waiting candidate asks
+ * a leader of lower priority to hand over. Candidates of equal priority never displace each other.
+ * Immutable.
  */
 public final class Priority {
-  /** The priority of all other candidates, and the lowest. */
+  /** The default priority, which is also the lowest. */
   public static final Priority NONE = new Priority(0, 0);
 
   private final int level;
@@ -22,7 +23,8 @@ public final class Priority {
   }
 
   /**
-   * Returns a priority that counts after twice the candidate's TTL. Higher is better.
+   * Returns a priority; the higher level wins. It takes effect once the candidate has campaigned
+   * without interruption for twice its TTL.
    *
    * @throws IllegalArgumentException if it is negative
    */
@@ -34,7 +36,7 @@ public final class Priority {
   }
 
   /**
-   * Returns this priority with another time for which the candidate must have waited.
+   * Returns a copy that takes effect once the candidate has campaigned for the given time.
    *
    * @throws IllegalArgumentException if the time is not positive
    */

@@ -3,10 +3,10 @@ package io.leasehold.client;
 import java.time.Instant;
 
 /**
- * Describes a run that is on record.
+ * Describes a completed run of a job.
  *
- * @param time when it was recorded, by the clock of its runner
- * @param by the name or process ID of its runner, and its host
+ * @param time when the run was recorded, by the clock of the host that ran it
+ * @param by the client name or process ID, and the host, that ran the job
  */
 public record RecordedRun(String name, Instant time, String by) {
   @Override

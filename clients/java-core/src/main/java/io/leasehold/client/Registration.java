@@ -229,12 +229,12 @@ public final class Registration implements AutoCloseable {
     return registeredLease == session.leaseId() && session.state() != LeaseState.LOST;
   }
 
-  /** Returns why the registration is not certain at the moment, or nothing if it is. */
+  /** Returns why the registration's lease is currently lost; empty if it is not lost. */
   public Optional<LossReason> lossReason() {
     return session.lossReason();
   }
 
-  /** Takes the registration back at once. */
+  /** Removes the registration immediately by revoking its lease. */
   @Override
   public void close() {
     isClosed = true;

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * String run = RunSchedule.every("day").from("23:30").zone(ZoneId.of("Europe/Berlin")).runName();
  * }</pre>
  *
- * <p>A local time that a clock change skips means the end of the gap, and one that it repeats means
- * the first occurrence. Periods that divide an hour go on through a clock change.
+ * <p>If daylight saving time skips from 02:00 to 03:00, a run at 02:30 counts as scheduled for
+ * 03:00. If 02:30 occurs twice, the first occurrence counts. Periods that divide an hour, such as
+ * 15 minutes, are not affected.
  */
 public final class RunSchedule {
   private static final Duration HOUR = Duration.ofHours(1);
@@ -67,9 +68,9 @@ public final class RunSchedule {
   }
 
   /**
-   * Returns a schedule that counts from midnight, and weeks from Monday, in the system's time zone.
-   * A minute, hour or day without {@link #from} and {@link #zone} has the names of {@link
-   * NamedRun#nameOf}.
+   * Returns a schedule with the given period. By default, periods count from midnight in the
+   * system's time zone, and weeks start on Monday. Unless you call {@link #from} or {@link
+   * #zone(ZoneId)}, runs of a minute, hour or day are named by {@link NamedRun#nameOf}.
    *
    * @param period {@code minute}, {@code hour}, {@code day}, {@code week}, or a time that divides a
    *     day, such as {@code 15m} or {@code 6h}
@@ -104,8 +105,8 @@ public final class RunSchedule {
   }
 
   /**
-   * Returns this schedule with the local time of one of its runs, such as {@code 23:30}, or {@code
-   * Mon 03:00} for a week.
+   * Returns a copy whose periods start at the given local time, such as {@code 23:30}, or {@code
+   * Mon 03:00} for a weekly job.
    *
    * @throws IllegalArgumentException for any other text
    */
@@ -141,8 +142,9 @@ public final class RunSchedule {
   }
 
   /**
-   * Returns the name of a run that starts at a time: its scheduled time in UTC. A start up to 5
-   * seconds early counts.
+   * Returns the name of a run that starts at the given time: the latest scheduled time, in UTC. A
+   * timer may fire up to 5 seconds early, but by no more than 10 % of the period. Schedules that
+   * use {@link NamedRun#nameOf} have no such tolerance; see {@link #every}.
    */
   public String runNameAt(Instant time) {
     if (plainUnit != null) {

@@ -21,9 +21,9 @@ public final class ServiceRegistry {
   }
 
   /**
-   * Registers an instance until the result is closed, or this process has been gone for a TTL. When
-   * the registration is lost, because the cluster could not be reached or a client deleted it, the
-   * instance is registered again. Waits for the first registration.
+   * Registers an instance until the result is closed. If this process dies, the registration
+   * expires after the TTL. When the registration is lost, because the cluster could not be reached
+   * or a client deleted it, the instance is registered again. Waits for the first registration.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
    * @throws IllegalArgumentException if the service's name is empty or has a slash
@@ -35,8 +35,8 @@ public final class ServiceRegistry {
   }
 
   /**
-   * Registers an instance as above, but returns at once: registration happens as soon as the
-   * cluster can be reached. For services that start before the cluster does.
+   * Registers an instance like {@link #register}, but returns at once: registration happens as soon
+   * as the cluster can be reached. For services that start before the cluster does.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
    * @throws IllegalArgumentException if the service's name is empty or has a slash
@@ -47,8 +47,8 @@ public final class ServiceRegistry {
   }
 
   /**
-   * Finds the instances of a service, and follows them until the result is closed. Waits until they
-   * are found.
+   * Reads the instances of a service, and watches for changes until the result is closed. Waits for
+   * the first read.
    *
    * @throws IllegalArgumentException if the service's name is empty or has a slash
    * @throws LeaseholdException if they cannot be read

@@ -51,7 +51,7 @@ public final class ServiceView implements AutoCloseable {
         .toList();
   }
 
-  /** Follows no longer. */
+  /** Stops watching for changes. */
   @Override
   public void close() {
     view.close();

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a lease alive while open, and provides the locks and semaphores built on it. Closing the
- * session revokes the lease, so that its locks and keys are free at once. Any thread.
+ * session revokes the lease, so that its locks and keys are free at once. Thread-safe.
  */
 public final class Session implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
@@ -218,12 +218,12 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Waits until there is a lease, as after a loss with {@link OnLoss#GRANT_ANEW}, or at the
-   * beginning of {@link LeaseClient#startSession}.
+   * Waits until the session has a lease. Use it after {@link LeaseClient#startSession}, or after a
+   * loss with {@link OnLoss#GRANT_ANEW}.
    *
-   * @return whether there is one; false on timeout
-   * @throws LeaseLostException if there will be none: this or its client was closed, or the session
-   *     stays lost
+   * @return true if the session has a lease, or false on timeout
+   * @throws LeaseLostException if the session or its client is closed, or the lease was lost with
+   *     {@link OnLoss#STAY_LOST}
    */
   public boolean awaitLease(Duration most) throws InterruptedException {
     grants.await(
@@ -280,7 +280,7 @@ public final class Session implements AutoCloseable {
     return isClosed || lease().map(OwnedLease::isLost).orElse(true);
   }
 
-  /** Returns the ID of the session's lease, the newest if it had several. */
+  /** Returns the ID of the session's latest lease, or 0 if none has been granted yet. */
   public long leaseId() {
     return lease().map(OwnedLease::id).orElse(0L);
   }
@@ -359,9 +359,13 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Returns the named lock. It excludes all other users of that name, in any session, including
-   * {@code etcdctl lock}. An election of the same name uses the same keys and also excludes it; a
-   * lock whose name extends this one after a slash does not.
+   * Returns the named lock without acquiring it. The lock belongs to the thread that acquires it,
+   * so do not use it in coroutines. Prefer {@link LeaseClient#withLock} or {@link
+   * LeaseClient#withLockAsync}.
+   *
+   * <p>The lock excludes all other users of the name, including {@code etcdctl lock} and an
+   * election of the same name. Nested names, such as {@code orders} and {@code orders/42}, are
+   * independent locks.
    */
   public DistributedLock lock(String name) {
     return clusterSessions.of(name).locks.get(name);
@@ -385,10 +389,15 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Stops the renewals and revokes the lease, once work that was run by {@code runWhileHeld} has
-   * ended on its interrupt. Waits for that for a second at most; then closing continues in the
-   * background, and the lease ends when its TTL is over at the latest. Never fails; preserves the
-   * thread's interrupt flag.
+   * Stops the renewals and revokes the lease, which releases the session's locks and deletes its
+   * keys. Never throws, and preserves the thread's interrupt flag.
+   *
+   * <p>Work in {@code runWhileHeld} is interrupted, and the revocation waits for it to end. <b>The
+   * revocation does not wait for code between {@code lock()} and {@code unlock()}.</b> In a
+   * shutdown hook, stop such code before you close the session.
+   *
+   * <p>The call waits one second at most, and closing then continues in the background. At the
+   * latest, the lease expires after its TTL.
    */
   @Override
   public void close() {

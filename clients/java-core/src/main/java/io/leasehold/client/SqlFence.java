@@ -7,12 +7,16 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * Keeps former holders of a lock out of a transaction on PostgreSQL, MariaDB or MySQL. Raise it
- * first in each transaction, call {@link #requireCommittable} last, and close it after the commit
- * or rollback. {@link Hold#transaction} does all of that.
+ * Rejects transactions of a lock's former holders on PostgreSQL, MariaDB or MySQL. Prefer {@link
+ * Hold#transaction}, which manages the fence and the transaction for you.
  *
- * <p>It writes the hold's token to the lock's row in the table {@code leasehold_fence}, which stays
- * locked until the transaction ends. One thread.
+ * <p>Raising the fence writes the hold's token to the lock's row in the table {@code
+ * leasehold_fence}, and fails if the row has a larger token. The row stays locked until the
+ * transaction ends.
+ *
+ * <p>If you manage the transaction yourself, call {@link #raise(Hold, Connection)} first, {@link
+ * #requireCommittable} just before the commit, and {@link #close} after the commit or rollback. Not
+ * thread-safe.
  */
 public final class SqlFence implements AutoCloseable {
   private final Fence fence;
@@ -22,7 +26,8 @@ public final class SqlFence implements AutoCloseable {
   }
 
   /**
-   * As {@link #raise(Hold, Connection, Duration)}, with the hold's TTL as the longest idle time.
+   * Fences the connection's transaction like {@link #raise(Hold, Connection, Duration)}, with the
+   * hold's TTL as the idle timeout.
    */
   public static SqlFence raise(Hold hold, Connection connection) throws SQLException {
     return raiseOn(connection, new Fence(hold.held(), null));
@@ -31,8 +36,8 @@ public final class SqlFence implements AutoCloseable {
   /**
    * Fences the connection's transaction. After any exception, roll it back.
    *
-   * @param idleMax after how long without a statement the database ends the transaction and its
-   *     connection, so that a paused holder cannot block its successor
+   * @param idleMax the idle timeout. After this long without a statement, the database ends the
+   *     transaction and its connection, so that a paused holder cannot block its successor
    * @throws LeaseLostException if the lock is at risk, or a later holder has raised the fence
    * @throws SQLException with the state 40001 if the transaction's snapshot is older than the
    *     fence: repeat the transaction

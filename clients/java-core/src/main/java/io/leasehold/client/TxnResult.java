@@ -7,7 +7,8 @@ import java.util.List;
  * Holds the result of a transaction.
  *
  * @param succeeded whether all conditions held
- * @param revision the revision it made, or saw if it changed nothing
+ * @param revision the revision of the transaction's writes, or the current revision if it wrote
+ *     nothing
  * @param results one for each operation of the branch that was taken
  */
 public record TxnResult(boolean succeeded, long revision, List<OperationResult> results) {

@@ -7,7 +7,8 @@ package io.leasehold.client;
  */
 public interface Watch {
   /**
-   * Reports every change from a revision on, or from now if it is 0, until the result is closed.
+   * Reports every change to a range of keys until the result is closed. The watch starts at the
+   * given revision, inclusive; pass 0 to start now.
    *
    * <p>With 0, waits until a member has created the watch, so that no write after the return is
    * missed. If that exceeds the request timeout, a warning is logged and the watch starts later.

@@ -38,17 +38,18 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * static final LeaseholdCluster cluster = LeaseholdCluster.of(3);
  * }</pre>
  *
- * <p>As a static field it runs for all tests of the class, nested ones too; as an instance field,
- * for each test anew. Without JUnit: {@code try (LeaseholdCluster cluster =
- * LeaseholdCluster.of(1).open())}.
+ * <p>In a static field, one cluster serves all tests of the class, including nested tests. In an
+ * instance field, each test gets a new cluster. Without JUnit: {@code try (LeaseholdCluster cluster
+ * = LeaseholdCluster.of(1).open())}.
  *
- * <p>After each test {@link #restore} undoes what buttons did to members. Leases and keys stay, and
- * so does the lease time that has passed: use keys of your own for each test, or a cluster of its
- * own. {@link #close} ends everything: members, threads, connections, and the data.
+ * <p>After each test {@link #restore} undoes the injected faults. It does not reset leases, keys or
+ * the time added by {@link #advance}, so give each test its own keys or its own cluster. {@link
+ * #close} ends everything: members, threads, connections, and the data.
  *
- * <p>Each button returns when its effect is there, and throws a {@link ClusterException} that says
- * how things stand when that is not within 30 s. Buttons may be pressed on any thread, one at a
- * time; tests of one class must not run in parallel if they press any.
+ * <p>Methods such as {@link #kill} and {@link #expire} return once they have taken effect. After 30
+ * seconds, they throw a {@link ClusterException} that describes the cluster's state. Any thread may
+ * call them, one at a time. Tests that inject faults into a shared cluster must not run in
+ * parallel.
  */
 public final class LeaseholdCluster
     implements AutoCloseable,
@@ -78,7 +79,7 @@ public final class LeaseholdCluster
   }
 
   /**
-   * Makes a cluster that is not open yet.
+   * Creates a cluster without starting it. JUnit starts it, or you can call {@link #open}.
    *
    * @param members 1 or 3
    */
@@ -91,7 +92,7 @@ public final class LeaseholdCluster
 
   /**
    * Enables mutual TLS between members and with clients, which must present a certificate from
-   * {@link #clientFiles}. To be called before the cluster is open. Returns this cluster.
+   * {@link #clientFiles}. Call it before the cluster starts. Returns this cluster.
    */
   public synchronized LeaseholdCluster withTls() {
     if (assembly != null) {
@@ -102,12 +103,13 @@ public final class LeaseholdCluster
   }
 
   /**
-   * Adds a user, and makes members reject unauthenticated clients. To be called before the cluster
-   * is open, once for each user. The user {@code root} may do everything. Returns this cluster.
+   * Adds a user, and makes members reject unauthenticated clients. Call it before the cluster
+   * starts, once for each user. The user {@code root} may do everything. Returns this cluster.
    *
-   * @param name in a cluster {@link #withTls} the certificates of {@link #clientFiles} with this
-   *     name also authenticate the user
-   * @param prefixes of the keys that the user may read and write; the empty prefix covers all keys
+   * @param name the user's name. After {@link #withTls}, the certificates of {@link #clientFiles}
+   *     with this name also authenticate the user
+   * @param prefixes the prefixes of the keys that the user may read and write; the empty prefix
+   *     covers all keys
    */
   public synchronized LeaseholdCluster withUser(String name, String password, String... prefixes) {
     if (assembly != null) {
@@ -289,8 +291,8 @@ public final class LeaseholdCluster
   }
 
   /**
-   * Starts a member that was killed, on the same endpoint and with the data it has, and waits until
-   * it follows or leads, unless too few members can be reached for that.
+   * Restarts a killed member with the same endpoint and data. If a majority is reachable, waits
+   * until those members agree on a leader.
    */
   public synchronized void start(Member member) {
     LocalMember dead = local(member);
@@ -315,8 +317,9 @@ public final class LeaseholdCluster
   }
 
   /**
-   * Ends a pause, as SIGCONT does: what was sent meanwhile arrives, and the member finds that time
-   * has passed. Waits until it follows or leads, unless too few members can be reached for that.
+   * Resumes a paused member, as SIGCONT does. The member receives what was sent during the pause,
+   * and sees that time has passed. If a majority is reachable, waits until those members agree on a
+   * leader.
    */
   public synchronized void resume(Member member) {
     LocalMember paused = local(member);
@@ -337,7 +340,10 @@ public final class LeaseholdCluster
     assembly().wire();
   }
 
-  /** Ends all isolation, and waits until all follow one leader, unless too few can be reached. */
+  /**
+   * Reconnects all isolated members. If a majority is reachable, waits until those members agree on
+   * a leader.
+   */
   public synchronized void heal() {
     all().forEach(member -> member.isolate(false));
     assembly().wire();
@@ -538,7 +544,7 @@ public final class LeaseholdCluster
 
   // ---------------------------------------------------------------- JUnit
 
-  /** For JUnit. */
+  /** Starts the cluster for a test class. Called by JUnit. */
   @Override
   public synchronized void beforeAll(ExtensionContext context) {
     if (testClassesDeep++ == 0) {
@@ -546,7 +552,7 @@ public final class LeaseholdCluster
     }
   }
 
-  /** For JUnit. */
+  /** Starts the cluster unless it is already running. Called by JUnit. */
   @Override
   public synchronized void beforeEach(ExtensionContext context) {
     if (assembly == null) {
@@ -555,7 +561,7 @@ public final class LeaseholdCluster
     }
   }
 
-  /** For JUnit. */
+  /** Restores a shared cluster, or closes a cluster that served one test. Called by JUnit. */
   @Override
   public synchronized void afterEach(ExtensionContext context) {
     if (isForOneTest) {
@@ -566,7 +572,7 @@ public final class LeaseholdCluster
     }
   }
 
-  /** For JUnit. */
+  /** Stops the cluster after the outermost test class. Called by JUnit. */
   @Override
   public synchronized void afterAll(ExtensionContext context) {
     if (--testClassesDeep == 0) {

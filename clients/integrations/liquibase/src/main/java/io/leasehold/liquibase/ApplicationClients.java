@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
  * Registers the application's {@link LeaseClient} for Liquibase's locks, so that Liquibase does not
- * create its own from {@link LeaseholdConfiguration#ENDPOINTS}. Any thread.
+ * create its own from {@link LeaseholdConfiguration#ENDPOINTS}. Thread-safe.
  */
 public final class ApplicationClients {
   /**

@@ -8,13 +8,16 @@ import liquibase.configuration.ConfigurationDefinition;
  * {@code LEASEHOLD_ENDPOINTS}, or lines of {@code liquibase.properties}.
  */
 public final class LeaseholdConfiguration implements AutoloadedConfigurations {
-  /** The members' endpoints; Leasehold takes no part in migrations while this is not set. */
+  /**
+   * The cluster's endpoints. Migrations use Leasehold only if this is set, or if a client is
+   * registered with {@link ApplicationClients}.
+   */
   public static final ConfigurationDefinition<String> ENDPOINTS;
 
   /** The name of the lock in the cluster; made from the database's address if not set. */
   public static final ConfigurationDefinition<String> LOCK_NAME;
 
-  /** For how long, in seconds, the lock outlives a process that has died. */
+  /** How many seconds the lock outlives a process that dies; 30 by default. */
   public static final ConfigurationDefinition<Integer> LOCK_TTL;
 
   private static final int LOCK_TTL_SECONDS = 30;

@@ -22,7 +22,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * When the lock is at risk because the cluster does not answer, the job's thread is interrupted.
  * {@link #requireHeld} gives a job its fencing token.
  *
- * <p>Any thread. Closing the client ends the locks of jobs that still run.
+ * <p>Thread-safe. Closing the client ends the locks of jobs that still run.
  */
 public final class LeaseLockProvider implements ExtensibleLockProvider {
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -48,7 +48,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
     isOverdueJobInterrupted = builder.isOverdueJobInterrupted;
   }
 
-  /** Begins a provider with settings of its own. */
+  /** Returns a builder for a provider with custom settings. */
   public static Builder builder(LeaseClient client) {
     return new Builder(client);
   }
@@ -120,7 +120,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
     return job.requireHeld();
   }
 
-  /** Collects the settings of a provider. One thread. */
+  /** Collects the settings of a provider. Not thread-safe. */
   public static final class Builder {
     private final LeaseClient client;
     private String prefix = "shedlock/";
@@ -150,8 +150,8 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Interrupts a job that still runs when {@code lockAtMostFor} is over. Without this it runs on
-     * without its lock, as with ShedLock's other providers.
+     * Interrupts a job that is still running after {@code lockAtMostFor}. By default, the job
+     * continues without its lock, as with ShedLock's other providers.
      */
     public Builder interruptOverdueJobs() {
       isOverdueJobInterrupted = true;

@@ -25,12 +25,15 @@ public final class LeaseholdContainer extends GenericContainer<LeaseholdContaine
   private final String image;
   private final int port;
 
-  /** Prepares a member of the image that the system property {@code leasehold.image} names. */
+  /**
+   * Creates a container from the image in the system property {@code leasehold.image}, or else from
+   * {@code leasehold:local}.
+   */
   public LeaseholdContainer() {
     this(defaultImage());
   }
 
-  /** Prepares a member of an image. */
+  /** Creates a container from the given image. */
   public LeaseholdContainer(String image) {
     this(image, HostPorts.next());
   }
@@ -62,7 +65,10 @@ public final class LeaseholdContainer extends GenericContainer<LeaseholdContaine
     return image.indexOf('/') < 0;
   }
 
-  /** Logs that reuse is not supported: each run chooses its own port, so none would match. */
+  /**
+   * Logs a warning if reuse is requested. The container cannot be reused, because each run chooses
+   * a new port.
+   */
   @Override
   public LeaseholdContainer withReuse(boolean isReusable) {
     if (isReusable) {

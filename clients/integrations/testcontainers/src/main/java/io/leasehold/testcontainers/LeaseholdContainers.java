@@ -21,8 +21,9 @@ import org.testcontainers.lifecycle.Startables;
  * static final LeaseholdContainers cluster = LeaseholdContainers.of(3);
  * }</pre>
  *
- * <p>As a static field it runs for all tests of the class, nested ones too; as an instance field,
- * for each test anew. Without JUnit: {@link #start} and {@link #stop}. Test thread only.
+ * <p>In a static field, one cluster serves all tests of the class, including nested tests. In an
+ * instance field, each test gets a new cluster. Without JUnit: {@link #start} and {@link #stop}.
+ * Test thread only.
  */
 public final class LeaseholdContainers
     implements Startable,
@@ -57,7 +58,8 @@ public final class LeaseholdContainers
   }
 
   /**
-   * Prepares a cluster of the image that the system property {@code leasehold.image} names.
+   * Creates a cluster without starting it. The system property {@code leasehold.image} selects the
+   * image; the default is {@code leasehold:local}.
    *
    * @param members 1 or 3
    */
@@ -66,7 +68,7 @@ public final class LeaseholdContainers
   }
 
   /**
-   * Prepares a cluster of an image.
+   * Creates a cluster from the given image without starting it.
    *
    * @param members 1 or 3
    */
@@ -93,7 +95,7 @@ public final class LeaseholdContainers
     }
   }
 
-  /** Stops all members; their data goes with them. */
+  /** Stops all members and deletes their data. */
   @Override
   public void stop() {
     isRunning = false;
@@ -116,20 +118,20 @@ public final class LeaseholdContainers
     return String.join(",", endpoints());
   }
 
-  /** For JUnit. */
+  /** Starts the cluster for a test class. Called by JUnit. */
   @Override
   public void beforeAll(ExtensionContext context) {
     testClassesDeep++;
     start();
   }
 
-  /** For JUnit. */
+  /** Starts the cluster unless it is already running. Called by JUnit. */
   @Override
   public void beforeEach(ExtensionContext context) {
     start();
   }
 
-  /** For JUnit. */
+  /** Stops the cluster unless the test class shares it. Called by JUnit. */
   @Override
   public void afterEach(ExtensionContext context) {
     if (testClassesDeep == 0) {
@@ -137,7 +139,7 @@ public final class LeaseholdContainers
     }
   }
 
-  /** For JUnit. */
+  /** Stops the cluster after the outermost test class. Called by JUnit. */
   @Override
   public void afterAll(ExtensionContext context) {
     if (--testClassesDeep == 0) {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Checks whether the cluster is available to this application, for the health indicators of both
- * Spring Boot versions. Any thread.
+ * Spring Boot versions. Thread-safe.
  */
 public final class ClusterCheck {
   /** Longer than an election, and shorter than the timeout of health probes. */

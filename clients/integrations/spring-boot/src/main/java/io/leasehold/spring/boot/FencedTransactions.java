@@ -17,10 +17,11 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Runs work in a Spring transaction that raises the {@link SqlFence} of a hold first, and commits
- * unless the lock was at risk.
+ * Runs work in a Spring transaction that a {@link SqlFence} protects from former holders of a lock.
+ * The transaction rolls back if the lock was at risk.
  *
- * <p>The application has a bean for its only or primary transaction manager. Immutable; any thread.
+ * <p>The auto-configured bean uses the application's only or primary transaction manager. Immutable
+ * and thread-safe.
  */
 public final class FencedTransactions {
   private final SingletonSupplier<AbstractPlatformTransactionManager> manager;
@@ -54,7 +55,7 @@ public final class FencedTransactions {
     return new FencedTransactions(manager, maxIdle);
   }
 
-  /** As {@link #call}, for work without a result. */
+  /** Runs work that has no result in a fenced transaction; see {@link #call}. */
   public void run(Hold hold, Consumer<TransactionStatus> work) {
     AbstractPlatformTransactionManager chosen = manager.obtain();
     FenceScope scope =

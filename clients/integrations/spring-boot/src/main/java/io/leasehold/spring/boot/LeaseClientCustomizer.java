@@ -8,6 +8,6 @@ import io.leasehold.client.LeaseClient;
  */
 @FunctionalInterface
 public interface LeaseClientCustomizer {
-  /** Changes settings, which the properties have set before. */
+  /** Customizes the builder after the application's properties have been applied to it. */
   void customize(LeaseClient.Builder builder);
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * the TTL before another client can acquire it.
  *
  * <p>All locks are attached to one lease, which is renewed until this is closed. They are reentrant
- * per thread. Each run is observed as {@code lease.lock}. Any thread.
+ * per thread. Each run is observed as {@code lease.lock}. Thread-safe.
  */
 public final class LeaseLocks implements AutoCloseable {
   private static final Duration ENDLESS = Duration.ofDays(36_500);
@@ -130,7 +130,7 @@ public final class LeaseLocks implements AutoCloseable {
   }
 
   /**
-   * Returns the hold of a lock under which this thread works, as in a {@link Locked} method.
+   * Returns this thread's hold on the named lock, for example inside a {@link Locked} method.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */

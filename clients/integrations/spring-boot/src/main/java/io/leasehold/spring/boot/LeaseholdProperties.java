@@ -12,18 +12,18 @@ import org.springframework.core.style.ToStringCreator;
  * Holds the client's settings.
  *
  * @param endpoints Members of the cluster, as host:port or URL.
- * @param name Name of this client, which other clients see where it holds a lock. The application's
- *     name if not set.
- * @param namespace Prefix of all keys, such as team-a/, which the client does not see.
- * @param username User of the cluster as which the client logs in, together with the password.
- *     Without one, members identify the client by the certificate in its SSL bundle.
+ * @param name Name that identifies this client as the holder of a lock. Defaults to the
+ *     application's name.
+ * @param namespace Prefix that is added transparently to all keys, such as team-a/.
+ * @param username Login user of the cluster. Requires a password. If not set, members identify the
+ *     client by the certificate in its SSL bundle.
  * @param password Password of the user.
  * @param requestTimeout How long a request may take in total, across all members.
  * @param connectTimeout How long connecting to one member may take.
  * @param ssl TLS.
  * @param locks Locks that methods run under.
- * @param allowUnfencedDatabases Whether fenced transactions accept H2 and SQLite, where they check
- *     only the hold. For tests.
+ * @param allowUnfencedDatabases Whether fenced transactions accept H2 and SQLite, where they cannot
+ *     stop a former holder. For tests only.
  */
 @ConfigurationProperties("leasehold")
 public record LeaseholdProperties(
@@ -83,7 +83,7 @@ public record LeaseholdProperties(
   }
 
   /**
-   * TLS.
+   * Holds the TLS settings.
    *
    * @param bundle Name of the SSL bundle with the client's key and trust material. Without one,
    *     https URLs are checked against the authorities that the JVM trusts.
@@ -91,10 +91,11 @@ public record LeaseholdProperties(
   public record Ssl(@Nullable String bundle) {}
 
   /**
-   * Locks that methods run under.
+   * Holds the settings for {@link Locked} methods and {@link LeaseLocks}.
    *
    * @param prefix Prefix of lock names in the cluster.
-   * @param ttl For how long a lock outlives an application that has died.
+   * @param ttl How long a lock outlives an application that dies. Does not limit how long a method
+   *     may run, because the lock is renewed.
    */
   public record Locks(@DefaultValue("") String prefix, @DefaultValue("10s") Duration ttl) {}
 }

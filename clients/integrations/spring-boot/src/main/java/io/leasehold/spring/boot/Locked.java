@@ -8,12 +8,16 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method of a bean under a lock of the cluster. Its thread is interrupted when the lock is
- * at risk, and the caller gets a {@link LeaseLostException}.
+ * Runs a bean's method under a distributed lock. If the lock is about to expire because renewals
+ * fail, the method's thread is interrupted and the caller gets a {@link LeaseLostException}.
  *
- * <p>The lock is held from before a transaction of the method begins until after it has ended, and
- * no longer than until the method returns: a future that it returns is not waited for. Calls within
- * the bean itself take no lock, as with other annotations of Spring.
+ * <p>The lock is acquired before the method's transaction begins, and released after the
+ * transaction ends. It covers only the call itself, not asynchronous work that continues after the
+ * method returns. As with other Spring annotations, a call from within the same bean bypasses the
+ * proxy and takes no lock.
+ *
+ * <p>For suspending functions and reactive code, use {@link
+ * io.leasehold.client.LeaseClient#withLockAsync} instead.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -30,21 +34,21 @@ public @interface Locked {
   String maxWait() default "";
 
   /**
-   * Returns the same as {@link #maxWait}; set only one of them. It does not limit how long the lock
-   * is held.
+   * Returns the timeout for acquiring the lock. This is an alias of {@link #maxWait}; set only one
+   * of them. Unlike ShedLock's {@code lockAtMostFor}, it does not limit how long the lock is held.
    */
   String atMost() default "";
 
   /**
-   * Returns whether each transaction that the method begins on its thread raises the lock's {@link
-   * io.leasehold.client.SqlFence} first, and is rolled back if the lock was at risk before the
-   * commit.
+   * Returns whether to protect the method's transactions from former holders of the lock. If true,
+   * each transaction that the method begins on its own thread uses a {@link
+   * io.leasehold.client.SqlFence}, and rolls back if the lock was at risk before the commit.
    */
   boolean fenced() default false;
 
   /**
-   * Returns after how long without a statement the database ends a fenced transaction, such as
-   * {@code 2m}; empty for the lock's TTL.
+   * Returns the idle timeout of fenced transactions, such as {@code 2m}. The database ends a
+   * transaction that runs no statement for this long. The default is the lock's TTL.
    */
   String maxIdle() default "";
 
@@ -55,9 +59,9 @@ public @interface Locked {
   String transactionManager() default "";
 
   /**
-   * Returns whether the method succeeds only once for each fire time of its {@code @Scheduled}
-   * cron, on all instances together. A fenced method is retried if a risk to its lock has stopped
-   * it before any commit.
+   * Returns whether to skip the method if any instance has already completed it for the same fire
+   * time of its {@code @Scheduled} cron. A {@link #fenced} method is retried if its lock became at
+   * risk before it committed anything.
    */
   boolean once() default false;
 

@@ -17,7 +17,7 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Partitioned {
-  /** Returns the name of the partitions. */
+  /** Returns the name of the set of partitions. Instances with the same name share the set. */
   String value();
 
   /** Returns the number of partitions, the same for all instances. */
@@ -26,7 +26,10 @@ public @interface Partitioned {
   /** Returns the maximum time until other instances take over if this one dies. */
   String ttl() default "10s";
 
-  /** Returns a name of this instance that survives a restart; empty for none. */
+  /**
+   * Returns a stable name for this instance, which lets it keep its partitions across a restart;
+   * empty for none.
+   */
   String instance() default "";
 
   /** Returns how long the partitions of an {@link #instance} stay reserved after it has stopped. */

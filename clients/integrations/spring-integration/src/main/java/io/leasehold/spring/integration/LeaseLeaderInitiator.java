@@ -22,7 +22,7 @@ import org.springframework.integration.leader.event.OnRevokedEvent;
  * lead. A thread that is still in {@link Candidate#onGranted} is interrupted then.
  *
  * <p>Candidates of one role, in all processes with the same prefix, share one election. Waiting for
- * leadership causes no events. Supports Spring Integration 6.5 and 7. Any thread.
+ * leadership causes no events. Supports Spring Integration 6.5 and 7. Thread-safe.
  */
 public final class LeaseLeaderInitiator
     implements SmartLifecycle, DisposableBean, ApplicationEventPublisherAware {

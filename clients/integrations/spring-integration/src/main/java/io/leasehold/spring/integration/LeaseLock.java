@@ -73,7 +73,10 @@ public final class LeaseLock implements Lock {
     }
   }
 
-  /** Acquires the lock as above, with a TTL after which other clients can acquire it. */
+  /**
+   * Acquires the lock like {@link #lock()}, and holds it for at most the given time. The limit does
+   * not apply after {@link LeaseLockRegistry#setRenewalTaskScheduler}.
+   */
   @SuppressWarnings("LockNotBeforeTry") // the next line releases it if it fails
   public void lock(Duration ttl) {
     lock();
@@ -188,8 +191,8 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Returns a number that is larger for every later holder: a resource can refuse writes that carry
-   * a smaller one than it has seen.
+   * Returns the fencing token, a number that is larger for every later holder. Send it with each
+   * write, so that the resource can reject tokens smaller than the largest it has seen.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
@@ -218,7 +221,7 @@ public final class LeaseLock implements Lock {
     }
   }
 
-  /** Not supported: a condition would have to be waited for in the whole cluster. */
+  /** Always throws {@link UnsupportedOperationException}: distributed locks have no conditions. */
   @Override
   public Condition newCondition() {
     throw new UnsupportedOperationException("a distributed lock has no conditions");

@@ -22,7 +22,7 @@ import org.springframework.scheduling.TaskScheduler;
  * that time, unless {@link #renewLock} extends it. Work that the {@code executeLocked} methods run
  * is interrupted when its lock is at risk.
  *
- * <p>Supports Spring Integration 6.5 and 7. Any thread.
+ * <p>Supports Spring Integration 6.5 and 7. Thread-safe.
  */
 public final class LeaseLockRegistry
     implements ExpirableLockRegistry, RenewableLockRegistry, AutoCloseable {
@@ -73,7 +73,8 @@ public final class LeaseLockRegistry
   }
 
   /**
-   * Returns the lock of a key.
+   * Returns the lock for a key without acquiring it. Prefer the {@code executeLocked} methods,
+   * which interrupt your work before the lock is lost.
    *
    * @param lockKey a string
    */
@@ -97,8 +98,8 @@ public final class LeaseLockRegistry
   }
 
   /**
-   * Extends a lock that this thread took with a time to live by the same time, from now on. A lock
-   * without one needs no renewal.
+   * Restarts the time to live of a lock that this thread holds. A lock that was acquired without a
+   * time to live needs no renewal.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    * @throws IllegalStateException if the lock was lost
@@ -122,8 +123,9 @@ public final class LeaseLockRegistry
   }
 
   /**
-   * Keeps a lock with a time to live until it is unlocked, as the framework's registries do with a
-   * scheduler. The scheduler itself stays unused, since the client renews the lease.
+   * Enables automatic renewal: a lock with a time to live then stays held until it is unlocked, as
+   * in Spring Integration's own registries. The scheduler itself is not used, because the client
+   * renews the lease.
    */
   @Override
   public void setRenewalTaskScheduler(TaskScheduler scheduler) {
@@ -195,7 +197,12 @@ public final class LeaseLockRegistry
     return lock.runAndUnlock(callable);
   }
 
-  /** Releases all locks, and aborts all waits for a lock. */
+  /**
+   * Releases all locks, and aborts all waits for a lock.
+   *
+   * <p>Work in {@code executeLocked} is interrupted first. Code between {@code lock()} and {@code
+   * unlock()} keeps running without its lock, so stop such code before you close the registry.
+   */
   @Override
   public void close() {
     session.close();
