@@ -122,6 +122,7 @@
     <picocli.version>4.7.7</picocli.version>
     <record-builder.version>47</record-builder.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <postgresql.version>42.7.13</postgresql.version>
     <junit.version>5.13.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.4.1</archunit.version>

@@ -10,14 +10,14 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>examples</artifactId>
-  <description>Three programs that use a cluster through the Java client</description>
+  <description>The Java programs of the guides</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
-    <!-- As users get it: one jar, of which what is inside is nobody's business. -->
+    <!-- The single shaded jar, as users get it. -->
     <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-client</artifactId>
@@ -38,6 +38,11 @@
       <artifactId>slf4j-simple</artifactId>
       <version>${slf4j.version}</version>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>${postgresql.version}</version>
     </dependency>
   </dependencies>
 

@@ -19,7 +19,6 @@ const env = {
 const run = (script) => execSync(`exec 2>&1; ${script}`, { cwd, env, encoding: "utf8", timeout: 150_000 });
 const examples = Array.from(readFileSync(`${PACKAGE}README.md`, "utf8").matchAll(/```js\n(.*?)```/gs), (it) => it[1]);
 const [lock] = examples;
-const sandbox = examples.find((example) => example.includes("startCluster"));
 
 after(() => rmSync(cwd, { recursive: true }));
 cpSync(`${PACKAGE}test/hosts`, cwd, { recursive: true });
@@ -49,7 +48,7 @@ test("it works in a bundle that is an ES module", { skip: !process.getBuiltinMod
   );
 });
 
-test("the README's test starts a member from the PATH", () => {
-  writeFileSync(`${cwd}/readme.mjs`, sandbox);
-  assert.match(run("LEASE_TEST_ENDPOINTS= LEASEHOLD_UNKNOWN=1 node --test readme.mjs"), /pass 1/);
+test("the guide's test starts a member from the PATH", () => {
+  cpSync(`${PACKAGE}../examples/node/backup.test.mjs`, `${cwd}/guide.mjs`);
+  assert.match(run("LEASE_TEST_ENDPOINTS= LEASEHOLD_UNKNOWN=1 node --test guide.mjs"), /pass 1/);
 });

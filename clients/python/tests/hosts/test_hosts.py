@@ -189,12 +189,10 @@ def test_the_collector_may_end_a_block_on_the_clients_thread(run):
     assert run(GENERATOR + textwrap.dedent(script)) == "alive alive\n"
 
 
-def test_the_readmes_test_finds_the_fixture_of_the_wheel(start, run, leasehold_endpoints):
+def test_the_guides_test_finds_the_fixture_of_the_wheel(start, run, leasehold_endpoints):
     start(PACKAGE / "backend.py", ".").wait()
     start("-m", "zipfile", "-e", *Path().glob("*.whl"), "site").wait()
-    Path("test_it.py").write_text(
-        re.search(r"```python\n(import pytest.*?)```", (PACKAGE / "README.md").read_text("utf-8"), re.S)[1]
-    )
+    Path("test_it.py").write_text((PACKAGE.parent / "examples/python/test_backup.py").read_text("utf-8"))
     assert start("-m", "pytest", env={"PYTHONPATH": "site", "LEASE_TEST_ENDPOINTS": leasehold_endpoints}).wait() == 0
 
 

@@ -1,174 +1,231 @@
 package io.leasehold.cluster;
 
+import static io.leasehold.cluster.ExampleRunner.SOON;
+import static io.leasehold.cluster.ExampleRunner.awaitLastLine;
+import static io.leasehold.cluster.ExampleRunner.finish;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.leasehold.client.RunSchedule;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
-import java.io.IOException;
+import io.leasehold.harness.SqlServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.time.ZoneId;
 import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the examples behave as their README shows. */
-@Tag("long")
+/**
+ * Runs the guides' programs, also through a lost lease. The examples of tests run with the tests of
+ * the test kit, and with those of the Python and Node clients.
+ */
+@Tag("tools")
 @Timeout(180)
 final class ExamplesIT {
-  private static final Path EXAMPLES = Distribution.ROOT.resolve("clients/examples");
-  private static final Duration SOON = Duration.ofSeconds(40);
-
   @TempDir static Path home;
   @AutoClose private static LoopbackCluster cluster;
 
-  private final List<Example> started = new ArrayList<>();
-
   @BeforeAll
   static void startCluster() {
-    cluster = LoopbackCluster.start(home.resolve("cluster"));
+    assumeTrue(
+        HostPrograms.works(ExampleRunner.PYTHON, "-c", "import psycopg")
+            && Files.isDirectory(ExampleRunner.NODE_MODULES),
+        "needs Python's psycopg, and npm install in clients/node");
+    cluster = LoopbackCluster.start(home.resolve("cluster"), "256m", 1);
   }
 
-  @AfterEach
-  void killExamples() {
-    started.forEach(Example::kill);
+  /** Runs a scenario with all the files at the same time, since the programs mostly sleep. */
+  private static void withEach(String files, ThrowingConsumer<ExampleRunner> scenario) {
+    CompletableFuture.allOf(
+            Stream.of(files.split(" "))
+                .map(
+                    file ->
+                        CompletableFuture.runAsync(
+                            () -> with(file, scenario), task -> new Thread(task).start()))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
+  }
+
+  private static void with(String file, ThrowingConsumer<ExampleRunner> scenario) {
+    try (ExampleRunner example = new ExampleRunner(file, cluster.endpoints(), home)) {
+      scenario.accept(example);
+    } catch (Throwable e) {
+      throw new AssertionError(file + ": " + e.getMessage(), e);
+    }
   }
 
   @Test
-  void servicesFindEachOtherAndNoticeThatOneDied() throws IOException {
-    Example first = start("service");
-    first.awaitLine("instances: greeter-0");
-    Example second = start("service");
-    first.awaitLine("asked greeter-0: hello from greeter-0");
-    second.kill();
-    first.awaitLastButAsked("instances: greeter-0");
-    first.assertPrintedAsInReadme("service");
+  void helloConnects() {
+    withEach("Hello.java hello.py hello.mjs", ExampleRunner::runAsShown);
   }
 
   @Test
-  void anotherWorkerGoesOnWhenTheLeaderDied() throws IOException {
-    Example first = start("worker");
-    first.awaitLine("worker-0 does piece 0");
-    Example second = start("worker");
-    second.awaitLine("worker-0 stands for election");
-    first.kill();
-    second.awaitLines("worker-0 does piece 0", 2);
-    second.assertPrintedAsInReadme("worker");
+  void aKeyEndsWithItsLease() {
+    withEach(
+        "LeasedKey.java leased_key.py leased-key.mjs",
+        example -> {
+          ChildProcess worker = example.start();
+          worker.awaitOutput("worker 7");
+          example.revoke("workers/7");
+          assertThat(finish(worker)).contains("lost the lease");
+          example.assertShown(worker);
+        });
   }
 
   @Test
-  void jobsRunOneAfterTheOther() throws IOException {
-    Example first = start("job");
-    first.awaitLine("job-0 has the lock, token 0");
-    Example second = start("job");
-    second.awaitLine("job-0 is done, 0 steps");
-    // The waiter started after the holder had finished.
-    first.awaitLine("job-0 is done, 0 steps");
-    second.assertPrintedAsInReadme("job");
-    assertThat(second.token()).isGreaterThan(first.token());
+  void aWatcherSeesAKeyComeAndGo() {
+    withEach(
+        "WatchKeys.java watch_keys.py watch-keys.mjs",
+        example -> {
+          ChildProcess watcher = example.start();
+          watcher.awaitOutput("workers: 0");
+          example.client.keys().put("workers/7", "idle", example.client.leases().grant(SOON).id());
+          watcher.awaitOutput("idle");
+          example.revoke("workers/7");
+          assertThat(watcher.awaitLines(4)).isEqualTo(example.shown());
+        });
   }
 
   @Test
-  void workersShareTheQueuesAndTakeOverThoseOfOneThatDied() throws IOException {
-    Example first = start("queues");
-    first.awaitLast(" owns 64 queues and has consumed [1-9]");
-    Example second = start("queues");
-    second.awaitLast(" owns 32 queues and has consumed [1-9]");
-    first.awaitLast(" owns 32 ");
-
-    second.kill();
-
-    first.awaitLast(" owns 64 ");
-    first.assertPrintedAsInReadme("queues");
+  void aJobStopsWhenItLosesItsLock() {
+    withEach(
+        "LockedJob.java locked_job.py locked_job_async.py locked-job.mjs",
+        example -> {
+          assertThat(example.runAndLose("backup", "copying orders"))
+              .noneMatch(line -> line.contains("customers"));
+          example.runAsShown();
+        });
   }
 
-  private Example start(String name) {
-    Example example = new Example(name);
-    started.add(example);
-    return example;
+  @Test
+  void aLostRunIsRepeatedAndAFinishedRunIsSkipped() {
+    RunSchedule nights = RunSchedule.every("day").from("23:30").zone(ZoneId.of("Europe/Berlin"));
+    withEach(
+        "NightlyJob.java nightly_job.py nightly-job.mjs",
+        example -> {
+          assertThat(example.runAndLose("invoices", "sending")).doesNotContain("done");
+          String run = nights.runName();
+          example.runAsShown();
+          List<String> again = finish(example.start());
+          // The next night may begin during the test.
+          if (nights.runName().equals(run)) {
+            assertThat(again).containsExactly("skipped run " + run);
+          }
+        });
   }
 
-  /** What differs from run to run, made equal. */
-  private static List<String> withoutNumbers(List<String> lines) {
-    return lines.stream().map(line -> line.replaceAll("\\d[\\d.:]*\\d|\\d", "0")).toList();
+  @Test
+  void aLeaderLeadsAgainAfterALossAndResignsAtShutdown() {
+    withEach(
+        "ElectedWorker.java elected_worker.py elected-worker.mjs",
+        example -> {
+          ChildProcess worker = example.start();
+          worker.awaitOutput("leading with");
+          example.revoke("scheduler/");
+          worker.awaitOutput("stopped leading");
+          var next =
+              Conditions.awaitValue(
+                  "a new term", SOON, () -> example.client.holder("scheduler").orElse(null));
+          worker.awaitOutput("leading with token " + next.fencingToken());
+          stop(worker);
+          assertThat(example.client.holder("scheduler")).isEmpty();
+          example.assertShown(worker);
+        });
   }
 
-  /** Runs one example as a process. */
-  private static final class Example {
-    private final ChildProcess process;
+  @Test
+  void instancesFindEachOtherAndRegisterAgainAfterALoss() {
+    withEach(
+        "RegisteredService.java registered_service.py registered-service.mjs",
+        example -> {
+          ChildProcess first = example.start();
+          first.awaitOutput("web:");
+          ChildProcess second = example.start("10.0.0.8:8080");
+          second.awaitOutput("10.0.0.7:8080 10.0.0.8:8080");
+          first.awaitOutput("10.0.0.8");
+          stop(second);
+          assertThat(example.client.keys().getPrefix("services/web/")).hasSize(1);
+          assertThat(first.awaitLines(3)).isEqualTo(example.shown());
 
-    Example(String name) {
-      process =
-          ChildProcess.start(
-              Map.of(
-                  "LEASEHOLD_ENDPOINTS",
-                  cluster.endpoints(),
-                  "JAVA_HOME",
-                  System.getProperty("java.home")),
-              List.of("sh", EXAMPLES.resolve("java/run").toString(), name));
-    }
+          example.revoke("services/web/");
+          Conditions.await("a new registration", SOON, () -> example.leaseOf("services/web/") != 0);
+        });
+  }
 
-    List<String> lines() {
-      return process.lines();
-    }
+  @Test
+  void anImportContinuesFromItsCheckpointAndStoresNoneAfterALoss() {
+    withEach(
+        "Checkpoint.java checkpoint.py checkpoint.mjs",
+        example -> {
+          example.runAsShown();
+          assertThat(example.runAndLose("import", "importing")).startsWith("importing batch 4");
+          assertThat(example.client.keys().get("import.position").orElseThrow())
+              .isBetween("3", "5");
+        });
+  }
 
-    void awaitLine(String line) {
-      awaitLines(line, 1);
-    }
-
-    void awaitLines(String line, int count) {
-      Conditions.await(
-          line, SOON, () -> Collections.frequency(withoutNumbers(lines()), line) >= count);
-    }
-
-    void awaitLastButAsked(String line) {
-      Conditions.await(
-          line,
-          SOON,
-          () -> {
-            List<String> others =
-                withoutNumbers(lines()).stream().filter(each -> !each.startsWith("asked")).toList();
-            return others.get(others.size() - 1).equals(line);
+  @Test
+  void aDepositIsRolledBackAfterALoss() throws Exception {
+    String guide = Files.readString(Distribution.ROOT.resolve("docs/use/protect.md"));
+    try (SqlServer server = SqlServer.start(SqlServer.Kind.POSTGRESQL)) {
+      withEach(
+          "Deposit.java deposit.py deposit.mjs",
+          example -> {
+            server.execute("CREATE DATABASE \"" + example.file + "\"");
+            String url = server.url().replace("/test", "/" + example.file);
+            example.variables.put("DATABASE_URL", url);
+            try (Connection database = DriverManager.getConnection("jdbc:" + url)) {
+              SqlServer.execute(database, Guides.block(guide, "sql"));
+              assertThat(example.runAndLose("accounts", "added")).doesNotContain("committed");
+              example.runAsShown();
+              assertThat(SqlServer.execute(database, "SELECT balance FROM accounts"))
+                  .isEqualTo("100");
+            }
           });
     }
+  }
 
-    void awaitLast(String pattern) {
-      Conditions.await(
-          pattern, SOON, () -> process.output().matches("(?s).*" + pattern + "[^\\n]*\\n"));
-    }
+  @Test
+  void workersShareTheQueuesAndContinueAfterALoss() {
+    with(
+        "QueueWorker.java",
+        example -> {
+          ChildProcess first = example.start();
+          first.awaitOutput("owns 64");
+          ChildProcess second = example.start();
+          first.awaitOutput("owns 32");
+          second.awaitOutput("owns 32");
+          stop(second);
+          awaitLastLine(first, "owns 64 queues");
+          example.assertShown(first);
 
-    long token() {
-      return lines().stream()
-          .filter(line -> line.contains(", token "))
-          .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
-          .findFirst()
-          .orElseThrow();
-    }
+          example.revoke("queues/partitions/7/");
+          long atLoss = offset(example);
+          Conditions.await("the queue is consumed again", SOON, () -> offset(example) > atLoss);
+        });
+  }
 
-    /** Each line that the README shows was printed, in this order, maybe with others between. */
-    void assertPrintedAsInReadme(String name) throws IOException {
-      String readme = Files.readString(EXAMPLES.resolve("README.md"));
-      String command = "$ ./clients/examples/java/run " + name + "\n";
-      int begin = readme.indexOf(command);
-      assertThat(begin).as("the README shows " + command).isNotNegative();
-      String block = readme.substring(begin + command.length());
-      block = block.substring(0, block.indexOf("```"));
-      assertThat(withoutNumbers(lines()))
-          .containsSubsequence(withoutNumbers(block.lines().toList()));
-    }
+  private static long offset(ExampleRunner example) {
+    return Long.parseLong(example.client.keys().get("offsets/7").orElse("0"));
+  }
 
-    void kill() {
-      process.kill();
-    }
+  private static void stop(ChildProcess process) {
+    process.signal("TERM");
+    // A JVM reports the signal in its exit code.
+    assertThat(process.awaitExit(SOON)).as(process.output()).isIn(0, 143);
   }
 }

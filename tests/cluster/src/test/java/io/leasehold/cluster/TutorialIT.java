@@ -3,6 +3,7 @@ package io.leasehold.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.ChildProcess;
+import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.sockets.FreePorts;
 import java.nio.file.Files;
@@ -25,38 +26,46 @@ final class TutorialIT {
     var examples = PageExample.read(Distribution.ROOT.resolve("docs/start/tutorial.md"), "");
     assertThat(examples).hasSizeGreaterThan(10);
     int port = FreePorts.run(30);
-    StringBuilder typed = new StringBuilder("cd \"$WORK\"\n./leasectl --prepare\n");
-    for (PageExample example : examples) {
-      typed.append(example.command()).append("\necho ").append(END).append('\n');
-    }
-    String script =
-        typed
-            .toString()
-            .replace("leasehold up", "leasehold up --no-build --base-port " + port)
-            .replaceAll("\\./leasehold .*", "$0 --data-dir data")
-            .replace(":2379", ":" + port)
-            .replace(":22379", ":" + (port + 10))
-            .replace(":32379", ":" + (port + 20));
     for (String program : List.of("leasehold", "leasectl")) {
       Files.createSymbolicLink(home.resolve(program), Distribution.ROOT.resolve(program));
     }
-    String[] outputs;
-    // bash reads a pipe line by line, so the shell under the lock continues with the next line.
-    try (ChildProcess bash = ChildProcess.start(Map.of("WORK", "" + home), List.of("bash"))) {
-      bash.type(script);
-      bash.endInput();
-      bash.awaitExit(Duration.ofMinutes(5));
-      outputs = bash.output().split(END, -1);
+    var variables = Map.of("WORK", home.toString(), "EXAMPLES", Guides.EXAMPLES.toString());
+    try (ChildProcess bash = ChildProcess.start(variables, List.of("bash"))) {
+      // The page leaves out the clients' warnings and the shell's notices.
+      bash.type("cd \"$WORK\"\nexec 2>errors\n./leasectl --prepare\n");
+      for (PageExample example : examples) {
+        int begin = bash.output().length();
+        bash.type(adapt(example.command(), port) + "\necho " + END + "\n");
+        Conditions.await(
+            example.command(), Duration.ofMinutes(3), () -> bash.output().indexOf(END, begin) >= 0);
+        // A program in the background prints after its command has returned.
+        String shown =
+            Pattern.quote(plain(example.output())).replaceAll(" ?\\.{3} ?", "\\\\E.*\\\\Q");
+        boolean matches =
+            Conditions.until(
+                Duration.ofSeconds(40),
+                () -> plain(bash.output().substring(begin).replace(END, "")).matches(shown));
+        assertThat(matches)
+            .as(
+                "%s%nbut: %s%s",
+                example, bash.output().substring(begin), Files.readString(home.resolve("errors")))
+            .isTrue();
+      }
     } finally {
       ChildProcess.start(
               Map.of(), List.of(home + "/leasehold", "down", "--data-dir", home + "/data"))
           .finish();
     }
-    assertThat(outputs).as(String.join("\n", outputs)).hasSize(examples.size() + 1);
-    for (int i = 0; i < examples.size(); i++) {
-      String shown = Pattern.quote(plain(examples.get(i).output())).replace("...", "\\E.*\\Q");
-      assertThat(plain(outputs[i])).as(examples.get(i).command()).matches(shown);
-    }
+  }
+
+  private static String adapt(String command, int port) {
+    return command
+        .replace("leasehold up", "leasehold up --no-build --base-port " + port)
+        .replaceAll("\\./leasehold .*", "$0 --data-dir data")
+        .replace("./clients/examples", "\"$EXAMPLES\"")
+        .replaceAll(":2379\\b", ":" + port)
+        .replace(":22379", ":" + (port + 10))
+        .replace(":32379", ":" + (port + 20));
   }
 
   /** Returns a text on one line, and without its numbers and IDs. */
