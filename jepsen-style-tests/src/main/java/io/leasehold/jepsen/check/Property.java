@@ -3,7 +3,7 @@ package io.leasehold.jepsen.check;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Names what runs check. A title that begins with S and a number is a rule of the README. */
+/** Names what runs check. A title that begins with S and a number is a safety rule. */
 public enum Property {
   NEVER_EARLY("S1 never early", "no lease ends before its TTL is over"),
   BOUNDED_LATE("S2 bounded late", "a lease that is not renewed ends in time"),
