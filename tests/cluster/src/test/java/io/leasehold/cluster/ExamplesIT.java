@@ -112,6 +112,15 @@ final class ExamplesIT {
   }
 
   @Test
+  void aLongJobStartsAgainAfterALoss() {
+    withEach(
+        "LongJob.java long_job.py long-job.mjs",
+        example ->
+            assertThat(example.runAndLose("report", "page 1"))
+                .containsSubsequence(example.shown()));
+  }
+
+  @Test
   void aLostRunIsRepeatedAndAFinishedRunIsSkipped() {
     RunSchedule nights = RunSchedule.every("day").from("23:30").zone(ZoneId.of("Europe/Berlin"));
     withEach(
