@@ -37,6 +37,7 @@ final class Runner implements ColumnRunner {
   private final PrintStream out;
   private final LoadEventLoops loops;
   private @Nullable BenchCluster cluster;
+  private @Nullable BenchMember leaderBeforePause;
   private String disk = "";
   private int failures;
 
@@ -187,6 +188,7 @@ final class Runner implements ColumnRunner {
   @Override
   public void pause() {
     if (cluster != null) {
+      leaderBeforePause = cluster.leader();
       cluster.members().forEach(BenchMember::freeze);
     }
   }
@@ -196,6 +198,12 @@ final class Runner implements ColumnRunner {
     if (cluster != null) {
       cluster.members().forEach(BenchMember::thaw);
       cluster.awaitReady();
+      // The pause causes an election, and another member would have to compile the leader's code.
+      BenchMember leader = cluster.leader();
+      if (leaderBeforePause != null && !leader.equals(leaderBeforePause)) {
+        leader.moveLeaderTo(leaderBeforePause);
+        cluster.awaitReady();
+      }
     }
   }
 
