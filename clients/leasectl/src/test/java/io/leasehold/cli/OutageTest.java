@@ -89,6 +89,20 @@ final class OutageTest {
   }
 
   @Test
+  void aMemberIsHealthyForAUserWhoMayNotReadTheProbedKey() throws Exception {
+    member.on(
+        KVGrpc.getRangeMethod(),
+        request -> {
+          throw Status.PERMISSION_DENIED
+              .withDescription("etcdserver: permission denied")
+              .asRuntimeException();
+        });
+    CommandResult health = CommandResult.at(member.endpoint(), "endpoint", "health");
+    assertThat(health.err()).contains(" is healthy: ");
+    assertThat(health.code()).isZero();
+  }
+
+  @Test
   void aRefusalEndsTheWait() throws Exception {
     failGrants(
         Integer.MAX_VALUE,

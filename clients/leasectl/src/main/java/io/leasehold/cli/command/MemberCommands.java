@@ -191,7 +191,10 @@ final class MemberCommands {
       try {
         call.wire().callAt(endpoint, KVGrpc.getRangeMethod(), request);
       } catch (WireException e) {
-        error = String.valueOf(e.getMessage());
+        // A member checks the permission only after a majority has confirmed the read.
+        if (!"etcdserver: permission denied".equals(e.getMessage())) {
+          error = String.valueOf(e.getMessage());
+        }
       }
       Duration took = Duration.ofNanos(call.clocks().nanoTime() - begunNanos);
       all.add(new EndpointHealth(endpoint, took, error));
