@@ -66,6 +66,8 @@ public final class ShippedDocs {
       }
       if (ALSO_AT_TOP.matcher(file.getFileName().toString()).matches()) {
         copy(file, out.resolve(file.getFileName()));
+      } else if (file.endsWith("java-client.md")) {
+        copy(file, out.resolve("client.md"));
       }
     }
   }

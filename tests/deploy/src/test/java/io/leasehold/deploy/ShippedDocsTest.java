@@ -28,6 +28,7 @@ final class ShippedDocsTest {
     assertThat(out.resolve("run/console.png")).exists();
     assertThat(out.resolve("run/console.md")).content().contains("](console.png)");
     assertThat(out.resolve("console.md")).content().contains("](run/console.png)");
+    assertThat(out.resolve("client.md")).content().contains("LeaseClient");
     assertThat(out.resolve("use/gateway.md")).content().contains("rpc.proto` in the sources)");
   }
 
