@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.commons.lang3.reflect.FieldUtils;
 import org.junit.jupiter.api.Tag;
@@ -65,9 +64,10 @@ class LinkFaultsTest {
       Object logManager =
           FieldUtils.readField(
               NodeManager.getInstance().get("leasehold", peer), "logManager", true);
-      Map<?, ?> sleeping = (Map<?, ?>) FieldUtils.readField(logManager, "waitMap", true);
-      Lock lock = (Lock) FieldUtils.readField(logManager, "writeLock", true);
-      await("both replicators sleep").until(() -> dropsBoth(sleeping, lock));
+      Object waiters = FieldUtils.readField(logManager, "replicators", true);
+      Map<?, ?> sleeping = (Map<?, ?>) FieldUtils.readField(waiters, "waiting", true);
+      await("a replicator sleeps").until(() -> dropsOne(sleeping));
+      await("the other replicator sleeps").until(() -> dropsOne(sleeping));
 
       var unused = cluster.propose(leader, new Command.Grant(1, 600_000));
 
@@ -76,17 +76,8 @@ class LinkFaultsTest {
     }
   }
 
-  private static boolean dropsBoth(Map<?, ?> sleeping, Lock lock) {
-    lock.lock();
-    try {
-      boolean areBoth = sleeping.size() == 2;
-      if (areBoth) {
-        sleeping.clear();
-      }
-      return areBoth;
-    } finally {
-      lock.unlock();
-    }
+  private static boolean dropsOne(Map<?, ?> sleeping) {
+    return sleeping.keySet().stream().anyMatch(id -> sleeping.remove(id) != null);
   }
 
   @Test

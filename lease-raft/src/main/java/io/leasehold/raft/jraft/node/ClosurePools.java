@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Makes JRaft's two thread pools for callbacks queue tasks instead of rejecting them. A rejected
- * wake-up of a replicator is never repeated: replication stops while heartbeats go on. The pools
- * are shared by all members in a JVM.
+ * callback is never repeated, so the request or replicator that awaits it would hang. The pools are
+ * shared by all members in a JVM.
  */
 final class ClosurePools {
   /** JRaft's own limit. Tasks may wait for the node's lock, so few threads would not do. */
