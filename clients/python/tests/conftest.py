@@ -36,8 +36,9 @@ def late_renewal():
             lease, now = hold._claim._entry.lease, _leases.clock()
             with mock.patch.object(lease, "_sent", now - 0.7 * lease.ttl):
                 lease.renewed(now, lease.incarnation)
+            return hold.state
 
-        hold._core.submit(renew).get()
-        assert hold.state == "alive"
+        # The state is read in the same step of the client's loop. In the next one, a leader may already resign.
+        assert hold._core.submit(renew).get() == "alive"
 
     return renew_late
