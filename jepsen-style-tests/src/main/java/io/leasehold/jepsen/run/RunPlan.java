@@ -73,6 +73,9 @@ record RunPlan(
 
   private static final int CHART_QUIET_SECONDS = 150;
 
+  /** Well below the hour of history that members keep by default. */
+  private static final int UNCOMPACTED_SECONDS_MAX = 1800;
+
   RunPlan {
     flags = List.copyOf(flags);
     leftOut = List.copyOf(leftOut);
@@ -308,6 +311,18 @@ record RunPlan(
   /** Whether this run's faults stop processes, so that it waits for restarts. */
   boolean startsMembers() {
     return FaultGroup.of(spec.faults()).startsMembers();
+  }
+
+  /**
+   * Returns the members that are watched during the faults. A follower without watches learns of
+   * commits later and applies them in batches, so runs with an even seed leave one member out.
+   * That is impossible if members compact their history before a late watch can read it.
+   */
+  List<String> watchedFromTheStart(List<String> members) {
+    boolean keepsHistory = spec.sizes() == null && spec.seconds() <= UNCOMPACTED_SECONDS_MAX;
+    // Every majority must contain a watched member, so that the end of a lease is seen in time.
+    boolean leavesOneOut = spec.seed() % 2 == 0 && keepsHistory && members.size() >= 3;
+    return leavesOneOut ? members.subList(0, members.size() - 1) : members;
   }
 
   private boolean needsSpares() {

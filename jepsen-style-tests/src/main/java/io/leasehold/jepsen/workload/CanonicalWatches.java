@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Watches all keys on each member for the whole run, resuming watches that end. All members must
- * report the same events. Uses one dedicated thread.
+ * Watches all keys on members, resuming watches that end. All members must report the same events.
+ * Uses one dedicated thread.
  */
 public final class CanonicalWatches implements AutoCloseable {
   private static final long LOOK_MILLIS = 200;
@@ -22,10 +22,10 @@ public final class CanonicalWatches implements AutoCloseable {
   private final RepeatingTask task;
   private boolean isClosed;
 
-  public CanonicalWatches(WorkloadContext context, WatchPlan plan) {
+  public CanonicalWatches(WorkloadContext context, WatchPlan plan, List<String> members) {
     this.context = context;
     this.plan = plan;
-    for (String member : context.members()) {
+    for (String member : members) {
       streams.put(member, context.watch(member, plan));
     }
     task =
@@ -35,6 +35,14 @@ public final class CanonicalWatches implements AutoCloseable {
               resumeEnded();
               Thread.sleep(LOOK_MILLIS);
             });
+  }
+
+  /** Watches the remaining members too, from the same first revision, and returns them. */
+  public synchronized List<String> watchRemainingMembers() {
+    List<String> remaining =
+        context.members().stream().filter(member -> !streams.containsKey(member)).toList();
+    remaining.forEach(member -> streams.put(member, context.watch(member, plan)));
+    return remaining;
   }
 
   private synchronized void resumeEnded() {
