@@ -51,6 +51,11 @@ final class ArchiveIT {
     }
   }
 
+  @Test
+  void theManPageNamesTheDataDirectoryOfAnInstallation() {
+    assertThat(unpack("all").resolve("man/leasehold.1")).content().contains(" ~/.leasehold");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"all", "%s", "%s-jre"})
   void aClusterRunsFromWhereTheArchiveIsUnpacked(String kind) throws Exception {
