@@ -167,12 +167,14 @@ final class QuotaIT {
 
   private void assertRecovered() {
     for (MemberProcess member : cluster.members()) {
+      // Unlike its status, a member's list of alarms waits until it has applied the disarming.
+      assertThat(alarms(member)).isEmpty();
       StatusResponse status = member.status();
       assertThat(status.getErrorsList()).isEmpty();
       assertThat(status.getDbSize()).isLessThan(QUOTA_BYTES / 2);
       assertThat(Keys.put(member, "again/" + member.name(), "v")).isPositive();
       assertThat(LoopbackCluster.grant(member, TTL_SECONDS)).isPositive();
-      assertThat(alarms(member)).isEmpty();
+      assertThat(alarms(member)).as("after new writes").isEmpty();
     }
     assertThat(cluster.awaitEqualStates(SETTLED_MAX)).isNotNull();
   }
