@@ -26,12 +26,16 @@ final class ExampleRunner implements AutoCloseable {
   static final String PYTHON =
       Files.exists(Path.of("/usr/bin/python3")) ? "/usr/bin/python3" : "python3";
 
+  private static final Path MODULE = Distribution.ROOT.resolve("tests/cluster");
+  private static final Path RESOURCES = MODULE.resolve("src/test/resources");
+
   final String file;
   final LeaseClient client;
   final Map<String, String> variables = new HashMap<>();
 
   private final Path source;
   private final List<String> command;
+  private final List<String> pausedCommand;
   private final List<ChildProcess> started = new ArrayList<>();
 
   ExampleRunner(String file, String endpoints, Path home) throws IOException {
@@ -39,19 +43,37 @@ final class ExampleRunner implements AutoCloseable {
     if (file.endsWith(".java")) {
       source = Guides.JAVA.resolve(file);
       command = List.of(Guides.EXAMPLES + "/java/run", file.replace(".java", ""));
+      pausedCommand = pausedJavaCommand(file.replace(".java", ""));
     } else if (file.endsWith(".py")) {
       source = Guides.EXAMPLES.resolve("python/" + file);
       command = List.of(PYTHON, "-B", "-u", source.toString());
+      pausedCommand =
+          List.of(PYTHON, "-B", "-u", RESOURCES + "/paused_example.py", source.toString());
       variables.put("PYTHONPATH", Distribution.ROOT + "/clients/python");
     } else {
       source = Guides.EXAMPLES.resolve("node/" + file);
-      command = List.of("node", copyToNodeProject(source, home.resolve(file)).toString());
+      String copy = copyToNodeProject(source, home.resolve(file)).toString();
+      command = List.of("node", copy);
+      pausedCommand = List.of("node", "--require", RESOURCES + "/paused-example.cjs", copy);
     }
     variables.put("LEASE_CLIENT_ENDPOINTS", endpoints);
     variables.put("LEASE_CLIENT_NAMESPACE", file + "/");
     client = LeaseClient.fromEnvironment(variables).build();
     // This also connects, so that a later revoke is quick.
     assertThat(client.keys().getPrefix("")).isEmpty();
+  }
+
+  private static List<String> pausedJavaCommand(String example) {
+    Path built = Guides.EXAMPLES.resolve("java/target");
+    return List.of(
+        System.getProperty("java.home") + "/bin/java",
+        "-Xmx64m",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        "-cp",
+        String.join(":", built + "/classes", built + "/lib/*", MODULE + "/target/test-classes"),
+        PausedExample.class.getName(),
+        example);
   }
 
   private static Path copyToNodeProject(Path source, Path project) throws IOException {
@@ -82,11 +104,13 @@ final class ExampleRunner implements AutoCloseable {
     assertThat(plain(process.lines())).containsSubsequence(plain(shown()));
   }
 
-  /** Runs the program, revokes its lock once the work has begun, and returns its output. */
+  /** Runs the program, revokes its lock while its first step is paused, and returns its output. */
   List<String> runAndLose(String lock, String firstStep) {
-    ChildProcess process = start();
+    ChildProcess process = ChildProcess.start(variables, pausedCommand);
+    started.add(process);
     process.awaitOutput(firstStep);
     revoke(lock + "/");
+    process.endInput();
     List<String> lines = finish(process);
     assertThat(lines).contains("lost the lock");
     return lines;

@@ -182,8 +182,7 @@ final class ExamplesIT {
         example -> {
           example.runAsShown();
           assertThat(example.runAndLose("import", "importing")).startsWith("importing batch 4");
-          assertThat(example.client.keys().get("import.position").orElseThrow())
-              .isBetween("3", "5");
+          assertThat(example.client.keys().get("import.position")).contains("3");
         });
   }
 
@@ -216,7 +215,7 @@ final class ExamplesIT {
           ChildProcess first = example.start();
           first.awaitOutput("owns 64");
           ChildProcess second = example.start();
-          first.awaitOutput("owns 32");
+          awaitLastLine(first, "owns 32 queues");
           second.awaitOutput("owns 32");
           stop(second);
           awaitLastLine(first, "owns 64 queues");

@@ -1,0 +1,12 @@
+"""Runs a Python example, and pauses it after its first line until its standard input ends."""
+
+import runpy
+import sys
+
+
+def print_and_pause(*values: object) -> None:
+    print(*values)
+    sys.stdin.read()
+
+
+runpy.run_path(sys.argv[1], {"print": print_and_pause}, "__main__")
