@@ -316,9 +316,10 @@ public final class FakeReplica
   }
 
   private void apply() {
-    while (!isApplyHeld) {
+    while (true) {
       FakeCluster.Entry entry = cluster.entry(applied + 1);
-      if (entry == null) {
+      // The flag is read last, so that it covers every entry that was appended after it was set.
+      if (entry == null || isApplyHeld) {
         return;
       }
       Outcome outcome;
