@@ -254,11 +254,15 @@ final class GuardScriptTest {
       Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxrwxrwx"));
     }
     setUptime(100);
-    Process command =
-        start("setsid", "sh", "-c", "read -r _; (MARKER=1 sleep 7200 & echo $!); exec sleep 7200");
+    String script = "echo ready; read -r _; (MARKER=1 sleep 7200 & echo $!); exec sleep 7200";
+    Process command = start("setsid", "sh", "-c", script);
+    // The guard reads the command's session only once, so setsid must have run.
+    assertThat(nextLine(command)).isEqualTo("ready");
     Process guard = guard(command, marker);
     tell(command, "");
     ProcessHandle orphan = nextProcess(command);
+    // Until its exec, the orphan is a copy of the shell and has no marker.
+    await(() -> orphan.info().commandLine().orElse("").matches("\\S*sleep 7200"));
 
     for (ProcessHandle shell : isTimer ? guard.children().toList() : List.of(guard.toHandle())) {
       start("prlimit", "--nproc=0", "--pid=" + shell.pid()).waitFor();
