@@ -24,11 +24,14 @@ const SETTINGS = {
 const isKnex = (db) => typeof db === "function";
 const adapterOf = (db) => ({ transaction: (work) => db.transaction(work), query: (trx, sql) => trx.raw(sql) });
 
-/** Returns the first value of a statement's result, from any of the stacks. */
-async function ask(db, sql) {
+/** Returns the first column of a statement's result, from any of the stacks. */
+async function firstColumn(db, sql) {
   const result = await (isKnex(db) ? db.raw(sql) : (db.promise?.() ?? db).query(sql));
-  return String(Object.values((result.rows ?? result[0])[0] ?? {})[0]);
+  return Array.from(result.rows ?? result[0], (row) => String(Object.values(row)[0]));
 }
+
+/** Returns the first value of a statement's result. */
+const ask = async (db, sql) => String((await firstColumn(db, sql))[0]);
 
 async function connectPg(options) {
   const connection = new pg.Client(options);
@@ -217,13 +220,18 @@ function testDatabase({ protocol, hostname, port, pathname, searchParams }) {
   });
 
   withStack("connection", "a blocked fence says how to find the blocker", async ({ client, db, hold, ...it }) => {
+    const waiter = await stacks.connection(it.t);
+    const [blockerId, waiterId] = [await sessionOf(db), await sessionOf(waiter)];
     await assert.rejects(hold.fence(db), /auto-commit/);
     await ask(db, "BEGIN");
     const fence = await hold.fence(db);
     await hold.release();
-    const successor = client.withLock(it.name, { ttl: 2 }, (next) => next.transaction(admin, () => {}));
+    const successor = client.withLock(it.name, { ttl: 2 }, (next) => next.transaction(waiter, () => {}));
     await until(() => it.warnings.length);
-    assert.equal(await ask(admin, it.warnings[0].match(/SELECT.*/)[0]), await sessionOf(db));
+    const found = await firstColumn(admin, it.warnings[0].match(/SELECT.*/)[0]);
+    // The query also finds the blockers of other test suites that use this server at the same time.
+    const own = found.filter((id) => id === blockerId || id === waiterId);
+    assert.deepEqual(own, [blockerId]);
     await ask(db, "ROLLBACK");
     await fence.close();
     await successor;
