@@ -27,7 +27,8 @@ final class ExampleRunner implements AutoCloseable {
       Files.exists(Path.of("/usr/bin/python3")) ? "/usr/bin/python3" : "python3";
 
   private static final Path MODULE = Distribution.ROOT.resolve("tests/cluster");
-  private static final Path RESOURCES = MODULE.resolve("src/test/resources");
+  private static final String PYTHON_PAUSE = Distribution.ROOT + "/clients/python/tests/paused_example.py";
+  private static final String NODE_PAUSE = Distribution.ROOT + "/clients/node/test/paused-example.cjs";
 
   final String file;
   final LeaseClient client;
@@ -48,13 +49,13 @@ final class ExampleRunner implements AutoCloseable {
       source = Guides.EXAMPLES.resolve("python/" + file);
       command = List.of(PYTHON, "-B", "-u", source.toString());
       pausedCommand =
-          List.of(PYTHON, "-B", "-u", RESOURCES + "/paused_example.py", source.toString());
+          List.of(PYTHON, "-B", "-u", PYTHON_PAUSE, source.toString());
       variables.put("PYTHONPATH", Distribution.ROOT + "/clients/python");
     } else {
       source = Guides.EXAMPLES.resolve("node/" + file);
       String copy = copyToNodeProject(source, home.resolve(file)).toString();
       command = List.of("node", copy);
-      pausedCommand = List.of("node", "--require", RESOURCES + "/paused-example.cjs", copy);
+      pausedCommand = List.of("node", "--require", NODE_PAUSE, copy);
     }
     variables.put("LEASE_CLIENT_ENDPOINTS", endpoints);
     variables.put("LEASE_CLIENT_NAMESPACE", file + "/");
