@@ -76,7 +76,9 @@ final class Recording implements AutoCloseable {
   void begin(String name, Consumer<String> notes) {
     Op inherited = readAll(fleet.members().get(0));
     context.record(new Phase(Phase.INHERITED, clock.nowNanos()));
-    watches = new CanonicalWatches(context, WatchPlan.everything().from(inherited.revision() + 1), context.members());
+    watches =
+        new CanonicalWatches(
+            context, WatchPlan.everything().from(inherited.revision() + 1), context.members());
 
     new LifeCycleLoad(name, () -> expect.isIdle, expect.writingTurns).begin(context);
     LargeValues.begin(context, fleet, watches, () -> expect.isIdle, notes);

@@ -136,7 +136,8 @@ final class FinalPhase {
     for (String member : watches.watchRemainingMembers()) {
       boolean isComplete = watches.awaitRevision(List.of(member), revision, WATCHES_MAX);
       context.record(
-          new Demand(member + " delivers all past events at the end", isComplete, clock.nowNanos()));
+          new Demand(
+              member + " delivers all past events at the end", isComplete, clock.nowNanos()));
     }
     watches.awaitRevision(context.members(), revision, WATCHES_MAX);
   }

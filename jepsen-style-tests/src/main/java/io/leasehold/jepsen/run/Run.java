@@ -198,7 +198,11 @@ final class Run {
                 reading,
                 states,
                 plan.spec().scale() == Scale.CHART ? CHART_POLL_INTERVAL : POLL_INTERVAL);
-        CanonicalWatches watches = new CanonicalWatches(seen.context, WatchPlan.everything(), plan.watchedFromTheStart(seen.context.members()))) {
+        CanonicalWatches watches =
+            new CanonicalWatches(
+                seen.context,
+                WatchPlan.everything(),
+                plan.watchedFromTheStart(seen.context.members()))) {
       WorkloadContext context = seen.context;
       context.record(new Counter(Counter.START_MILLIS, "", start.toMillis()));
       FinalPhase ending = new FinalPhase(cluster, context, reading, clock);

@@ -315,8 +315,8 @@ record RunPlan(
 
   /**
    * Returns the members that are watched during the faults. A follower without watches learns of
-   * commits later and applies them in batches, so runs with an even seed leave one member out.
-   * That is impossible if members compact their history before a late watch can read it.
+   * commits later and applies them in batches, so runs with an even seed leave one member out. That
+   * is impossible if members compact their history before a late watch can read it.
    */
   List<String> watchedFromTheStart(List<String> members) {
     boolean keepsHistory = spec.sizes() == null && spec.seconds() <= UNCOMPACTED_SECONDS_MAX;

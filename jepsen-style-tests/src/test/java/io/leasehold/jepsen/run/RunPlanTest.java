@@ -55,7 +55,8 @@ class RunPlanTest {
     RunSpec even = SPEC.withSeed(8);
     assertThat(RunPlan.of(even).watchedFromTheStart(members)).containsExactly("n1", "n2");
     assertThat(RunPlan.of(even).watchedFromTheStart(List.of("n1"))).containsExactly("n1");
-    for (RunSpec spec : List.of(SPEC, even.withScale(Scale.LARGE), RunSpec.of("set", "kill", 3600, 8))) {
+    for (RunSpec spec :
+        List.of(SPEC, even.withScale(Scale.LARGE), RunSpec.of("set", "kill", 3600, 8))) {
       assertThat(RunPlan.of(spec).watchedFromTheStart(members)).isEqualTo(members);
     }
   }

@@ -27,8 +27,10 @@ final class ExampleRunner implements AutoCloseable {
       Files.exists(Path.of("/usr/bin/python3")) ? "/usr/bin/python3" : "python3";
 
   private static final Path MODULE = Distribution.ROOT.resolve("tests/cluster");
-  private static final String PYTHON_PAUSE = Distribution.ROOT + "/clients/python/tests/paused_example.py";
-  private static final String NODE_PAUSE = Distribution.ROOT + "/clients/node/test/paused-example.cjs";
+  private static final String PYTHON_PAUSE =
+      Distribution.ROOT + "/clients/python/tests/paused_example.py";
+  private static final String NODE_PAUSE =
+      Distribution.ROOT + "/clients/node/test/paused-example.cjs";
 
   final String file;
   final LeaseClient client;
@@ -48,8 +50,7 @@ final class ExampleRunner implements AutoCloseable {
     } else if (file.endsWith(".py")) {
       source = Guides.EXAMPLES.resolve("python/" + file);
       command = List.of(PYTHON, "-B", "-u", source.toString());
-      pausedCommand =
-          List.of(PYTHON, "-B", "-u", PYTHON_PAUSE, source.toString());
+      pausedCommand = List.of(PYTHON, "-B", "-u", PYTHON_PAUSE, source.toString());
       variables.put("PYTHONPATH", Distribution.ROOT + "/clients/python");
     } else {
       source = Guides.EXAMPLES.resolve("node/" + file);
