@@ -362,7 +362,10 @@ public final class RequestRouter implements AutoCloseable {
   }
 
   private void attempt(RoutedRequest request) {
-    if (request.isGivenUp() || clock.nanoTime() - request.deadlineNanos >= 0) {
+    long nowNanos = clock.nanoTime();
+    // A large command may get its turn just before the next check extends its deadline.
+    boolean isOverdue = nowNanos - request.deadlineNanos >= 0 && !request.mayBeInTransit(nowNanos);
+    if (request.isGivenUp() || isOverdue) {
       // The client no longer waits, and running the request now could undo later changes.
       fail(request);
       return;
