@@ -1,5 +1,6 @@
 package io.leasehold.raft.codec;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
@@ -134,10 +135,15 @@ public final class EntryCodec {
 
   /** Returns what an entry carries. */
   public static LoggedEntry read(ByteBuffer bytes) throws CorruptEntryException {
+    return read(UnsafeByteOperations.unsafeWrap(bytes.duplicate()));
+  }
+
+  /** As {@link #read(ByteBuffer)}. Protobuf would copy a read-only buffer of the same bytes. */
+  public static LoggedEntry read(ByteString bytes) throws CorruptEntryException {
     EntryRecord entry;
     try {
       // Keys and values are copied only once, into the command.
-      CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes.duplicate()).newCodedInput();
+      CodedInputStream in = bytes.newCodedInput();
       in.enableAliasing(true);
       in.setRecursionLimit(NESTING_MAX);
       entry = EntryRecord.parseFrom(in);

@@ -44,8 +44,12 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
   /** The maximum number of in-flight entries; more would only queue for the disk. */
   static final int IN_FLIGHT_MAX = 64;
 
-  /** The limit on estimated in-flight bytes, which keeps latency flat when entries are large. */
-  static final long IN_FLIGHT_BYTES_MAX = 4 << 20;
+  /**
+   * The limit on estimated in-flight bytes, which keeps latency flat when entries are large. It is
+   * lower on a small heap, because each entry is copied for every follower, and once more to be
+   * applied.
+   */
+  static final long IN_FLIGHT_BYTES_MAX = Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 64);
 
   /**
    * The number of in-flight entries at which batching begins. Two overlap replication with disk
@@ -221,29 +225,29 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
   }
 
   private void appendEntry(long term) {
-    List<Proposal> batch = new ArrayList<>();
+    List<LoggedCommand> commands = new ArrayList<>();
+    List<Callback> callbacks = new ArrayList<>();
     int weight = 0;
     int bytes = 0;
     for (Proposal next = queue.peek(); next != null && next.term() == term; next = queue.peek()) {
       CommandSize size = next.size();
-      if (!batch.isEmpty()
+      if (!commands.isEmpty()
           && (weight + size.weight() > ENTRY_WEIGHT_MAX
               || bytes + size.bytes() > ENTRY_BYTES_MAX)) {
         break;
       }
       queue.remove();
       leftQueue(size);
-      batch.add(next);
+      commands.add(next.command());
+      callbacks.add(next.callback());
       weight += size.weight();
       bytes += size.bytes();
     }
     appended.incrementAndGet();
     inFlight.incrementAndGet();
     inFlightBytes.addAndGet(bytes);
-    Entry entry = new Entry(batch, bytes);
+    Entry entry = new Entry(callbacks, bytes);
     try {
-      List<LoggedCommand> commands = new ArrayList<>(batch.size());
-      batch.forEach(proposal -> commands.add(proposal.command()));
       log.append(EntryCodec.encode(timeMillis.getAsLong(), commands), term, entry);
     } catch (RuntimeException e) {
       entry.unknown("append failed: " + e);
@@ -271,26 +275,29 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     }
   }
 
-  /** Delivers an entry's result to the proposers of its commands, exactly once. */
+  /**
+   * Delivers an entry's result to the proposers of its commands, exactly once. It does not keep the
+   * commands, since the log already holds a copy of their values.
+   */
   private final class Entry implements EntryLog.Callback {
     private final int bytes;
-    private @Nullable List<Proposal> proposals;
+    private @Nullable List<Callback> callbacks;
 
-    private Entry(List<Proposal> proposals, int bytes) {
-      this.proposals = proposals;
+    private Entry(List<Callback> callbacks, int bytes) {
+      this.callbacks = callbacks;
       this.bytes = bytes;
     }
 
     @Override
     public void applied(long index, List<Outcome> outcomes) {
-      List<Proposal> answered = take();
+      List<Callback> answered = take();
       if (answered == null) {
         return;
       }
       boolean complete = outcomes.size() == answered.size();
       for (int i = 0; i < answered.size(); i++) {
         answer(
-            answered.get(i).callback(),
+            answered.get(i),
             complete
                 ? new ProposalResult.Applied(index, outcomes.get(i))
                 : new ProposalResult.Unknown("the log returned a different number of results"));
@@ -313,18 +320,18 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     }
 
     private void answerAll(ProposalResult result) {
-      List<Proposal> answered = take();
+      List<Callback> answered = take();
       if (answered == null) {
         return;
       }
-      answered.forEach(proposal -> answer(proposal.callback(), result));
+      answered.forEach(callback -> answer(callback, result));
       drain();
     }
 
-    private synchronized @Nullable List<Proposal> take() {
-      List<Proposal> taken = proposals;
+    private synchronized @Nullable List<Callback> take() {
+      List<Callback> taken = callbacks;
       if (taken != null) {
-        proposals = null;
+        callbacks = null;
         inFlight.decrementAndGet();
         inFlightBytes.addAndGet(-bytes);
       }

@@ -15,6 +15,7 @@ import io.leasehold.core.log.ProposalResult.Applied;
 import io.leasehold.core.log.ProposalResult.Rejected;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.core.log.ProposalResult.Unknown;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -135,6 +136,20 @@ class ProposalBatcherTest {
     log.applyAll();
     assertThat(sizes()).hasSize(22).containsOnly(1);
     assertThat(results).hasSize(22).allMatch(Applied.class::isInstance);
+  }
+
+  @Test
+  void anEntryInFlightDoesNotKeepItsCommands() {
+    WeakReference<Command> command = propose(put(1 << 20));
+    System.gc();
+    assertThat(command.get()).isNull();
+    log.next().apply();
+    assertThat(results).singleElement().isInstanceOf(Applied.class);
+  }
+
+  private WeakReference<Command> propose(Command command) {
+    batcher.propose(command, 1, results::add);
+    return new WeakReference<>(command);
   }
 
   @Test

@@ -63,7 +63,7 @@ final class CommandDeduplicator {
   int append(CommandBatch batch, AnswerQueue<CommandRefusals> refusals, LeaderOperations leader) {
     List<LoggedCommand> commands;
     try {
-      commands = EntryCodec.decode(batch.getCommands().asReadOnlyByteBuffer());
+      commands = EntryCodec.read(batch.getCommands()).commands();
     } catch (CorruptEntryException e) {
       LOG.warn("forwarded commands cannot be read: {}", e.getMessage());
       return 0;

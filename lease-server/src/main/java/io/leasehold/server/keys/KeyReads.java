@@ -32,22 +32,32 @@ public final class KeyReads implements AutoCloseable {
    */
   private static final int LARGE_FACTOR = 4;
 
+  /**
+   * The heap that each thread of a pool needs. A thread holds two copies of a value before {@link
+   * ReadMemory} learns its size, so only the number of threads limits that memory.
+   */
+  private static final long HEAP_BYTES_PER_THREAD = 32 << 20;
+
+  private static final int THREADS_MIN = 2;
+
   private final Supplier<KeyReadTransaction> keys;
   private final ExecutorService small;
   private final ExecutorService large;
 
   /**
    * @param keys opens a view of the keys as of now
-   * @param threads how many read single keys
    */
   public KeyReads(
       Supplier<KeyReadTransaction> keys,
-      int threads,
+      int processors,
+      long heapBytes,
       ThreadFactory smallThreads,
       ThreadFactory largeThreads) {
     this.keys = keys;
-    this.small = pool(threads, smallThreads);
-    this.large = pool(threads * LARGE_FACTOR, largeThreads);
+    int threads = Math.max(THREADS_MIN, processors);
+    int threadsMax = (int) Math.max(THREADS_MIN, heapBytes / HEAP_BYTES_PER_THREAD);
+    this.small = pool(Math.min(threads, threadsMax), smallThreads);
+    this.large = pool(Math.min(threads * LARGE_FACTOR, threadsMax), largeThreads);
   }
 
   private static ExecutorService pool(int threads, ThreadFactory factory) {

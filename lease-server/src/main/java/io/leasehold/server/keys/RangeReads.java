@@ -21,6 +21,7 @@ import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.KeyAnswer;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.memory.AnswerShare;
+import io.leasehold.server.memory.UsableHeap;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +51,9 @@ final class RangeReads {
   private final LogThrottle refusals;
 
   RangeReads(ReplicatedState state, Executor readers, ResponseHeaders headers, NanoClock clock) {
-    long heap = Runtime.getRuntime().maxMemory();
-    int transfersMax = (int) Math.min(TRANSFERS_MAX, 1 + heap / HEAP_BYTES_PER_TRANSFER);
-    this.memory = ReadMemory.ofHeap(heap);
+    int transfersMax =
+        (int) Math.min(TRANSFERS_MAX, 1 + UsableHeap.bytes() / HEAP_BYTES_PER_TRANSFER);
+    this.memory = ReadMemory.ofHeap(Runtime.getRuntime().maxMemory());
     this.transfers =
         new RangeTransfers(state::openKeys, readers, headers::at, transfersMax, IDLE_MAX);
     this.headers = headers;

@@ -24,6 +24,7 @@ import io.leasehold.server.config.ClientPortSettings;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.http.BodyMemory;
 import io.leasehold.server.http.HttpService;
+import io.leasehold.server.memory.UsableHeap;
 import io.leasehold.tls.port.TlsPort;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -90,7 +91,7 @@ public final class ClientPort implements AutoCloseable {
     List<ServerInterceptor> interceptors = served.interceptors();
     ClientPortSettings connections = config.clientPort();
     int messageBytesMax = config.services().requestBytesMax() + MESSAGE_OVERHEAD_BYTES;
-    RequestMemory memory = RequestMemory.ofHeap(Runtime.getRuntime().maxMemory(), clock);
+    RequestMemory memory = RequestMemory.ofHeap(UsableHeap.bytes(), clock);
     Map<EventExecutor, StallDetector> stalls = new HashMap<>();
     loops.workers().forEach(loop -> stalls.put(loop, new StallDetector(loop, clock)));
     FrameInterceptingNegotiator negotiator =

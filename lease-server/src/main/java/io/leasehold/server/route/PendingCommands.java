@@ -6,6 +6,7 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.EntryListener;
+import io.leasehold.server.memory.UsableHeap;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -55,12 +56,13 @@ public final class PendingCommands implements EntryListener {
    */
   static final int ATTEMPTS_MAX = 1 << 14;
 
-  /**
-   * The same in units of {@link RoutedRequest#weight}: a 16th of the heap, at most 32 MiB. Small
-   * commands may use twice as much.
-   */
+  /** The same in units of {@link RoutedRequest#weight}: an eighth of the heap, at most 64 MiB. */
   private static final int WEIGHT_MAX =
-      (int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16) / RequestRouter.REQUEST_BYTES;
+      (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8) / RequestRouter.REQUEST_BYTES;
+
+  /** Large commands get a smaller share, because the leader has to hold those of all members. */
+  private static final int LARGE_WEIGHT_MAX =
+      (int) Math.min(32 << 20, UsableHeap.bytes() / 32) / RequestRouter.REQUEST_BYTES;
 
   private final long member;
   private final long start;
@@ -150,7 +152,7 @@ public final class PendingCommands implements EntryListener {
   }
 
   private static boolean isFull(CommandRequest request, int count, int weight) {
-    return count >= ATTEMPTS_MAX || weight >= (request.isLarge() ? WEIGHT_MAX : 2 * WEIGHT_MAX);
+    return count >= ATTEMPTS_MAX || weight >= (request.isLarge() ? LARGE_WEIGHT_MAX : WEIGHT_MAX);
   }
 
   /**

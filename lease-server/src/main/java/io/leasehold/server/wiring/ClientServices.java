@@ -108,7 +108,8 @@ public final class ClientServices implements ClientPort.Services {
     this.keyReads =
         new KeyReads(
             replica.state()::openKeys,
-            Math.max(2, Runtime.getRuntime().availableProcessors()),
+            Runtime.getRuntime().availableProcessors(),
+            Runtime.getRuntime().maxMemory(),
             ServerThreads.named("key-reads"),
             ServerThreads.named("key-scans"));
     this.auth =

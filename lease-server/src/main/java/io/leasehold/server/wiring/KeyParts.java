@@ -24,6 +24,7 @@ import io.leasehold.server.lock.LockProposer;
 import io.leasehold.server.lock.LockRelay;
 import io.leasehold.server.lock.LockRelayService;
 import io.leasehold.server.lock.LocksService;
+import io.leasehold.server.memory.UsableHeap;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.quota.AbsentMemberAlarms;
 import io.leasehold.server.quota.SpaceQuota;
@@ -42,8 +43,7 @@ import java.util.function.Function;
  */
 final class KeyParts {
   /** Recent changes kept in memory for watchers that lag: some hundred thousand small ones. */
-  private static final long WATCH_RECENT_BYTES_MAX =
-      Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
+  private static final long WATCH_RECENT_BYTES_MAX = Math.min(32L << 20, UsableHeap.bytes() / 16);
 
   final WatchHub watchHub;
   final LockClaims lockClaims;

@@ -35,8 +35,12 @@ public final class RowBatch {
   /** Room that is kept for the next rows. */
   private static final int CAPACITY_KEPT_MAX = 1 << 20;
 
-  /** Rows beyond this are handed to RocksDB one by one. */
-  private static final int BYTES_HERE_MAX = 16 << 20;
+  /**
+   * Rows beyond this are handed to RocksDB one by one. The array and its copy take up to three
+   * times as much heap.
+   */
+  private static final long BYTES_HERE_MAX =
+      Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
 
   private byte[] rows = new byte[CAPACITY_INITIAL];
   private int length = HEADER_BYTES;

@@ -1,0 +1,36 @@
+package io.leasehold.server.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class KeyReadsTest {
+  @ParameterizedTest(name = "{0} processors, {1} MiB")
+  @CsvSource({"1, 1024, 2, 8", "8, 1024, 8, 32", "64, 410, 12, 12", "2, 78, 2, 2", "64, 31, 2, 2"})
+  void processorsAndHeapLimitTheThreads(
+      int processors, long heapMebibytes, int forKeys, int forRanges) {
+    AtomicInteger small = new AtomicInteger();
+    AtomicInteger large = new AtomicInteger();
+    try (KeyReads reads =
+        new KeyReads(
+            () -> null, processors, heapMebibytes << 20, counting(small), counting(large))) {
+      // Until a pool is complete, each task starts a thread.
+      for (int i = 0; i < 300; i++) {
+        reads.read(true, view -> {}, error -> {});
+        reads.read(false, view -> {}, error -> {});
+      }
+    }
+    assertThat(small).hasValue(forKeys);
+    assertThat(large).hasValue(forRanges);
+  }
+
+  private static ThreadFactory counting(AtomicInteger threads) {
+    return task -> {
+      threads.incrementAndGet();
+      return new Thread(task);
+    };
+  }
+}
