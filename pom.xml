@@ -150,7 +150,8 @@
     <test.archunit>-Darchunit.resolveMissingDependenciesFromClassPath=false</test.archunit>
     <!-- Tests compare messages, which must not depend on the user's language. -->
     <test.locale>-Duser.language=en -Duser.country=US</test.locale>
-    <test.memory>-Xms256m -Xmx1g -XX:MetaspaceSize=256m -XX:+UseSerialGC</test.memory>
+    <test.collector>-XX:+UseSerialGC</test.collector>
+    <test.memory>-Xms256m -Xmx1g -XX:MetaspaceSize=256m ${test.collector}</test.memory>
     <!-- As in a member's jvm-options, for the members that run inside a test's JVM. -->
     <test.jraft>-Djraft.max_collector_size_per_thread=0 -Djraft.byte_buf.size=131072</test.jraft>
     <test.jvm.args>-Dleasehold.root="${maven.multiModuleProjectDirectory}" ${test.jraft} ${test.memory} ${test.archunit} ${test.locale} ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>

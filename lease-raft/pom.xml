@@ -12,6 +12,11 @@
   <name>Leasehold Raft engine</name>
   <description>The engine: replicated log, applied state on disk, snapshots, read barriers, leadership</description>
 
+  <properties>
+    <!-- Members run inside the tests' JVM, and a pause of the serial collector can make their leader step down. -->
+    <test.collector>-XX:+UseG1GC -XX:MaxGCPauseMillis=50</test.collector>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>
