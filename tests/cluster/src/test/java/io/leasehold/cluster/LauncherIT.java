@@ -38,9 +38,13 @@ final class LauncherIT {
   /** What the scripts find in their environment beside what is there. */
   private final Map<String, String> environment = new HashMap<>();
 
-  /** Keeps leasectl from making its CDS or AOT cache in a process that outlives the test. */
+  /**
+   * Makes the CDS or AOT caches first. Otherwise each start is slow, and trains a cache in the
+   * background with processes that compete with the test or outlive it.
+   */
   @BeforeEach
-  void prepareLeasectl() {
+  void prepareCaches() {
+    assertThat(run("leasehold-server", "--prepare").exitCode()).isZero();
     assertThat(run("leasectl", "--prepare").exitCode()).isZero();
   }
 
