@@ -49,12 +49,12 @@ final class RequestBodyBuffer {
     if (bytes > bytesMax) {
       return EtcdError.REQUEST_TOO_LARGE;
     }
-    long more = bytes <= SMALL_BYTES ? 0 : bytes * COPIES - takenBytes;
-    if (more > 0) {
-      if (!memory.take(more)) {
+    long needed = bytes <= SMALL_BYTES ? 0 : bytes * COPIES;
+    if (needed > takenBytes) {
+      if (!memory.grow(takenBytes, needed)) {
         return EtcdError.TOO_MANY_REQUESTS;
       }
-      takenBytes += more;
+      takenBytes = needed;
     }
     return null;
   }
@@ -127,7 +127,9 @@ final class RequestBodyBuffer {
     if (!isReleased) {
       isReleased = true;
       text.release();
-      memory.release(takenBytes);
+      if (takenBytes > 0) {
+        memory.release(takenBytes);
+      }
     }
   }
 }

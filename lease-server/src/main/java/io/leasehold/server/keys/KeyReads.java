@@ -10,13 +10,14 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs reads of keys on two small thread pools, one for single keys and one for everything else.
- * Large range reads therefore never delay small reads. Renewals wait for neither.
+ * Runs reads of keys on three small thread pools: for single keys, for permission checks, and for
+ * everything else. Large range reads therefore delay neither small reads nor renewals.
  *
  * <p>Owns its threads. Any thread may call.
  */
@@ -42,25 +43,27 @@ public final class KeyReads implements AutoCloseable {
 
   private final Supplier<KeyReadTransaction> keys;
   private final ExecutorService small;
-  private final ExecutorService large;
+  private final ThreadPoolExecutor large;
+  private final ExecutorService checks;
 
   /**
    * @param keys opens a view of the keys as of now
+   * @param named returns the factory for the threads with a name
    */
   public KeyReads(
       Supplier<KeyReadTransaction> keys,
       int processors,
       long heapBytes,
-      ThreadFactory smallThreads,
-      ThreadFactory largeThreads) {
+      Function<String, ThreadFactory> named) {
     this.keys = keys;
     int threads = Math.max(THREADS_MIN, processors);
     int threadsMax = (int) Math.max(THREADS_MIN, heapBytes / HEAP_BYTES_PER_THREAD);
-    this.small = pool(Math.min(threads, threadsMax), smallThreads);
-    this.large = pool(Math.min(threads * LARGE_FACTOR, threadsMax), largeThreads);
+    this.small = pool(Math.min(threads, threadsMax), named.apply("key-reads"));
+    this.large = pool(Math.min(threads * LARGE_FACTOR, threadsMax), named.apply("key-scans"));
+    this.checks = pool(threads * LARGE_FACTOR, named.apply("key-checks"));
   }
 
-  private static ExecutorService pool(int threads, ThreadFactory factory) {
+  private static ThreadPoolExecutor pool(int threads, ThreadFactory factory) {
     return new ThreadPoolExecutor(
         threads, threads, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), factory);
   }
@@ -72,10 +75,25 @@ public final class KeyReads implements AutoCloseable {
    * @param failed called if it cannot run or complete
    */
   public void read(boolean isSmall, Consumer<KeyReadTransaction> read, Consumer<EtcdError> failed) {
+    readOn(isSmall ? small : large, read, failed);
+  }
+
+  /** As {@link #read}, for a permission check, which looks at keys but not at their values. */
+  public void check(Consumer<KeyReadTransaction> check, Consumer<EtcdError> failed) {
+    readOn(checks, check, failed);
+  }
+
+  /** Returns how many large reads can run at once. */
+  public int largeReadsMax() {
+    return large.getMaximumPoolSize();
+  }
+
+  private void readOn(
+      ExecutorService pool, Consumer<KeyReadTransaction> read, Consumer<EtcdError> failed) {
     try {
-      (isSmall ? small : large).execute(() -> run(read, failed));
+      pool.execute(() -> run(read, failed));
     } catch (RejectedExecutionException e) {
-      failed.accept(large.isShutdown() ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS);
+      failed.accept(pool.isShutdown() ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS);
     }
   }
 
@@ -123,5 +141,6 @@ public final class KeyReads implements AutoCloseable {
   public void close() {
     small.shutdownNow();
     large.shutdownNow();
+    checks.shutdownNow();
   }
 }

@@ -166,8 +166,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       long leaseId,
       boolean isBehindBarrier,
       UnaryAnswer<LeaseRevokeResponse> answer) {
-    keyReads.read(
-        false,
+    keyReads.check(
         view -> {
           EtcdError refusal =
               access.refusal(caller, List.of(new RequiredPermission.RevokeLease(leaseId)), view);

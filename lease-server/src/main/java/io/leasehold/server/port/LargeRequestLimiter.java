@@ -27,9 +27,6 @@ final class LargeRequestLimiter extends FrameFilter {
   /** Assumed expansion of a compressed message, whose real size is unknown until it is read. */
   private static final int COMPRESSION = 32;
 
-  /** Batches of renewals and of locks span frames, and must pass while large values arrive. */
-  private static final int SMALL_BYTES = 256 << 10;
-
   /** An unfinished message loses its reservation after one or two such periods without data. */
   private static final long IDLE_SECONDS = 30;
 
@@ -93,11 +90,10 @@ final class LargeRequestLimiter extends FrameFilter {
 
   private boolean hasRoom(Messages messages, ByteBuf data) {
     long longest = Math.min(messages.longestIn(data), messageBytesMax);
-    long more = longest - messages.takenBytes;
-    if (more <= 0) {
+    if (longest <= messages.takenBytes) {
       return true;
     }
-    if (!(longest <= SMALL_BYTES ? memory.takeSmall(more) : memory.take(more))) {
+    if (!memory.grow(messages.takenBytes, longest)) {
       return false;
     }
     messages.takenBytes = longest;

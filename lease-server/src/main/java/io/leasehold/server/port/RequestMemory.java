@@ -1,9 +1,9 @@
 package io.leasehold.server.port;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.LogThrottle;
 import io.leasehold.server.http.BodyMemory;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,9 +19,17 @@ final class RequestMemory implements BodyMemory {
    */
   private static final int HEAP_SHARE = 8;
 
+  /** Batches of renewals and of locks span frames, and must pass while large values arrive. */
+  private static final int SMALL_BYTES = 256 << 10;
+
   private final long bytesMax;
   private final LogThrottle throttle;
-  private final AtomicLong taken = new AtomicLong();
+
+  @GuardedBy("this")
+  private long smallBytes;
+
+  @GuardedBy("this")
+  private long largeBytes;
 
   private RequestMemory(long bytesMax, LogThrottle throttle) {
     this.bytesMax = bytesMax;
@@ -33,40 +41,57 @@ final class RequestMemory implements BodyMemory {
     return new RequestMemory(heapBytes / HEAP_SHARE, new LogThrottle(clock::nanoTime));
   }
 
-  /**
-   * Reserves memory for a request, or returns false if there is not enough. A single request always
-   * fits.
-   */
   @Override
-  public boolean take(long bytes) {
-    return take(bytes, bytesMax);
+  public synchronized boolean grow(long heldBytes, long bytes) {
+    release(heldBytes);
+    boolean fits = fits(bytes);
+    if (!fits) {
+      logRefusal(bytes);
+    }
+    reserve(fits ? bytes : heldBytes);
+    return fits;
   }
 
-  private boolean take(long bytes, long limit) {
-    long before = taken.getAndAdd(bytes);
-    if (before == 0 || before + bytes <= limit) {
-      return true;
+  /**
+   * One large request always fits, even above the limit. Small requests have a reserve that large
+   * ones cannot use.
+   */
+  @GuardedBy("this")
+  private boolean fits(long bytes) {
+    if (bytes > SMALL_BYTES) {
+      return largeBytes == 0 || smallBytes + largeBytes + bytes <= bytesMax;
     }
-    taken.addAndGet(-bytes);
+    return smallBytes + Math.min(largeBytes, bytesMax) + bytes <= bytesMax + bytesMax / 4;
+  }
+
+  @GuardedBy("this")
+  private void logRefusal(long bytes) {
     long others = throttle.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
           "refused a request of {} bytes: requests in progress already use {} of {} bytes, a limit derived from the heap size (-Xmx){}",
           bytes,
-          before,
+          smallBytes + largeBytes,
           bytesMax,
           LogThrottle.suppressed(others));
     }
-    return false;
   }
 
-  /** As {@link #take(long)}, with a reserve that large requests cannot use. */
-  boolean takeSmall(long bytes) {
-    return take(bytes, bytesMax + bytesMax / 4);
+  @GuardedBy("this")
+  private void reserve(long bytes) {
+    if (bytes > SMALL_BYTES) {
+      largeBytes += bytes;
+    } else {
+      smallBytes += bytes;
+    }
   }
 
   @Override
-  public void release(long bytes) {
-    taken.addAndGet(-bytes);
+  public synchronized void release(long bytes) {
+    if (bytes > SMALL_BYTES) {
+      largeBytes -= bytes;
+    } else {
+      smallBytes -= bytes;
+    }
   }
 }

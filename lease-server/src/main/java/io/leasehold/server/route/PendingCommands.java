@@ -72,7 +72,7 @@ public final class PendingCommands implements EntryListener {
   private final LinkedHashMap<Long, CommandRequest> attempts = new LinkedHashMap<>();
 
   @GuardedBy("this")
-  private int attemptsWeight;
+  private final Load load = new Load();
 
   /** Requests that are QUEUED or ADMITTED, in order. The router has a limit on them. */
   @GuardedBy("this")
@@ -106,9 +106,8 @@ public final class PendingCommands implements EntryListener {
   synchronized boolean enqueue(CommandRequest request) {
     boolean mustWait =
         switch (request.state) {
-          case READY, QUEUED ->
-              isFull(request, attempts.size(), attemptsWeight) || !mayPassQueue(request);
-          case ADMITTED -> isFull(request, attempts.size(), attemptsWeight);
+          case READY, QUEUED -> load.isFullFor(request) || !mayPassQueue(request);
+          case ADMITTED -> load.isFullFor(request);
           case SENT, IN_DOUBT, RESENT, DECIDED -> false;
         };
     if (mustWait) {
@@ -132,14 +131,12 @@ public final class PendingCommands implements EntryListener {
     List<CommandRequest> admitted = new ArrayList<>();
     boolean isAnyQueued;
     synchronized (this) {
-      int count = attempts.size();
-      int weight = attemptsWeight;
+      Load planned = load.copy();
       for (CommandRequest request : queue) {
-        if (isFull(request, count, weight)) {
+        if (planned.isFullFor(request)) {
           break;
         }
-        count++;
-        weight += request.weight();
+        planned.add(request);
         if (request.state == CommandState.QUEUED) {
           request.state = CommandState.ADMITTED;
           admitted.add(request);
@@ -151,10 +148,6 @@ public final class PendingCommands implements EntryListener {
     return isAnyQueued;
   }
 
-  private static boolean isFull(CommandRequest request, int count, int weight) {
-    return count >= ATTEMPTS_MAX || weight >= (request.isLarge() ? LARGE_WEIGHT_MAX : WEIGHT_MAX);
-  }
-
   /**
    * Records that a command is being sent to the leader of a term, before it can be applied.
    *
@@ -163,7 +156,7 @@ public final class PendingCommands implements EntryListener {
   synchronized @Nullable LoggedCommand send(CommandRequest request, long term) {
     boolean isAllowed =
         switch (request.state) {
-          case READY, ADMITTED -> !isFull(request, attempts.size(), attemptsWeight);
+          case READY, ADMITTED -> !load.isFullFor(request);
           case IN_DOUBT -> request.term == term && request.number > lastSkippedNumber;
           case QUEUED, SENT, RESENT, DECIDED -> false;
         };
@@ -178,7 +171,7 @@ public final class PendingCommands implements EntryListener {
       request.number = ++lastNumber;
       request.term = term;
       attempts.put(request.number, request);
-      attemptsWeight += request.weight();
+      load.add(request);
     }
     return new LoggedCommand(
         new RequestId(member, start, request.number), request.client, request.command);
@@ -299,7 +292,7 @@ public final class PendingCommands implements EntryListener {
     CommandRequest request = attempts.remove(number);
     if (request != null) {
       request.state = next;
-      attemptsWeight -= request.weight();
+      load.remove(request);
     }
     return request;
   }
@@ -336,5 +329,38 @@ public final class PendingCommands implements EntryListener {
   /** Returns how many commands have failed without an outcome. */
   public synchronized long failures() {
     return failures;
+  }
+
+  /** Counts attempts against the limits. */
+  private static final class Load {
+    private int count;
+    private int weight;
+    private int largeWeight;
+
+    /** Small commands pass a large one in the queue, so their weight must not keep it there. */
+    boolean isFullFor(CommandRequest request) {
+      return count >= ATTEMPTS_MAX
+          || (request.isLarge() ? largeWeight >= LARGE_WEIGHT_MAX : weight >= WEIGHT_MAX);
+    }
+
+    void add(CommandRequest request) {
+      count++;
+      weight += request.weight();
+      largeWeight += request.isLarge() ? request.weight() : 0;
+    }
+
+    void remove(CommandRequest request) {
+      count--;
+      weight -= request.weight();
+      largeWeight -= request.isLarge() ? request.weight() : 0;
+    }
+
+    Load copy() {
+      Load copy = new Load();
+      copy.count = count;
+      copy.weight = weight;
+      copy.largeWeight = largeWeight;
+      return copy;
+    }
   }
 }

@@ -110,8 +110,7 @@ public final class ClientServices implements ClientPort.Services {
             replica.state()::openKeys,
             Runtime.getRuntime().availableProcessors(),
             Runtime.getRuntime().maxMemory(),
-            ServerThreads.named("key-reads"),
-            ServerThreads.named("key-scans"));
+            ServerThreads::named);
     this.auth =
         new MemberAuth(
             config.auth(),

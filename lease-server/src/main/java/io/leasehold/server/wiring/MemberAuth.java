@@ -91,7 +91,7 @@ final class MemberAuth implements AutoCloseable {
             new CertificateNames(settings.certificateName()),
             environment.wallClock());
     this.access = new AccessChecker(state::auth, state.leases());
-    KeyViewExecutor views = (reader, failed) -> keyReads.read(false, reader::accept, failed);
+    KeyViewExecutor views = (reader, failed) -> keyReads.check(reader::accept, failed);
     DryRunDenialLog reports = new DryRunDenialLog(registry);
     AuthDryRun reporter = new AuthDryRun(access, reports, views);
     UserLimiter rates = new UserLimiter(environment.clock());

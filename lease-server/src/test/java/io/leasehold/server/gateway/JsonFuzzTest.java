@@ -45,7 +45,7 @@ final class JsonFuzzTest {
   private static final BodyMemory MEMORY =
       new BodyMemory() {
         @Override
-        public boolean take(long bytes) {
+        public boolean grow(long heldBytes, long bytes) {
           return true;
         }
 

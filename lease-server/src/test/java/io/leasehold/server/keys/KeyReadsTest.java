@@ -2,8 +2,11 @@ package io.leasehold.server.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,7 +19,10 @@ final class KeyReadsTest {
     AtomicInteger large = new AtomicInteger();
     try (KeyReads reads =
         new KeyReads(
-            () -> null, processors, heapMebibytes << 20, counting(small), counting(large))) {
+            () -> null,
+            processors,
+            heapMebibytes << 20,
+            name -> counting(name.equals("key-reads") ? small : large))) {
       // Until a pool is complete, each task starts a thread.
       for (int i = 0; i < 300; i++) {
         reads.read(true, view -> {}, error -> {});
@@ -25,6 +31,23 @@ final class KeyReadsTest {
     }
     assertThat(small).hasValue(forKeys);
     assertThat(large).hasValue(forRanges);
+  }
+
+  @Test
+  void permissionChecksDoNotWaitForReads() {
+    CompletableFuture<Boolean> checked = new CompletableFuture<>();
+    try (KeyReads reads = new KeyReads(() -> null, 2, 78 << 20, name -> Thread::new)) {
+      for (int i = 0; i < 20; i++) {
+        reads.read(true, view -> checked.join(), error -> {});
+        reads.read(false, view -> checked.join(), error -> {});
+      }
+
+      reads.check(view -> checked.complete(true), error -> {});
+
+      assertThat(checked).succeedsWithin(Duration.ofSeconds(20));
+    } finally {
+      checked.complete(false);
+    }
   }
 
   private static ThreadFactory counting(AtomicInteger threads) {

@@ -18,6 +18,7 @@ public final class KeyScanLimiter {
   public static final int WAITING_MAX = 64;
 
   private final KeyReads keyReads;
+  private final int runningMax;
 
   @GuardedBy("this")
   private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -27,6 +28,7 @@ public final class KeyScanLimiter {
 
   KeyScanLimiter(KeyReads keyReads) {
     this.keyReads = keyReads;
+    this.runningMax = Math.min(RUNNING_MAX, keyReads.largeReadsMax() / 2);
   }
 
   /**
@@ -50,7 +52,7 @@ public final class KeyScanLimiter {
                   ended();
                 });
     synchronized (this) {
-      if (running == RUNNING_MAX) {
+      if (running == runningMax) {
         if (waiting.size() < WAITING_MAX) {
           waiting.add(start);
           return;
