@@ -53,6 +53,7 @@ public final class Bench implements AutoCloseable {
   private static final Duration IDLE = Duration.ofSeconds(3);
   private static final int CONNECT_SECONDS_MAX = 10;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final Duration FIRST_ANSWER_MAX = Duration.ofSeconds(30);
   private static final long SAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Enough requests to keep the log busy without long queueing. */
@@ -273,7 +274,13 @@ public final class Bench implements AutoCloseable {
       long indexBefore = leader.status().getRaftIndex();
       CpuTimes before = cpuTimes();
       load.cut();
-      IntervalStats account = run(load, seconds, "measuring");
+      long operationsBefore = load.operations();
+      if (load.run(Duration.ofSeconds(seconds), progress.about("measuring"))) {
+        // An interval without any answer has no latencies and no costs per operation.
+        await(
+            "waiting for an answer", FIRST_ANSWER_MAX, () -> load.operations() > operationsBefore);
+      }
+      IntervalStats account = load.cut();
       CpuUse cpu = cpuSince(before);
       double entries = (double) leader.status().getRaftIndex() - indexBefore;
       result =

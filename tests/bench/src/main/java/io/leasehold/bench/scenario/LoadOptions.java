@@ -14,7 +14,10 @@ public final class LoadOptions {
   @Option(names = "--first-warm-up", paramLabel = "N", description = "the same, on new members")
   public @Nullable Integer firstWarmUpSeconds;
 
-  @Option(names = "--leases", paramLabel = "N", description = "to work with")
+  @Option(
+      names = "--leases",
+      paramLabel = "N",
+      description = "the number of leases, or of keys in a scenario about many keys")
   public @Nullable Integer leases;
 
   @Option(

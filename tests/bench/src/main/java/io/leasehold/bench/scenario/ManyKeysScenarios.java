@@ -66,6 +66,7 @@ final class ManyKeysScenarios {
   /** The lease, and a watcher on a follower that counts its deleted keys. */
   private static final class ManyKeys {
     private final Bench bench;
+    private final int keys;
     private final boolean expires;
     private final LeaseRange lease;
     private final AtomicInteger gone = new AtomicInteger();
@@ -73,13 +74,14 @@ final class ManyKeysScenarios {
 
     ManyKeys(Bench bench, long ttlSeconds) throws InterruptedException {
       this.bench = bench;
+      this.keys = bench.leases(KEYS);
       this.expires = ttlSeconds == TTL_SECONDS;
       this.dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ttlSeconds);
       this.lease = bench.grant(1, ttlSeconds, ATTACH_MAX);
       ByteString prefix = ByteString.copyFromUtf8("many/" + lease.firstId() + "/");
-      int attached = AttachedKeyLoader.attach(bench, lease, KEYS, ATTACH_MAX, prefix);
+      int attached = AttachedKeyLoader.attach(bench, lease, keys, ATTACH_MAX, prefix);
       if (attached != 1) {
-        throw new BenchException("attaching " + KEYS + " keys took too long");
+        throw new BenchException("attaching " + keys + " keys took too long");
       }
       WatchScenarios.watchPrefix(
           bench.links(Route.FOLLOWER, 1).get(0),
@@ -108,10 +110,10 @@ final class ManyKeysScenarios {
         bench.prepare("revoking", EtcdMethods.REVOKE, 1, 1, END_MAX, any -> revoke);
         figures.add(Figure.lower("revokeMillis", (System.nanoTime() - beginNanos) / 1e6));
       }
-      bench.await("waiting for events", END_MAX, () -> gone.get() >= KEYS);
+      bench.await("waiting for events", END_MAX, () -> gone.get() >= keys);
       figures.add(Figure.lower("lastEventMillis", (System.nanoTime() - beginNanos) / 1e6));
       figures.add(Figure.fact("events", gone.get()));
-      figures.add(Figure.fact("keys", KEYS));
+      figures.add(Figure.fact("keys", keys));
       return figures;
     }
   }
