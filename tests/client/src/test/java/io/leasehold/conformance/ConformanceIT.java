@@ -16,6 +16,7 @@ import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.Etcdctl;
+import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,7 +68,7 @@ class ConformanceIT {
       String lock = this + "-" + purpose;
       long unused = client.hold("lock", lock, ttl);
       rival.acquire("lock", lock, SAFE_TTL);
-      awaitKeys(lock, 2);
+      awaitQueue(lock, client, rival);
       return lock;
     }
 
@@ -108,6 +110,16 @@ class ConformanceIT {
     Parallel.each(pairs, Pair::close);
     observer.close();
     cluster.close();
+  }
+
+  /** Waits until each client has a key in the queue, or fails with the clients' states. */
+  private static void awaitQueue(String lock, Adapter... clients) {
+    try {
+      awaitKeys(lock, clients.length);
+    } catch (HarnessException e) {
+      List<String> states = Stream.of(clients).map(it -> it + ": " + it.state(lock)).toList();
+      throw new AssertionError(e.getMessage() + "; " + states, e);
+    }
   }
 
   private static void awaitKeys(String lock, int count) {
@@ -217,7 +229,7 @@ class ConformanceIT {
               long unused = pair.client.hold(modes[0], lock, SAFE_TTL);
               long last = pair.rival.hold(modes[0], lock, SAFE_TTL);
               third.acquire(modes[1], lock, SAFE_TTL);
-              awaitKeys(lock, 3);
+              awaitQueue(lock, pair.client, pair.rival, third);
               assertThat(third.state(lock)).isEqualTo("waiting");
               pair.client.run("release " + lock);
               pair.rival.run("release " + lock);
