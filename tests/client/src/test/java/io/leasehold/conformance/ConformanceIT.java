@@ -226,6 +226,8 @@ class ConformanceIT {
           for (String[] modes : new String[][] {{"read", "write"}, {"permit", "permit"}}) {
             String lock = pair + "-" + modes[0];
             try (Adapter third = new Adapter(pair.language, "third", route.endpoints(), Map.of())) {
+              // A new JVM loads classes for seconds, which must not count against the TTL.
+              third.await("holder none", "");
               long unused = pair.client.hold(modes[0], lock, SAFE_TTL);
               long last = pair.rival.hold(modes[0], lock, SAFE_TTL);
               third.acquire(modes[1], lock, SAFE_TTL);
