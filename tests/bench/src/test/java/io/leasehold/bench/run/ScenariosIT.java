@@ -24,7 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -160,34 +160,22 @@ final class ScenariosIT {
   @Test
   @Tag("long")
   @Timeout(900)
-  void scenariosThatShareAClusterRunAtSmallScale() throws Exception {
-    Map<String, JsonNode> results = measureAtSmallScale(scenario -> !scenario.isFresh());
+  void everyScenarioRunsAtSmallScale() throws Exception {
+    String names = Scenarios.all().stream().map(Scenario::name).collect(Collectors.joining(" "));
+    Map<String, JsonNode> results =
+        measure("run " + names + " --members 3 --heap 384m --seconds 1 --warm-up 1 --leases 2000");
 
+    assertThat(results)
+        .containsOnlyKeys(Scenarios.all().stream().map(Scenario::name).toArray(String[]::new));
     JsonNode lateness = results.get("expiry-lateness").get("figures");
     assertThat(lateness.get("seen")).isEqualTo(lateness.get("expected"));
     // Rule S1: no lease ends before its time.
     assertThat(lateness.get("earliestMillis").asDouble()).isPositive();
     assertThat(results.get("expiry-many-keys").get("figures").get("events").asLong())
         .isEqualTo(2000);
-  }
-
-  @Test
-  @Tag("long")
-  @Timeout(900)
-  void scenariosThatNeedAFreshClusterRunAtSmallScale() throws Exception {
-    Map<String, JsonNode> results = measureAtSmallScale(Scenario::isFresh);
-
     assertThat(results.get("snapshot").get("figures").get("snapshotsOfLeader").asLong())
         .isPositive();
     assertThat(results.get("steady").get("figures").get("leasesLost").asLong()).isZero();
-  }
-
-  private Map<String, JsonNode> measureAtSmallScale(Predicate<Scenario> chosen) throws IOException {
-    List<String> names = Scenarios.all().stream().filter(chosen).map(Scenario::name).toList();
-    String options = " --members 3 --heap 384m --seconds 1 --warm-up 1 --leases 2000";
-    Map<String, JsonNode> results = measure("run " + String.join(" ", names) + options);
-    assertThat(results).containsOnlyKeys(names);
-    return results;
   }
 
   /** Runs a command that must succeed, and returns the results that it prints, by scenario. */
