@@ -6,6 +6,7 @@ import io.leasehold.sockets.HostPort;
 import io.leasehold.sockets.TcpRelay;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -151,7 +152,7 @@ public final class RelayNetwork implements Network {
     changed();
   }
 
-  /** Delays all that members send each other for good, by up to twice the time under load. */
+  /** Delays all that members send each other for good. */
   public synchronized void delay(int millis) {
     usualDelayMillis = millis;
   }
@@ -242,14 +243,17 @@ public final class RelayNetwork implements Network {
     @Override
     public boolean passes(boolean isFromCaller, byte[] bytes, int length)
         throws IOException, InterruptedException {
-      int delayMillis;
+      int queuedMillis = 0;
       synchronized (RelayNetwork.this) {
         if (from.equals(UNKNOWN_PEER) && isFromCaller && length > 0) {
           identify(new String(bytes, 0, length, StandardCharsets.ISO_8859_1));
         }
-        delayMillis = from.equals(CLIENT) ? 0 : charge(length) + queue(isFromCaller, length);
+        if (!from.equals(CLIENT)) {
+          charge(length);
+          queuedMillis = queue(isFromCaller, length);
+        }
       }
-      Thread.sleep(delayMillis);
+      Thread.sleep(queuedMillis);
       synchronized (RelayNetwork.this) {
         while (!isBroken()) {
           if (!isAmong(silent) && !paused.contains(to.name()) && !paused.contains(from)) {
@@ -259,6 +263,17 @@ public final class RelayNetwork implements Network {
         }
       }
       throw new IOException("cut");
+    }
+
+    @Override
+    public Duration delay(boolean isFromCaller) {
+      synchronized (RelayNetwork.this) {
+        return Duration.ofMillis(from.equals(CLIENT) ? 0 : usualDelayMillis + faultDelayMillis());
+      }
+    }
+
+    private int faultDelayMillis() {
+      return delaysMillis.getOrDefault(from, delaysMillis.getOrDefault(to.name(), 0));
     }
 
     /** gRPC does not compress header values, so the first URL in the first call is the caller's. */
@@ -271,16 +286,15 @@ public final class RelayNetwork implements Network {
               .orElse(UNKNOWN_PEER);
     }
 
-    /** Counts bytes between peers, and returns their delay in milliseconds. */
-    private int charge(int bytes) {
+    /** Counts bytes between peers. */
+    private void charge(int bytes) {
       budgets.computeIfPresent(to.name(), (machine, budget) -> budget - Math.max(0, bytes));
       if (isSpent(to)) {
         cut(DirectedPair.around(to.name(), machines.stream().map(Machine::name).toList()), true);
       }
-      int delayMillis = delaysMillis.getOrDefault(from, delaysMillis.getOrDefault(to.name(), 0));
+      boolean isDelayed = faultDelayMillis() > 0;
       boolean isMisdirected = misdirected.containsKey(to.name());
-      hindered += delayMillis > 0 || isMisdirected || isAmong(silent) || isAmong(refused) ? 1 : 0;
-      return delayMillis + usualDelayMillis;
+      hindered += isDelayed || isMisdirected || isAmong(silent) || isAmong(refused) ? 1 : 0;
     }
 
     /**

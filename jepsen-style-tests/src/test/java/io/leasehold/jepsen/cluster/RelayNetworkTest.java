@@ -14,7 +14,9 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +92,21 @@ class RelayNetworkTest {
     assertThat(network.isHealed()).isFalse();
     network.heal();
     assertThat(network.isHealed()).isTrue();
+  }
+
+  @Test
+  void delayedLinkIsNotNarrow() throws IOException {
+    network.delay(1000);
+    Socket accepted = call(machines.get(1));
+    // A relay that paused for each buffer would need four times the test's timeout.
+    byte[] sent = new byte[32 << 20];
+    new Random(1).nextBytes(sent);
+    long fromNanos = System.nanoTime();
+    accepted.getOutputStream().write(sent);
+    byte[] received = sockets.get(0).getInputStream().readNBytes(sent.length);
+    assertThat(Arrays.mismatch(sent, received)).as("the first byte that differs").isEqualTo(-1);
+    assertThat(Duration.ofNanos(System.nanoTime() - fromNanos))
+        .isGreaterThan(Duration.ofSeconds(1));
   }
 
   /** Calls as a member does, and returns the called member's end of the connection. */

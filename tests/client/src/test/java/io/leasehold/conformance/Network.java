@@ -91,8 +91,8 @@ final class Network implements Closeable {
       }
 
       @Override
-      public Duration answerDelay() {
-        return answerDelay;
+      public Duration delay(boolean isFromCaller) {
+        return isFromCaller ? Duration.ZERO : answerDelay;
       }
 
       @Override

@@ -45,8 +45,8 @@ public final class TcpRelay implements Closeable {
     boolean passes(boolean isFromCaller, byte[] bytes, int length)
         throws IOException, InterruptedException;
 
-    /** Returns how late the bytes for the caller arrive. They do not hold up later bytes. */
-    default Duration answerDelay() {
+    /** Returns how late the bytes that have passed arrive. They do not hold up later bytes. */
+    default Duration delay(boolean isFromCaller) {
       return Duration.ZERO;
     }
   }
@@ -105,7 +105,7 @@ public final class TcpRelay implements Closeable {
       for (int length = 0; length >= 0; ) {
         length = from.getInputStream().read(buffer);
         if (filter.passes(isFromCaller, buffer, length) && length > 0) {
-          Duration delay = isFromCaller ? Duration.ZERO : filter.answerDelay();
+          Duration delay = filter.delay(isFromCaller);
           if (delay.isZero() && late.isDone()) {
             to.getOutputStream().write(buffer, 0, length);
           } else {
@@ -125,15 +125,16 @@ public final class TcpRelay implements Closeable {
       Socket to, byte[] bytes, Duration delay, CompletableFuture<?> previous) {
     Runnable write =
         () -> {
-          previous.join();
           try {
             to.getOutputStream().write(bytes);
           } catch (IOException e) {
             closeQuietly(to);
           }
         };
-    return CompletableFuture.runAsync(
-        write, CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, THREADS));
+    CompletableFuture<Boolean> due =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS);
+    return previous.runAfterBothAsync(due, write, THREADS);
   }
 
   private void end(Filter filter) {
