@@ -18,8 +18,11 @@ record LateReading(Duration delay) implements ClientInterceptor {
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
       @Override
       public void request(int messages) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS)
-            .execute(() -> delegate().request(messages));
+        // The request is rejected if the run has closed the channel meanwhile.
+        var unused =
+            CompletableFuture.runAsync(
+                () -> delegate().request(messages),
+                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS));
       }
     };
   }
