@@ -7,8 +7,8 @@ import com.alipay.sofa.jraft.rpc.RaftRpcFactory;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -139,7 +139,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     hasWaiters = test;
   }
 
-  /** Drops the messages that need the disk while it hangs: each would hold memory or a thread. */
+  /** Rejects the messages that need the disk while it hangs: each would hold memory or a thread. */
   public void spareDiskWhile(BooleanSupplier isHanging) {
     isDiskHanging = isHanging;
   }
@@ -237,11 +237,11 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       }
       Answer answer = new Answer(this, frame.getOneWay() ? NO_RESPONSE : frame.getCallId());
       if (isDiskHanging.getAsBoolean() && needsDisk(request)) {
-        // The leader repeats all other requests soon, but would wait without end for this answer.
-        if (request instanceof InstallSnapshotRequest) {
+        // Without an answer, the leader would still wait for one when the disk works again.
+        if (request instanceof InstallSnapshotRequest || PeerLinks.isEntries(request)) {
           answer.sendResponse(
               RaftRpcFactory.DEFAULT.newResponse(
-                  InstallSnapshotResponse.getDefaultInstance(), RaftError.EBUSY, "the disk hangs"));
+                  ErrorResponse.getDefaultInstance(), RaftError.EBUSY, "the disk hangs"));
         }
         return;
       }
@@ -360,10 +360,13 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     }
   }
 
-  /** A heartbeat of the current term needs none, so the leader can go on renewing leases. */
+  /**
+   * A heartbeat of the current term needs none, so the leader can go on renewing leases. A probe
+   * counts as entries, since the leader sends them as soon as it succeeds.
+   */
   private boolean needsDisk(Message request) {
     return request instanceof AppendEntriesRequest append
-        ? append.getEntriesCount() > 0 || !isQuick.test(append.getTerm())
+        ? PeerLinks.isEntries(append) || !isQuick.test(append.getTerm())
         : !(request instanceof PingRequest || request instanceof ReadIndexRequest);
   }
 

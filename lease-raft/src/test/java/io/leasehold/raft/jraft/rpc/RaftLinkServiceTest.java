@@ -2,11 +2,15 @@ package io.leasehold.raft.jraft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -118,8 +122,19 @@ class RaftLinkServiceTest {
   }
 
   @Test
+  void entriesAreRefusedWhileTheDiskHangs() throws Exception {
+    EntryMeta entry =
+        EntryMeta.newBuilder().setTerm(TERM).setType(EntryType.ENTRY_TYPE_NO_OP).build();
+    assertRefusedWhileTheDiskHangs(append().addEntries(entry).build());
+  }
+
+  @Test
+  void aProbeIsRefusedWhileTheDiskHangs() throws Exception {
+    assertRefusedWhileTheDiskHangs(append().setData(ByteString.EMPTY).build());
+  }
+
+  @Test
   void aSnapshotIsRefusedWhileTheDiskHangs() throws Exception {
-    service.spareDiskWhile(() -> true);
     InstallSnapshotRequest request =
         InstallSnapshotRequest.newBuilder()
             .setGroupId("nobody")
@@ -129,6 +144,11 @@ class RaftLinkServiceTest {
             .setMeta(SnapshotMeta.newBuilder().setLastIncludedIndex(9).setLastIncludedTerm(TERM))
             .setUri("remote://n1:1/1")
             .build();
+    assertRefusedWhileTheDiskHangs(request);
+  }
+
+  private void assertRefusedWhileTheDiskHangs(Message request) throws Exception {
+    service.spareDiskWhile(() -> true);
     open("n1")
         .onNext(
             RaftFrame.newBuilder()
@@ -163,17 +183,19 @@ class RaftLinkServiceTest {
     return Context.ROOT.withValue(PeerIdentity.CALLER, caller).call(exchange);
   }
 
+  private static AppendEntriesRequest.Builder append() {
+    return AppendEntriesRequest.newBuilder()
+        .setGroupId("nobody")
+        .setServerId("n1:1")
+        .setPeerId("n2:1")
+        .setTerm(TERM)
+        .setPrevLogIndex(0)
+        .setPrevLogTerm(0)
+        .setCommittedIndex(0);
+  }
+
   private static RaftFrame heartbeat(long windowMicros) {
-    AppendEntriesRequest request =
-        AppendEntriesRequest.newBuilder()
-            .setGroupId("nobody")
-            .setServerId("n1:1")
-            .setPeerId("n2:1")
-            .setTerm(TERM)
-            .setPrevLogIndex(0)
-            .setPrevLogTerm(0)
-            .setCommittedIndex(0)
-            .build();
+    AppendEntriesRequest request = append().build();
     return RaftFrame.newBuilder()
         .setCallId(1)
         .setMessageType(request.getDescriptorForType().getFullName())
