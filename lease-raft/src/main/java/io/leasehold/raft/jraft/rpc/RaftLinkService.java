@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.RaftRpcFactory;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
@@ -66,6 +67,10 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
   /** The call ID used when no response is wanted. */
   private static final long NO_RESPONSE = -1;
+
+  private static final Message DISK_HANGS =
+      RaftRpcFactory.DEFAULT.newResponse(
+          ErrorResponse.getDefaultInstance(), RaftError.EBUSY, "the disk hangs");
 
   /** A member that led a term. */
   private record Leader(String name, long term) {}
@@ -235,13 +240,13 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
         LOG.debug("no processor for {} from {}", frame.getMessageType(), caller);
         return;
       }
-      Answer answer = new Answer(this, frame.getOneWay() ? NO_RESPONSE : frame.getCallId());
-      if (isDiskHanging.getAsBoolean() && needsDisk(request)) {
+      boolean hangs = isDiskHanging.getAsBoolean();
+      long callId = frame.getOneWay() ? NO_RESPONSE : frame.getCallId();
+      Answer answer = new Answer(this, callId, hangs && PeerLinks.isEntries(request));
+      if (hangs && needsDisk(request)) {
         // Without an answer, the leader would still wait for one when the disk works again.
         if (request instanceof InstallSnapshotRequest || PeerLinks.isEntries(request)) {
-          answer.sendResponse(
-              RaftRpcFactory.DEFAULT.newResponse(
-                  ErrorResponse.getDefaultInstance(), RaftError.EBUSY, "the disk hangs"));
+          answer.sendResponse(DISK_HANGS);
         }
         return;
       }
@@ -334,14 +339,22 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     }
   }
 
-  /** Sends the response to one request back on its stream. */
-  private record Answer(Inbound inbound, long callId) implements RpcContext {
+  /**
+   * Sends the response to one request back on its stream.
+   *
+   * @param refusesEntries whether a probe that matches is refused, so that the leader sends no
+   *     entries. A mismatch is still reported: heartbeats fail until the leader knows where this
+   *     log ends.
+   */
+  private record Answer(Inbound inbound, long callId, boolean refusesEntries)
+      implements RpcContext {
     @Override
     public void sendResponse(Object response) {
       if (callId == NO_RESPONSE) {
         return;
       }
-      Message message = (Message) response;
+      boolean isMatch = response instanceof AppendEntriesResponse append && append.getSuccess();
+      Message message = refusesEntries && isMatch ? DISK_HANGS : (Message) response;
       inbound.send(
           RaftFrame.newBuilder()
               .setCallId(callId)
@@ -361,12 +374,11 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   }
 
   /**
-   * A heartbeat of the current term needs none, so the leader can go on renewing leases. A probe
-   * counts as entries, since the leader sends them as soon as it succeeds.
+   * Heartbeats and probes of the current term need none, so the leader can go on renewing leases.
    */
   private boolean needsDisk(Message request) {
     return request instanceof AppendEntriesRequest append
-        ? PeerLinks.isEntries(append) || !isQuick.test(append.getTerm())
+        ? append.getEntriesCount() > 0 || !isQuick.test(append.getTerm())
         : !(request instanceof PingRequest || request instanceof ReadIndexRequest);
   }
 

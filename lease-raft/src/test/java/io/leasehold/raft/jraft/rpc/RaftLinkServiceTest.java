@@ -6,7 +6,10 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.google.protobuf.ByteString;
@@ -129,8 +132,30 @@ class RaftLinkServiceTest {
   }
 
   @Test
-  void aProbeIsRefusedWhileTheDiskHangs() throws Exception {
+  void aProbeThatMatchesIsRefusedWhileTheDiskHangs() throws Exception {
+    answerAppendsWith(AppendEntriesResponse.newBuilder().setTerm(TERM).setSuccess(true).build());
     assertRefusedWhileTheDiskHangs(append().setData(ByteString.EMPTY).build());
+  }
+
+  @Test
+  void aProbeFindsTheEndOfTheLogWhileTheDiskHangs() throws Exception {
+    AppendEntriesResponse mismatch =
+        AppendEntriesResponse.newBuilder()
+            .setTerm(TERM)
+            .setSuccess(false)
+            .setLastLogIndex(4)
+            .build();
+    answerAppendsWith(mismatch);
+    assertThat(askWhileTheDiskHangs(append().setData(ByteString.EMPTY).build()))
+        .isEqualTo(mismatch.toByteString());
+  }
+
+  @Test
+  void aHeartbeatSucceedsWhileTheDiskHangs() throws Exception {
+    AppendEntriesResponse success =
+        AppendEntriesResponse.newBuilder().setTerm(TERM).setSuccess(true).build();
+    answerAppendsWith(success);
+    assertThat(askWhileTheDiskHangs(append().build())).isEqualTo(success.toByteString());
   }
 
   @Test
@@ -147,7 +172,27 @@ class RaftLinkServiceTest {
     assertRefusedWhileTheDiskHangs(request);
   }
 
+  private void answerAppendsWith(AppendEntriesResponse response) {
+    service.registerProcessor(
+        new RpcProcessor<AppendEntriesRequest>() {
+          @Override
+          public void handleRequest(RpcContext context, AppendEntriesRequest request) {
+            context.sendResponse(response);
+          }
+
+          @Override
+          public String interest() {
+            return AppendEntriesRequest.class.getName();
+          }
+        });
+  }
+
   private void assertRefusedWhileTheDiskHangs(Message request) throws Exception {
+    assertThat(ErrorResponse.parseFrom(askWhileTheDiskHangs(request)).getErrorCode())
+        .isEqualTo(RaftError.EBUSY.getNumber());
+  }
+
+  private ByteString askWhileTheDiskHangs(Message request) throws Exception {
     service.spareDiskWhile(() -> true);
     open("n1")
         .onNext(
@@ -158,8 +203,7 @@ class RaftLinkServiceTest {
                 .build());
     assertThat(held).isEmpty();
     assertThat(answered.getLast().getCallId()).isEqualTo(7);
-    assertThat(ErrorResponse.parseFrom(answered.getLast().getBody()).getErrorCode())
-        .isEqualTo(RaftError.EBUSY.getNumber());
+    return answered.getLast().getBody();
   }
 
   private void handle() {
