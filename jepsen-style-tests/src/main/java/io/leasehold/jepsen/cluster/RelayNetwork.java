@@ -152,7 +152,7 @@ public final class RelayNetwork implements Network {
     changed();
   }
 
-  /** Delays all that members send each other for good. */
+  /** Sets the delay between members, which {@link #heal} does not remove. */
   public synchronized void delay(int millis) {
     usualDelayMillis = millis;
   }
