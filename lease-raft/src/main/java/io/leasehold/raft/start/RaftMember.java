@@ -35,6 +35,7 @@ import io.leasehold.raft.join.OtherClusterException;
 import io.leasehold.raft.jraft.JraftReplica;
 import io.leasehold.raft.jraft.OfflineLogTrim;
 import io.leasehold.raft.jraft.ReplicaContext;
+import io.leasehold.raft.jraft.internals.JraftInternals;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.PeerLinkContext;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
@@ -222,6 +223,7 @@ public final class RaftMember implements AutoCloseable {
       ReplicaObserver observer,
       FatalErrorHandler fatal)
       throws RaftStartException {
+    JraftInternals.resolve();
     try {
       return start(config, identity(config), environment, tls, peerServices, observer, fatal);
     } catch (OtherClusterException e) {

@@ -93,6 +93,20 @@ final class ModuleLayersTest {
   }
 
   @Test
+  void onlyOneClassUsesReflectionOnJraft() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.leasehold.raft.jraft..")
+        .and()
+        .doNotHaveSimpleName("JraftInternals")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(".*\\.reflect\\..*|java\\.lang\\.invoke\\.MethodHandles")
+        .because("an incompatible JRaft must fail the start, and not a later operation")
+        .check(PRODUCT);
+  }
+
+  @Test
   void storageAndCodecsKnowNoEngine() {
     noClasses()
         .that()

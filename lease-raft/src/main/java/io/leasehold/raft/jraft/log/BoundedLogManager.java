@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.LogManager.NewLogCallback;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.SegmentList;
+import io.leasehold.raft.jraft.internals.JraftInternals;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -15,7 +16,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongSupplier;
-import org.apache.commons.lang3.reflect.FieldUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,10 +33,11 @@ public final class BoundedLogManager extends LogManagerImpl {
   private final RaftLogStorage storage;
   private final LongSupplier committedIndex;
   private final NewEntryWaiters replicators;
-  private final Lock memoryLock = (Lock) field("writeLock");
+  private final Lock memoryLock = (Lock) JraftInternals.LOG_WRITE_LOCK.get(this);
 
   @SuppressWarnings("unchecked") // the type of JRaft's field
-  private final SegmentList<LogEntry> inMemory = (SegmentList<LogEntry>) field("logsInMemory");
+  private final SegmentList<LogEntry> inMemory =
+      (SegmentList<LogEntry>) JraftInternals.LOG_IN_MEMORY.get(this);
 
   /** JRaft reports a damaged log if an entry is cut off while a replicator reads it from disk. */
   private final ReadWriteLock cutting = new ReentrantReadWriteLock();
@@ -175,14 +176,6 @@ public final class BoundedLogManager extends LogManagerImpl {
       clearBufferedLogs();
     } finally {
       cutting.writeLock().unlock();
-    }
-  }
-
-  private Object field(String name) {
-    try {
-      return FieldUtils.readField(this, name, true);
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException("JRaft's log manager hides its " + name, e);
     }
   }
 }

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.directory.LogResetMarker;
+import io.leasehold.raft.jraft.internals.JraftInternals;
 import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import org.apache.commons.lang3.reflect.FieldUtils;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -263,11 +263,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
 
   /** Returns the database, which JRaft does not expose; null if there is none. */
   private @Nullable RocksDB database() {
-    try {
-      return (RocksDB) FieldUtils.readField(this, "db", true);
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException("cannot read the field db of JRaft's log storage", e);
-    }
+    return (RocksDB) JraftInternals.STORAGE_DATABASE.get(this);
   }
 
   /** A copy of an entry that has not left memory since JRaft computed its checksum. */

@@ -2,7 +2,7 @@ package io.leasehold.raft.jraft.node;
 
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
-import java.lang.reflect.Field;
+import io.leasehold.raft.jraft.internals.JraftInternals;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -29,7 +29,7 @@ final class ClosurePools {
     overflow.allowCoreThreadTimeOut(true);
     // A pool with a queue of its own would start all its threads before it reused one.
     ThreadPoolExecutor group = pool(0, THREADS_MAX, new SynchronousQueue<>());
-    for (ThreadPoolExecutor pool : List.of(group, internalPool())) {
+    for (ThreadPoolExecutor pool : List.of(group, JraftInternals.CALLBACK_POOL)) {
       pool.setRejectedExecutionHandler((task, full) -> overflow.execute(task));
     }
     ThreadPoolsFactory.registerThreadPool(RaftSettings.GROUP, group);
@@ -48,18 +48,5 @@ final class ClosurePools {
         TimeUnit.SECONDS,
         queue,
         new DefaultThreadFactory("raft-callback", true));
-  }
-
-  /** JRaft offers no way to replace this one. */
-  private static ThreadPoolExecutor internalPool() {
-    try {
-      Field field =
-          Class.forName(ThreadPoolsFactory.class.getName() + "$InternalClosureExecutorHolder")
-              .getDeclaredField("INSTANCE");
-      field.setAccessible(true);
-      return (ThreadPoolExecutor) field.get(null);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("JRaft has no pool for internal closures", e);
-    }
   }
 }

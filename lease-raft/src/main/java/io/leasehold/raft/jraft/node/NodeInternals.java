@@ -11,9 +11,7 @@ import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.Utils;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.lang.reflect.Method;
+import io.leasehold.raft.jraft.internals.JraftInternals;
 import java.util.List;
 import java.util.function.LongPredicate;
 
@@ -22,13 +20,6 @@ import java.util.function.LongPredicate;
  * JRaft holds while it writes a vote to disk. Any thread.
  */
 public final class NodeInternals {
-  private static final VarHandle CONFIGURATION =
-      field(NodeImpl.class, "conf", ConfigurationEntry.class);
-  private static final VarHandle COMMIT_INDEX =
-      field(BallotBox.class, "lastCommittedIndex", long.class);
-  private static final VarHandle LEADER_CONTACT =
-      field(NodeImpl.class, "lastLeaderTimestamp", long.class);
-
   private final NodeImpl node;
   private final BallotBox ballotBox;
   private final LogManager log;
@@ -41,11 +32,11 @@ public final class NodeInternals {
    */
   NodeInternals(NodeImpl node) {
     this.node = node;
-    this.ballotBox = part("ballotBox", BallotBox.class);
-    this.log = part("logManager", LogManager.class);
-    this.applier = part("fsmCaller", FSMCaller.class);
-    this.electionTimer = part("electionTimer", RepeatedTimer.class);
-    this.voteTimer = part("voteTimer", RepeatedTimer.class);
+    this.ballotBox = (BallotBox) JraftInternals.NODE_BALLOT_BOX.get(node);
+    this.log = (LogManager) JraftInternals.NODE_LOG.get(node);
+    this.applier = (FSMCaller) JraftInternals.NODE_APPLIER.get(node);
+    this.electionTimer = (RepeatedTimer) JraftInternals.NODE_ELECTION_TIMER.get(node);
+    this.voteTimer = (RepeatedTimer) JraftInternals.NODE_VOTE_TIMER.get(node);
   }
 
   /**
@@ -53,10 +44,9 @@ public final class NodeInternals {
    * end of a thread that it never started.
    */
   static void forgetUnopenedLog(NodeImpl node) {
-    VarHandle log = field(NodeImpl.class, "logManager", LogManager.class);
-    if (log.get(node) instanceof LogManagerImpl manager
-        && field(LogManagerImpl.class, "fsmCaller", FSMCaller.class).get(manager) == null) {
-      log.set(node, (LogManager) null);
+    if (JraftInternals.NODE_LOG.get(node) instanceof LogManagerImpl manager
+        && JraftInternals.LOG_APPLIER.get(manager) == null) {
+      JraftInternals.NODE_LOG.set(node, (LogManager) null);
     }
   }
 
@@ -73,17 +63,17 @@ public final class NodeInternals {
             return isAccepted.test(last.getId().getIndex()) ? last : new ConfigurationEntry();
           }
         };
-    field(NodeImpl.class, "configManager", ConfigurationManager.class).set(node, filtered);
+    JraftInternals.NODE_CONFIGURATIONS.set(node, filtered);
   }
 
   /** Gives the node another log manager. Call just before the node opens its log. */
   static void replaceLogManager(NodeImpl node, LogManager manager) {
-    field(NodeImpl.class, "logManager", LogManager.class).set(node, manager);
+    JraftInternals.NODE_LOG.set(node, manager);
   }
 
   /** Returns the last configuration in the log. JRaft replaces it, and never changes it. */
   ConfigurationEntry configuration() {
-    return (ConfigurationEntry) CONFIGURATION.getVolatile(node);
+    return (ConfigurationEntry) JraftInternals.NODE_CONFIGURATION.getVolatile(node);
   }
 
   /** Returns the index of the last entry, whether it is on disk or not. */
@@ -118,7 +108,7 @@ public final class NodeInternals {
   void correctCommitIndex() {
     ConfigurationEntry entry = configuration();
     if (!entry.isStable() || !entry.getConf().getPeers().equals(List.of(node.getServerId()))) {
-      COMMIT_INDEX.setVolatile(ballotBox, appliedIndex());
+      JraftInternals.BALLOT_BOX_COMMIT_INDEX.setVolatile(ballotBox, appliedIndex());
     }
   }
 
@@ -128,7 +118,9 @@ public final class NodeInternals {
    */
   void correctLeaderContact() {
     if (!node.isLeader(true)) {
-      boolean unused = LEADER_CONTACT.compareAndSet(node, Long.MAX_VALUE, Utils.monotonicMs());
+      boolean unused =
+          JraftInternals.NODE_LEADER_CONTACT.compareAndSet(
+              node, Long.MAX_VALUE, Utils.monotonicMs());
     }
   }
 
@@ -139,31 +131,12 @@ public final class NodeInternals {
 
   /** Delays the next campaign by this time and an election timeout, unless a leader calls first. */
   void postponeCampaign(int millis) {
-    LEADER_CONTACT.setVolatile(node, Utils.monotonicMs() + millis);
+    JraftInternals.NODE_LEADER_CONTACT.setVolatile(node, Utils.monotonicMs() + millis);
   }
 
   /** Ends this member's leadership of a term. Waits for the node's lock. */
   void stepDown(long term) {
-    try {
-      Method method = NodeImpl.class.getDeclaredMethod("increaseTermTo", long.class, Status.class);
-      method.setAccessible(true);
-      method.invoke(
-          node, term, new Status(RaftError.ERAFTTIMEDOUT, "no entries are being committed"));
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("JRaft's node cannot step down", e);
-    }
-  }
-
-  private <T> T part(String name, Class<T> type) {
-    return type.cast(field(NodeImpl.class, name, type).get(node));
-  }
-
-  private static VarHandle field(Class<?> owner, String name, Class<?> type) {
-    try {
-      return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
-          .findVarHandle(owner, name, type);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("JRaft's " + owner.getSimpleName() + " has no " + name, e);
-    }
+    JraftInternals.stepDown(
+        node, term, new Status(RaftError.ERAFTTIMEDOUT, "no entries are being committed"));
   }
 }

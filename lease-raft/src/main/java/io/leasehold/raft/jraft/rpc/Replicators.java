@@ -12,11 +12,11 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.ThreadId;
 import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.raft.jraft.internals.JraftInternals;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.commons.lang3.reflect.FieldUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,7 +198,7 @@ public final class Replicators {
     if (id != null
         && isAwaitingSnapshot(id)
         && id.getData() instanceof Replicator replicator
-        && read(replicator, "options") instanceof ReplicatorOptions options
+        && JraftInternals.REPLICATOR_OPTIONS.get(replicator) instanceof ReplicatorOptions options
         && group.stopReplicator(peer)) {
       restore(peer, options.getReplicatorType());
     }
@@ -209,23 +209,16 @@ public final class Replicators {
       return false;
     }
     try {
-      Object state = read(replicator, "state");
+      Object state = JraftInternals.REPLICATOR_STATE.get(replicator);
       // A failed heartbeat changes the state to Probe, but neither sends nor schedules a probe.
       return state == Replicator.State.Snapshot
           || (state == Replicator.State.Probe
-              && read(replicator, "inflights") instanceof Collection<?> requests
+              && JraftInternals.REPLICATOR_IN_FLIGHT.get(replicator)
+                  instanceof Collection<?> requests
               && requests.isEmpty()
-              && read(replicator, "blockTimer") == null);
+              && JraftInternals.REPLICATOR_BLOCK_TIMER.get(replicator) == null);
     } finally {
       id.unlock();
-    }
-  }
-
-  private static @Nullable Object read(Replicator replicator, String field) {
-    try {
-      return FieldUtils.readDeclaredField(replicator, field, true);
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException("JRaft's replicator hides its " + field, e);
     }
   }
 
