@@ -134,7 +134,7 @@ jepsen-renewals: jepsen-build ## Renew thousands of leases with faults on one me
 	./jepsen-style-tests/jepsen renewals $(if $(SEED),--seed $(SEED)) $(ARGS)
 
 .PHONY: jepsen-losses
-jepsen-losses: jepsen-build ## Inject power loss and torn writes on all members, and bit flips; nothing acknowledged may be lost; SEED=n.
+jepsen-losses: jepsen-build ## Inject power loss and torn writes on all members, bit flips and lost files; nothing acknowledged may be lost; SEED=n.
 	./jepsen-style-tests/jepsen losses $(if $(SEED),--seed $(SEED)) $(ARGS)
 
 .PHONY: jepsen-bank

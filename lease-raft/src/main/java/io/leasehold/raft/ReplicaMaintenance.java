@@ -34,6 +34,15 @@ public interface ReplicaMaintenance {
     return null;
   }
 
+  /**
+   * Returns the entry that a candidate needs for this member's vote, if this member's own log ends
+   * before that entry; otherwise null. Also null if no candidate would get the vote. Reads the
+   * disk.
+   */
+  default @Nullable LogPosition missingEntry() {
+    return null;
+  }
+
   /** Returns the current refusals between this member and other processes, one line each. */
   default List<String> refusals() {
     return List.of();
@@ -102,6 +111,19 @@ public interface ReplicaMaintenance {
    * or in the same term the higher index, holds all that was committed in either.
    */
   record LogPosition(long term, long index) {
+    /** Precedes every entry. */
+    public static final LogPosition NONE = new LogPosition(0, 0);
+
+    /** Returns the later of two positions. */
+    public LogPosition max(LogPosition other) {
+      return isBefore(other) ? other : this;
+    }
+
+    @Override
+    public String toString() {
+      return "entry " + index + " of term " + term;
+    }
+
     public boolean isBefore(LogPosition other) {
       return term < other.term || (term == other.term && index < other.index);
     }

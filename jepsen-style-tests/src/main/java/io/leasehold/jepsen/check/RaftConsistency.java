@@ -3,6 +3,7 @@ package io.leasehold.jepsen.check;
 import io.leasehold.jepsen.trace.Entry.MemberState;
 import io.leasehold.jepsen.trace.Trace;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -54,8 +55,8 @@ final class RaftConsistency implements Checker {
   private static boolean wasEmptied(Trace trace, MemberState before, MemberState after) {
     return after.appliedIndex() == 0
         && trace.faults().stream()
-            .filter(fault -> fault.kind().matches("(WIPE|FLIP|REPLACE)_.*"))
-            .filter(fault -> fault.target().equals(after.node()))
+            .filter(fault -> fault.kind().matches("(WIPE|FLIP|WAL|REPLACE)_.*"))
+            .filter(fault -> List.of(fault.target().split(",", -1)).contains(after.node()))
             .anyMatch(fault -> fault.overlaps(before.atNanos(), after.atNanos()));
   }
 }

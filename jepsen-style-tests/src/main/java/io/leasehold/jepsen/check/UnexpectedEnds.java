@@ -16,7 +16,7 @@ public final class UnexpectedEnds {
 
   /** Name prefixes of fault kinds after which a member may exit. A removed member does. */
   private static final List<String> EXCUSES =
-      List.of("DISK_FULL", "FAILING_DISK", "POWER_CUT", "FLIP", "REPLACE", "GROW");
+      List.of("DISK_FULL", "FAILING_DISK", "POWER_CUT", "FLIP", "WAL_", "REPLACE", "GROW");
 
   /** How long after being healed a fault may still cause a member to exit. */
   private static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(5);

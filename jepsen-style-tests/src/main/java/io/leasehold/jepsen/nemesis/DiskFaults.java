@@ -138,13 +138,13 @@ final class DiskFaults {
     return fault.hit.get(0);
   }
 
-  private static void startEmpty(MemberProcess member) {
+  static void startEmpty(MemberProcess member) {
     member.kill();
     member.wipe();
     member.start("--replace-member=true");
   }
 
-  private static void noteOutcome(Fault fault, MemberProcess member, Duration max) {
+  static void noteOutcome(Fault fault, MemberProcess member, Duration max) {
     boolean hasStopped = Conditions.until(max, () -> !member.isRunning());
     String lines = member.lastLines();
     fault.note(

@@ -29,6 +29,8 @@ public enum FaultKind {
   WIPE_ONE(Effect.WIPE, Victims.ONE, Reach.FAILOVER),
   FLIP_LOG(Effect.FLIP_IN_LOG, Victims.ONE, Reach.FAILOVER),
   FLIP_SNAPSHOT(Effect.FLIP_IN_SNAPSHOT, Victims.ONE, Reach.FAILOVER),
+  WAL_DELETED(Effect.DELETED_WAL, Victims.ALL, Reach.OUTAGE),
+  WAL_EMPTIED(Effect.EMPTIED_WAL, Victims.ALL, Reach.OUTAGE),
   DISK_FULL_ONE(Effect.FULL_DISK, Victims.ONE, Reach.FAILOVER),
   DISK_FULL_LEADER(Effect.FULL_DISK, Victims.LEADER, Reach.UNBOUNDED),
   POWER_CUT_ONE(Effect.POWER_CUT, Victims.ONE, Reach.FAILOVER),

@@ -16,7 +16,7 @@ public enum FaultFamily {
   CUT("PARTITION|CUT_OFF|NAME|NEIGHBOUR", "members cannot reach each other"),
   TRANSFERRED("TRANSFER", "leadership is transferred"),
   DAMAGED(
-      "DISK|POWER|TORN|FLIP|WIPE",
+      "DISK|POWER|TORN|FLIP|WAL_|WIPE",
       "a disk fails or is slow, or what was stored is damaged or lost"),
   OTHER("", "another fault");
 

@@ -69,7 +69,7 @@ public final class JepsenCommands {
   private static final List<String> LOSSES_WORKLOADS =
       List.of("lease-renew", "txn-append", "restart-all");
   private static final List<String> LOSSES_FAULTS =
-      List.of("POWER_CUT_ALL", "TORN_WRITE_ALL", "FLIP_LOG");
+      List.of("POWER_CUT_ALL", "TORN_WRITE_ALL", "FLIP_LOG", "WAL_DELETED", "WAL_EMPTIED");
   private static final String NO_BUG = "none";
   private static final int MATRIX_SECONDS = 40;
   private static final int LOSSES_SECONDS = 25;

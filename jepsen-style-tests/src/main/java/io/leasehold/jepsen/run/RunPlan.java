@@ -18,6 +18,7 @@ import io.leasehold.jepsen.workload.Workloads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -282,8 +283,10 @@ record RunPlan(
   private static Map<String, Double> minimums(
       RunSpec spec, FaultGroup faults, Schedule schedule, Workload workload) {
     Map<String, Double> minimums = new HashMap<>();
-    // Clients can do nothing for most of the time in which a lagging majority recovers.
-    int divisor = faults.kinds().contains(FaultKind.LAGGING_MAJORITY) ? 8 : 2;
+    // Clients can do nothing for most of the time that these faults take.
+    Set<FaultKind> longOutages =
+        Set.of(FaultKind.LAGGING_MAJORITY, FaultKind.WAL_DELETED, FaultKind.WAL_EMPTIED);
+    int divisor = Collections.disjoint(faults.kinds(), longOutages) ? 2 : 8;
     workload
         .minimumsPerSecond()
         .forEach((name, least) -> minimums.put(name, least * spec.seconds() / divisor));

@@ -1,15 +1,16 @@
 package io.leasehold.raft.directory;
 
+import static io.leasehold.raft.directory.AccessErrors.reason;
+import static io.leasehold.raft.directory.AccessErrors.whyNotWritable;
+
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.Remedies;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -41,9 +42,6 @@ public final class DataDirectory implements AutoCloseable {
 
   private static final String CHOOSE_ANOTHER = "; choose another with --data-dir";
 
-  private static final String MOVE_ASIDE =
-      "; move the data directory aside and start the member once with --replace-member";
-
   private static final int HEX = 16;
 
   /** A directory that has an identity gets no other. */
@@ -52,6 +50,7 @@ public final class DataDirectory implements AutoCloseable {
   private final Path root;
   private final RaftFolders raft;
   private final DiskSpace space;
+  private final SyncedPosition syncedPosition;
   private volatile IdentityFile identity;
   private final @Nullable DirectoryLock lock;
   private final boolean fresh;
@@ -66,6 +65,7 @@ public final class DataDirectory implements AutoCloseable {
     this.root = root;
     this.raft = new RaftFolders(root.resolve("raft"));
     this.space = DiskSpace.of(root, List.of(root, raft.log(), raft.meta(), state(root)));
+    this.syncedPosition = new SyncedPosition(raft.root().resolve("last-synced"));
     this.identity = identity;
     this.lock = lock;
     this.fresh = fresh;
@@ -74,6 +74,19 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Opens, and creates if need be, the directory of the named member of the given cluster. */
   public static DataDirectory open(Path dir, String memberName, long clusterId, RandomSource random)
+      throws DataDirectoryException {
+    DataDirectory directory = lockAndOpen(dir, memberName, clusterId, random);
+    try {
+      directory.refuseLostFiles();
+      return directory;
+    } catch (DataDirectoryException e) {
+      directory.close();
+      throw e;
+    }
+  }
+
+  private static DataDirectory lockAndOpen(
+      Path dir, String memberName, long clusterId, RandomSource random)
       throws DataDirectoryException {
     Path root = dir.toAbsolutePath().normalize();
     if (memberName.isBlank() || memberName.chars().anyMatch(Character::isISOControl)) {
@@ -113,7 +126,7 @@ public final class DataDirectory implements AutoCloseable {
       throw new DataDirectoryException(subject + whyNotWritable(existing, root));
     }
     try {
-      open(root, memberName, clusterId, () -> NOT_DRAWN, null).close();
+      open(root, memberName, clusterId, () -> NOT_DRAWN, null).refuseLostFiles();
     } catch (IOException e) {
       throw new DataDirectoryException(root + ": cannot be read: " + reason(e), e);
     }
@@ -127,7 +140,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Opens the directory of any member that has run before. */
+  /** Opens the directory of any member that has run before, even if it has lost files. */
   public static DataDirectory reopen(Path dir) throws DataDirectoryException {
     Path root = dir.toAbsolutePath().normalize();
     if (!Files.exists(root.resolve(IdentityFile.FILE))) {
@@ -135,7 +148,8 @@ public final class DataDirectory implements AutoCloseable {
           root + " is not a member's data directory: it has no " + IdentityFile.FILE);
     }
     IdentityFile known = read(root);
-    return open(root, known.name(), Long.parseUnsignedLong(known.cluster(), HEX), () -> NOT_DRAWN);
+    return lockAndOpen(
+        root, known.name(), Long.parseUnsignedLong(known.cluster(), HEX), () -> NOT_DRAWN);
   }
 
   private static DataDirectory open(
@@ -172,26 +186,35 @@ public final class DataDirectory implements AutoCloseable {
               + hex(clusterId)
               + "; check --initial-cluster, --initial-cluster-token and --data-dir");
     }
-    boolean started = Files.exists(root.resolve(STARTED_FILE));
+    // If the marker was lost, an incarnation also proves that the directory was confirmed.
+    boolean started =
+        Files.exists(root.resolve(STARTED_FILE))
+            || (isBound && known.incarnation() != 0 && !Files.exists(root.resolve(JOINING_FILE)));
     // The same identity, since the cluster may have it on record already.
     IdentityFile own =
         isBound
             ? known
             : new IdentityFile(
                 hex(clusterId), memberName, known.identity(), known.clusterVersion(), 0);
-    DataDirectory directory = new DataDirectory(root, own, lock, !started, isBound);
-    String objection = directory.raft.objection(known.identity());
-    if (objection != null) {
-      throw new DataDirectoryException(
-          root
-              + ": "
-              + objection
-              + ", although member "
-              + memberName
-              + " has run here; without that data the member may not vote"
-              + MOVE_ASIDE);
+    return new DataDirectory(root, own, lock, !started, isBound);
+  }
+
+  private void refuseLostFiles() throws DataDirectoryException {
+    try {
+      String lost = lostFiles();
+      if (lost != null) {
+        throw new DataDirectoryException(
+            "%s: %s, although member %s has run here; without that data the member may not vote%s"
+                .formatted(root, lost, memberName(), Remedies.LOST_DATA));
+      }
+    } catch (IOException e) {
+      throw new DataDirectoryException(root + ": cannot be read: " + reason(e), e);
     }
-    return directory;
+  }
+
+  /** Describes the files of the log or the vote that are gone; null if none are. */
+  public @Nullable String lostFiles() throws IOException {
+    return Files.exists(root.resolve(IdentityFile.FILE)) ? raft.objection(identity()) : null;
   }
 
   /**
@@ -239,6 +262,10 @@ public final class DataDirectory implements AutoCloseable {
   /** Returns the record of resets of the Raft log. */
   public LogResetMarker logReset() {
     return new LogResetMarker(raft);
+  }
+
+  public SyncedPosition syncedPosition() {
+    return syncedPosition;
   }
 
   public Path state() {
@@ -300,7 +327,7 @@ public final class DataDirectory implements AutoCloseable {
       throw new DataDirectoryException(
           String.format(
               "%s: belongs to incarnation %016x, but its log to incarnation %016x%s",
-              root, identity.incarnation(), incarnation, MOVE_ASIDE));
+              root, identity.incarnation(), incarnation, Remedies.LOST_DATA));
     }
   }
 
@@ -436,7 +463,8 @@ public final class DataDirectory implements AutoCloseable {
           root.resolve(IdentityFile.FILE) + ": cannot be read: " + reason(e), e);
     } catch (IOException e) {
       throw new DataDirectoryException(
-          root.resolve(IdentityFile.FILE) + ": cannot be read: " + reason(e) + MOVE_ASIDE, e);
+          root.resolve(IdentityFile.FILE) + ": cannot be read: " + reason(e) + Remedies.LOST_DATA,
+          e);
     }
   }
 
@@ -468,7 +496,7 @@ public final class DataDirectory implements AutoCloseable {
               + ": holds a member's data but no "
               + IdentityFile.FILE
               + ", so its owner is unknown"
-              + MOVE_ASIDE);
+              + Remedies.LOST_DATA);
     }
   }
 
@@ -488,41 +516,5 @@ public final class DataDirectory implements AutoCloseable {
 
   private static String hex(long value) {
     return String.format(Locale.ROOT, "%016x", value);
-  }
-
-  private static String reason(IOException e) {
-    if (e instanceof AccessDeniedException) {
-      return "access denied to " + Exceptions.message(e);
-    }
-    if (e instanceof NoSuchFileException) {
-      return Exceptions.message(e) + " does not exist";
-    }
-    return Exceptions.message(e).replaceAll("\\s*\\R\\s*", " ");
-  }
-
-  private static String whyNotWritable(Path directory, Path root) {
-    try {
-      directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
-    } catch (IOException e) {
-      if (!(e instanceof AccessDeniedException)) {
-        return " mounted read-only; under systemd, ProtectSystem is the cause: "
-            + (directory.equals(root) ? "" : "create the data directory, ")
-            + "run \"systemctl edit leasehold\", and add ReadWritePaths="
-            + root
-            + " under [Service]";
-      }
-    }
-    return " not writable; make " + ownUser() + " its owner, or choose another data directory";
-  }
-
-  /**
-   * Prefers the number, because a container's user has no name on the host that owns its mounts.
-   */
-  private static String ownUser() {
-    try {
-      return "UID " + Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-    } catch (IOException | UnsupportedOperationException e) {
-      return "user " + System.getProperty("user.name");
-    }
   }
 }

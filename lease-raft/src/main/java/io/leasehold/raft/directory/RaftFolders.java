@@ -73,19 +73,33 @@ record RaftFolders(Path root) {
     if (logged && !voted) {
       return meta() + " no longer has the Raft term and vote";
     }
-    if (voted
-        && !Files.exists(log().resolve("CURRENT"))
-        && !new LogResetMarker(this).isDisconnected()) {
+    if (hasUsedLog() && !Files.exists(log().resolve("CURRENT"))) {
       return log() + " no longer has the Raft log";
     }
+    // RocksDB would open such a log without an error, and create a new WAL.
+    if (hasUsedLog() && logFiles().stream().noneMatch(RaftFolders::isWal)) {
+      return log() + " no longer has the *.log file that holds the end of the Raft log";
+    }
     return null;
+  }
+
+  /**
+   * Returns whether a complete log must exist. JRaft creates the log before it stores a term. A
+   * restore leaves the same marker as an interrupted reset.
+   */
+  private boolean hasUsedLog() throws IOException {
+    return !contents(meta()).isEmpty() && !new LogResetMarker(this).isDisconnected();
+  }
+
+  private static boolean isWal(Path file) {
+    return file.getFileName().toString().matches("\\d+\\.log");
   }
 
   /** The log is a RocksDB: entries are in tables, or in a write-ahead log that is not empty. */
   private static boolean holdsEntries(Path log) throws IOException {
     for (Path file : contents(log)) {
       String name = file.getFileName().toString();
-      if (name.endsWith(".sst") || (name.endsWith(".log") && Files.size(file) > 0)) {
+      if (name.endsWith(".sst") || (isWal(file) && Files.size(file) > 0)) {
         return true;
       }
     }

@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Withholds this member's vote while its log lacks entries that were acknowledged under its name
- * (rule S9). That is the case in a replacement, and in an old copy of a data directory.
+ * (rule S9). That is the case in a replacement, and in an old copy of a data directory. A member
+ * that knows which entry its log lacks votes as if it still had that entry.
  *
  * <p>Only the log gives the vote back, never a timeout. Files keep both findings across restarts.
  * Any thread.
@@ -100,6 +101,20 @@ public final class VotingRight {
   }
 
   /**
+   * Returns the entry that a candidate's log must reach, also if this member is the candidate.
+   *
+   * <p>A member may apply an entry before its own sync, so a crash can leave the state ahead of the
+   * log. Every majority then has a member with that entry, unless files were lost.
+   *
+   * @param committed the last entry in the state or its snapshot
+   */
+  public LogPosition requiredEntry(LogPosition committed) {
+    LogPosition synced = directory.syncedPosition().get();
+    // A snapshot may have replaced a synced entry of a later term that was never committed.
+    return synced.index() > committed.index() ? committed.max(synced) : committed;
+  }
+
+  /**
    * Returns why this member withholds its vote; null if it does not.
    *
    * @param voters those of the accepted configuration
@@ -114,6 +129,12 @@ public final class VotingRight {
             && !voters.contains(directory.memberName())
             && (voters.isEmpty() || directory.isJoining());
     return isCatchingUp ? "it replaces a lost data directory, and has not caught up yet" : null;
+  }
+
+  /** Describes a log that ends before the {@link #requiredEntry}. */
+  public static String describeMissingEntry(LogPosition last, LogPosition required) {
+    return "its log %s, although it has stored %s"
+        .formatted(last.index() == 0 ? "is empty" : "ends at " + last, required);
   }
 
   private static String describeShortLog(long heldIndex, long index) {

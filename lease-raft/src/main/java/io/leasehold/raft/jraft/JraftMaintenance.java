@@ -90,6 +90,16 @@ record JraftMaintenance(
 
   @Override
   public @Nullable String withheldVote() {
+    String reason = withheldFromAll();
+    return reason != null ? reason : raft.missingEntries.finding();
+  }
+
+  @Override
+  public @Nullable LogPosition missingEntry() {
+    return progress.isOpen() && withheldFromAll() == null ? raft.node.missingEntry() : null;
+  }
+
+  private @Nullable String withheldFromAll() {
     return context.votingRight().reasonWithheld(progress.heldIndex(), raft.voters.names());
   }
 
@@ -114,11 +124,9 @@ record JraftMaintenance(
 
   @Override
   public LogPosition lastEntry() {
-    LocalState.Applied applied = state.local().applied();
+    LogPosition applied = state.local().applied().position();
     LogPosition last = raft.node.lastEntry();
-    return last.term() == 0 || last.index() <= applied.index()
-        ? new LogPosition(applied.term(), applied.index())
-        : last;
+    return last.index() <= applied.index() ? applied : applied.max(last);
   }
 
   @Override

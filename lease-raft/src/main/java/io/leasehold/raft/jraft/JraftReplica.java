@@ -8,6 +8,7 @@ import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.member.Membership;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.EntryListener;
+import io.leasehold.raft.FatalError;
 import io.leasehold.raft.Leadership;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.Replica;
@@ -30,6 +31,7 @@ import io.leasehold.raft.leaderlease.LeaderStickiness;
 import io.leasehold.raft.leaderlease.VoteWindow;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.VoterChanges;
+import io.leasehold.raft.time.PeriodicCheck;
 import io.leasehold.raft.time.Pulse;
 import java.time.Duration;
 import java.util.Collection;
@@ -51,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  * from any thread.
  */
 public final class JraftReplica implements Replica, ReplicatedLog {
+  private static final long LOG_CHECK_MILLIS = 1_000;
+
   private final ReplicaContext context;
   private final StateParts applied;
   private final NodeParts raft;
@@ -59,6 +63,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   private final NodeProgress progress;
   private final EngineHealth health;
   private final LogCompactor logCompactor;
+  private final PeriodicCheck logCheck;
   private final LeaseStateMachineAdapter stateMachine;
   private final JraftState state;
   private final JraftMaintenance maintenance;
@@ -75,7 +80,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     LeaderStickiness stickiness =
         new LeaderStickiness(context.clock(), VoteWindow.longest(context.electionNanos()));
     applied = new StateParts(context, member);
-    raft = new NodeParts(context, applied.roster, stickiness);
+    raft = new NodeParts(context, applied, stickiness);
     writes = new WritePath(context, applied, raft);
     leader = new LeaderParts(context, applied, raft, writes);
     progress =
@@ -93,6 +98,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
             context.electionMillis(),
             context.workers());
     logCompactor = new LogCompactor(context, applied, raft, writes);
+    logCheck = new PeriodicCheck(context.workers(), () -> true, this::checkLog);
     stateMachine =
         new LeaseStateMachineAdapter(
             context.clock(),
@@ -103,7 +109,8 @@ public final class JraftReplica implements Replica, ReplicatedLog {
                 context.directory(), applied, raft, writes, leader, logCompactor),
             context.observer(),
             context.fatal(),
-            raft.fault);
+            raft.fault,
+            raft.node::termOf);
     ClusterIdentity cluster = member.cluster();
     state =
         new JraftState(applied.local, stateMachine, context.directory(), cluster.formerClusterId());
@@ -151,6 +158,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
       MemberNodeOptions options,
       Pulse pulse)
       throws RaftStartException {
+    new LostDataCheck(context, raft.self, applied.local.applied()).run(initialMembers);
     links.registerProcessor(new ReadIndexProcessor(leader.readBarrier, writes.commitNotices));
     Node started =
         raft.node.start(
@@ -172,6 +180,18 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     leader.versionRaiser.start(pulse);
     logCompactor.start(pulse);
     health.start(pulse, links);
+    logCheck.start(pulse, LOG_CHECK_MILLIS);
+  }
+
+  private void checkLog() {
+    try {
+      raft.node.replaceLostWal();
+      raft.missingEntries.check();
+    } catch (RuntimeException e) {
+      if (!closed.get()) {
+        context.fatal().fail(FatalError.of("the Raft log failed", e));
+      }
+    }
   }
 
   @Override
@@ -322,6 +342,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     leader.membership.stop();
     leader.versionRaiser.stop();
     logCompactor.stop();
+    logCheck.stop();
     health.stop();
     raft.node.stop();
     leader.lessors.end("this member is stopping");

@@ -3,6 +3,7 @@ package io.leasehold.raft.jraft;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.jraft.health.MissingEntryMonitor;
 import io.leasehold.raft.jraft.lead.ElectionTimeoutTuner;
 import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.log.StorageFault;
@@ -28,8 +29,10 @@ final class NodeParts {
   final LeaderLease lease;
   final LeadershipTracker leadership;
   final ElectionTimeoutTuner electionTuner;
+  final MissingEntryMonitor missingEntries;
 
-  NodeParts(ReplicaContext context, Roster roster, LeaderStickiness stickiness) {
+  NodeParts(ReplicaContext context, StateParts applied, LeaderStickiness stickiness) {
+    Roster roster = applied.roster;
     RaftMemberConfig config = context.config();
     NanoClock clock = context.clock();
     self = RaftSettings.peer(roster.own().raftAddress());
@@ -40,6 +43,7 @@ final class NodeParts {
             config,
             context.directory(),
             context.votingRight(),
+            () -> applied.local.applied().position(),
             terms,
             fault,
             context.workers(),
@@ -75,5 +79,8 @@ final class NodeParts {
             context.timer(),
             leadership::leadership,
             voters::names);
+    missingEntries =
+        new MissingEntryMonitor(
+            node, () -> leadership.leadership().leader() != null, clock, context.electionNanos());
   }
 }

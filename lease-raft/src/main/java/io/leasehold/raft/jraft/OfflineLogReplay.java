@@ -1,36 +1,27 @@
 package io.leasehold.raft.jraft;
 
-import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
-import com.alipay.sofa.jraft.option.LogStorageOptions;
-import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
+import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.codec.CorruptEntryException;
 import io.leasehold.raft.codec.EntryCodec;
 import io.leasehold.raft.codec.EntryCodec.LoggedEntry;
 import io.leasehold.raft.directory.DataDirectory;
-import io.leasehold.raft.jraft.log.RaftLogStorage;
-import io.leasehold.raft.jraft.log.RaftLogStorageOptions;
-import io.leasehold.raft.jraft.log.StorageFault;
-import io.leasehold.raft.jraft.node.RaftSettings;
-import io.leasehold.raft.jraft.snapshot.Snapshots;
+import io.leasehold.raft.jraft.log.StoredLog;
 import io.leasehold.raft.storage.RocksStateStore;
-import io.leasehold.raft.storage.db.RocksDbLoader;
+import io.leasehold.raft.storage.db.Database;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.nio.file.Files;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
 
-/** Reads the log and the last snapshot of a stopped member. Used by one thread. */
-public final class OfflineLogReplay implements AutoCloseable {
+/** Applies the last snapshot and the log of a stopped member, and changes neither. Stateless. */
+public final class OfflineLogReplay {
   private static final int ENTRIES_PER_COMMIT = 256;
   private static final long BYTES_PER_COMMIT = 8 << 20;
 
@@ -46,98 +37,68 @@ public final class OfflineLogReplay implements AutoCloseable {
         public void checkpointed(List<Lease> leases) {}
       };
 
-  private final RaftLogStorage log;
-  private final long snapshotIndex;
-  private final long snapshotTerm;
-  private final @Nullable Path snapshotState;
-  private boolean isClosed;
-
-  private OfflineLogReplay(
-      RaftLogStorage log, long index, long term, @Nullable Path snapshotState) {
-    this.log = log;
-    this.snapshotIndex = index;
-    this.snapshotTerm = term;
-    this.snapshotState = snapshotState;
-  }
-
-  /** Opens the log of a directory, which this process has locked. */
-  public static OfflineLogReplay open(DataDirectory directory) throws IOException {
-    RocksDbLoader.load(directory.root());
-    RaftLogStorageOptions.ensureSet();
-    LocalSnapshotStorage snapshots = OfflineSnapshots.open(directory);
-    long index = 0;
-    long term = 0;
-    Path state = null;
-    SnapshotReader reader = snapshots.open();
-    if (reader != null) {
-      try (reader) {
-        SnapshotMeta meta = reader.load();
-        if (meta == null) {
-          throw new IOException(reader.getPath() + ": the snapshot is damaged");
-        }
-        index = meta.getLastIncludedIndex();
-        term = meta.getLastIncludedTerm();
-        state = Path.of(reader.getPath(), Snapshots.FOLDER);
-      }
-    }
-    StorageFault fault = new StorageFault(directory.raftMeta());
-    RaftLogStorage log =
-        new RaftLogStorage(
-            directory.raftLog().toString(), new RaftOptions(), directory.logReset(), fault);
-    LogStorageOptions options = new LogStorageOptions();
-    options.setGroupId(RaftSettings.GROUP);
-    options.setConfigurationManager(new ConfigurationManager());
-    options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
-    if (!log.init(options)) {
-      throw new IOException(fault.describe(directory.raftLog() + ": cannot be read", ""));
-    }
-    return new OfflineLogReplay(log, index, term, state);
-  }
-
-  private boolean hasEntries() {
-    return log.getLastLogIndex() > snapshotIndex;
-  }
-
-  /** Returns the index of the last entry, committed or not. */
-  public long lastIndex() {
-    return hasEntries() ? log.getLastLogIndex() : snapshotIndex;
-  }
-
-  /** Returns the term of the last entry. */
-  public long lastTerm() {
-    return hasEntries() ? log.getTerm(log.getLastLogIndex()) : snapshotTerm;
-  }
+  private OfflineLogReplay() {}
 
   /**
-   * Applies everything that the store lacks, up to the last entry, whether it was committed or not.
+   * Applies everything that the store lacks, whether it was committed or not. Ends before the first
+   * entry that is lost or damaged.
    *
-   * @param store the member's state, or a copy of it
+   * @param directory is locked by this process
+   * @param store a copy of the member's state
+   * @return why the log could not be read; null if it could
    */
-  public void applyTo(RocksStateStore store) throws IOException {
-    Path newer = snapshotState;
-    if (newer != null && store.appliedIndex() < snapshotIndex) {
-      store.replaceWith(newer);
+  public static @Nullable String applyTo(DataDirectory directory, RocksStateStore store)
+      throws IOException {
+    long snapshotIndex = OfflineSnapshots.open(directory).getLastSnapshotIndex();
+    if (store.appliedIndex() < snapshotIndex) {
+      store.replaceWith(OfflineSnapshots.state(directory, snapshotIndex));
     }
+    if (directory.logReset().isDisconnected()
+        || !Files.exists(directory.raftLog().resolve("CURRENT"))) {
+      return null;
+    }
+    try (StoredLog log = StoredLog.openReadOnly(directory.raftLog())) {
+      long term = log.term(store.appliedIndex());
+      // With another term, the log still has entries that a later leader has replaced.
+      if (term == 0 || term == store.appliedTerm()) {
+        replay(log, store);
+      }
+      return null;
+    } catch (RocksDBException e) {
+      String why = directory.raftLog() + ": " + Exceptions.message(e).strip();
+      if (!Database.isDamage(e)) {
+        throw new IOException(why, e);
+      }
+      return why;
+    }
+  }
+
+  private static void replay(StoredLog log, RocksStateStore store)
+      throws IOException, RocksDBException {
     LeaseStateMachine machine =
         new LeaseStateMachine(store.records(), store.keys(), NO_RESPONSE, KeyListener.NONE);
     machine.reload();
-    long last = lastIndex();
+    long index = store.appliedIndex();
+    long term = store.appliedTerm();
     long bytes = 0;
-    for (long index = store.appliedIndex() + 1; index <= last; index++) {
-      LogEntry entry = log.getEntry(index);
-      if (entry == null || entry.isCorrupted()) {
-        throw new IOException(
-            "log entry " + index + " is missing or damaged (last index: " + last + ")");
+    try {
+      LogEntry entry = log.entry(index + 1);
+      // After a reset, JRaft's log has a placeholder of term 0.
+      while (entry != null && entry.getId().getTerm() >= term) {
+        index++;
+        term = entry.getId().getTerm();
+        if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
+          apply(machine, entry, index);
+          bytes += entry.getData().remaining();
+        }
+        if (index % ENTRIES_PER_COMMIT == 0 || bytes >= BYTES_PER_COMMIT) {
+          bytes = 0;
+          store.commit(index, term);
+        }
+        entry = log.entry(index + 1);
       }
-      long term = entry.getId().getTerm();
-      if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
-        apply(machine, entry, index);
-        bytes += entry.getData().remaining();
-      }
-      if (index == last || index % ENTRIES_PER_COMMIT == 0 || bytes >= BYTES_PER_COMMIT) {
-        bytes = 0;
-        store.commit(index, term);
-      }
+    } finally {
+      store.commit(index, term);
     }
   }
 
@@ -149,15 +110,6 @@ public final class OfflineLogReplay implements AutoCloseable {
           machine.apply(index, entry.getId().getTerm(), logged.timeMillis(), logged.commands());
     } catch (CorruptEntryException e) {
       throw new IOException("log entry " + index + " cannot be read: " + e.getMessage(), e);
-    }
-  }
-
-  /** Closes the log. Further calls do nothing. */
-  @Override
-  public void close() {
-    if (!isClosed) {
-      isClosed = true;
-      log.shutdown();
     }
   }
 }

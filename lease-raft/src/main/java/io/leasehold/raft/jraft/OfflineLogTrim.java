@@ -3,7 +3,6 @@ package io.leasehold.raft.jraft;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.Exceptions;
@@ -12,6 +11,7 @@ import io.leasehold.raft.directory.DiskSpace;
 import io.leasehold.raft.jraft.log.StoredLog;
 import io.leasehold.raft.jraft.log.WalFiles;
 import io.leasehold.raft.storage.RocksStateStore;
+import io.leasehold.raft.storage.db.RocksDbLoader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -66,11 +66,14 @@ public final class OfflineLogTrim {
     releaseAllocations(directory.raftLog());
     releaseAllocations(directory.state());
     LocalSnapshotStorage snapshots = OfflineSnapshots.open(directory);
+    RocksDbLoader.load(directory.root());
+    // Trimming must not hide that a file was lost.
+    long lastIndex = LogInspection.of(directory).last().index();
     try (RocksStateStore state = RocksStateStore.open(directory.state());
-        StoredLog log = new StoredLog(directory.raftLog())) {
+        StoredLog log = StoredLog.open(directory.raftLog())) {
       // A member may apply entries before its own disk has them. Equal terms show that the log's
       // entry is the one that was applied.
-      long index = Math.min(state.appliedIndex(), log.lastIndex());
+      long index = Math.min(state.appliedIndex(), lastIndex);
       if (index > snapshots.getLastSnapshotIndex() && log.term(index) == state.appliedTerm()) {
         SnapshotMeta meta =
             configuration(snapshots, log.configurationAt(index))
@@ -93,13 +96,10 @@ public final class OfflineLogTrim {
           .addAllOldPeers(names(entry.getOldPeers()))
           .addAllOldLearners(names(entry.getOldLearners()));
     }
-    try (SnapshotReader last = snapshots.open()) {
-      SnapshotMeta meta = last == null ? null : last.load();
-      if (meta == null) {
-        throw new IOException("neither the log nor a snapshot names the members");
-      }
-      return meta.toBuilder();
+    if (snapshots.getLastSnapshotIndex() == 0) {
+      throw new IOException("neither the log nor a snapshot names the members");
     }
+    return OfflineSnapshots.last(snapshots).toBuilder();
   }
 
   private static List<String> names(@Nullable List<PeerId> peers) {

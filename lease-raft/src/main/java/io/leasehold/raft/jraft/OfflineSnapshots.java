@@ -5,6 +5,8 @@ import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import io.leasehold.raft.directory.DataDirectory;
@@ -28,6 +30,33 @@ final class OfflineSnapshots {
       throw new IOException(directory.raftSnapshot() + ": cannot be opened");
     }
     return storage;
+  }
+
+  /** Describes the last snapshot; its index is 0 if there is none. */
+  static SnapshotMeta last(LocalSnapshotStorage storage) throws IOException {
+    long index = storage.getLastSnapshotIndex();
+    if (index == 0) {
+      return SnapshotMeta.getDefaultInstance();
+    }
+    String damage =
+        "the list of files in the snapshot at index " + index + " is missing or damaged";
+    try (SnapshotReader reader = storage.open()) {
+      SnapshotMeta meta = reader == null ? null : reader.load();
+      if (meta == null) {
+        throw new IOException(damage);
+      }
+      return meta;
+    } catch (RuntimeException e) {
+      throw new IOException(damage, e); // JRaft wraps the errors of its parser
+    }
+  }
+
+  /** Returns the folder with the state of the snapshot at an index. */
+  static Path state(DataDirectory directory, long index) {
+    return directory
+        .raftSnapshot()
+        .resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + index)
+        .resolve(Snapshots.FOLDER);
   }
 
   /** Writes a snapshot that replaces the last one. After a failure, the last one stays. */

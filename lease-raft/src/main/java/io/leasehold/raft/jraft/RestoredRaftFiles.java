@@ -26,7 +26,7 @@ public final class RestoredRaftFiles {
   public static final long TERM = 1;
 
   /** JRaft's name for the file that stores the term and vote. */
-  private static final String META_FILE = "raft_meta";
+  static final String META_FILE = "raft_meta";
 
   private RestoredRaftFiles() {}
 

@@ -7,16 +7,19 @@ import io.leasehold.core.time.RandomSource;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.directory.ClusterFile;
 import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DataDirectoryException;
 import io.leasehold.raft.directory.RestoredFolder;
 import io.leasehold.raft.directory.VotingRight;
+import io.leasehold.raft.jraft.LogInspection;
 import io.leasehold.raft.jraft.OfflineLogReplay;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.RocksStateStore;
+import io.leasehold.raft.storage.db.Database;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,25 +42,54 @@ public final class QuorumLossRecovery implements AutoCloseable {
 
   private final DataDirectory directory;
   private final ClusterIdentity cluster;
-  private final OfflineLogReplay log;
-  private final long appliedIndex;
+  private LogPosition applied = LogPosition.NONE;
+  private LogPosition last = LogPosition.NONE;
+  private @Nullable LogPosition missingEntry;
+  private @Nullable String damage;
+
   private final SortedMap<String, MemberRecord> members = new TreeMap<>();
 
   /** The Raft addresses of the voters and of this member, by name. */
   private final SortedMap<String, PeerAddress> raftAddresses = new TreeMap<>();
 
-  private QuorumLossRecovery(
-      DataDirectory directory,
-      ClusterIdentity cluster,
-      OfflineLogReplay log,
-      RocksStateStore state) {
+  private QuorumLossRecovery(DataDirectory directory) throws IOException {
     this.directory = directory;
-    this.cluster = cluster;
-    this.log = log;
-    this.appliedIndex = state.appliedIndex();
-    readMembers(state);
+    this.cluster = ClusterFile.read(directory.root());
+    this.damage = directory.lostFiles();
+  }
+
+  /** Copies the state. The snapshot and the log can rebuild one that is damaged. */
+  private void copyAppliedState() throws IOException {
+    RestoredFolder.discard(directory.root());
+    Files.createDirectories(RestoredFolder.restored(directory.root()));
+    try (RocksStateStore state = RocksStateStore.open(directory.state())) {
+      readMembers(state);
+      state.checkpoint(wholeState());
+      applied = new LogPosition(state.appliedTerm(), state.appliedIndex());
+    } catch (StateStoreException e) {
+      if (!Database.isDamage(e.getCause())) {
+        throw e;
+      }
+      noteDamage(Exceptions.message(e).strip());
+    }
     if (raftAddresses.isEmpty()) {
       raftAddresses.putAll(cluster.raftAddresses());
+    }
+  }
+
+  private void inspectLog() throws RaftStartException {
+    try {
+      LogInspection log = LogInspection.of(directory);
+      LogPosition required = votingRight().requiredEntry(applied.max(log.snapshot()));
+      missingEntry = log.last().isBefore(required) ? required : null;
+    } catch (IOException e) {
+      noteDamage(Exceptions.message(e));
+    }
+  }
+
+  private void noteDamage(@Nullable String finding) {
+    if (damage == null) {
+      damage = finding;
     }
   }
 
@@ -79,12 +111,10 @@ public final class QuorumLossRecovery implements AutoCloseable {
    * Applies the whole log to a copy of the state. After a crash only the log may know the members
    * that were added. Those that it removes stay, since their removal may never have been committed.
    */
-  private void replay(RocksStateStore state) throws IOException {
-    RestoredFolder.discard(directory.root());
-    Files.createDirectories(RestoredFolder.restored(directory.root()));
-    state.checkpoint(wholeState());
+  private void replay() throws IOException {
     try (RocksStateStore whole = RocksStateStore.open(wholeState())) {
-      log.applyTo(whole);
+      noteDamage(OfflineLogReplay.applyTo(directory, whole));
+      last = new LogPosition(whole.appliedTerm(), whole.appliedIndex());
       readMembers(whole);
     }
   }
@@ -108,7 +138,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
     }
   }
 
-  /** Opens the data of a member, which must be stopped. */
+  /** Opens the data of a member, which must be stopped, and may have lost files. */
   public static QuorumLossRecovery open(Path dataDirectory) throws RaftStartException {
     DataDirectory directory;
     try {
@@ -116,19 +146,13 @@ public final class QuorumLossRecovery implements AutoCloseable {
     } catch (DataDirectoryException e) {
       throw new RaftStartException(Exceptions.message(e), e);
     }
-    OfflineLogReplay log = null;
     try {
-      ClusterIdentity cluster = ClusterFile.read(directory.root());
-      log = OfflineLogReplay.open(directory);
-      try (RocksStateStore state = RocksStateStore.open(directory.state())) {
-        QuorumLossRecovery opened = new QuorumLossRecovery(directory, cluster, log, state);
-        opened.replay(state);
-        return opened;
-      }
-    } catch (IOException | StateStoreException e) {
-      if (log != null) {
-        log.close();
-      }
+      QuorumLossRecovery opened = new QuorumLossRecovery(directory);
+      opened.copyAppliedState();
+      opened.inspectLog();
+      opened.replay();
+      return opened;
+    } catch (IOException | StateStoreException | RaftStartException e) {
       discardReplay(directory);
       directory.close();
       throw new RaftStartException(directory.root() + ": " + Exceptions.message(e), e);
@@ -150,9 +174,23 @@ public final class QuorumLossRecovery implements AutoCloseable {
 
   /** Returns why this member would withhold its vote if it were started; null if it would not. */
   public @Nullable String withheldVote() throws RaftStartException {
+    if (damage != null) {
+      return damage;
+    }
     boolean hasJoined = !directory.isJoining() && knowsMembers();
-    return votingRight()
-        .reasonWithheld(Math.max(lastIndex(), appliedIndex), hasJoined ? names() : Set.of());
+    return votingRight().reasonWithheld(lastIndex(), hasJoined ? names() : Set.of());
+  }
+
+  /** As {@link io.leasehold.raft.ReplicaMaintenance#missingEntry}, if this member were started. */
+  public @Nullable LogPosition missingEntry() throws RaftStartException {
+    return withheldVote() == null ? missingEntry : null;
+  }
+
+  /**
+   * Returns whether files are damaged, or the log ends before an entry that the member has stored.
+   */
+  public boolean hasLostData() {
+    return damage != null || missingEntry != null;
   }
 
   /** Returns false for a replacement whose copy of the log ends before its own record. */
@@ -175,17 +213,17 @@ public final class QuorumLossRecovery implements AutoCloseable {
 
   /** Returns the index of the last entry that is applied, and so was committed. */
   public long appliedIndex() {
-    return appliedIndex;
+    return applied.index();
   }
 
-  /** Returns the index of the last entry in the log, committed or not. */
+  /** Returns the index of the last entry that a recovery keeps, committed or not. */
   public long lastIndex() {
-    return log.lastIndex();
+    return last.index();
   }
 
-  /** Returns the term of the last entry in the log. */
+  /** Returns the term of the last entry that a recovery keeps. */
   public long lastTerm() {
-    return log.lastTerm();
+    return last.term();
   }
 
   /**
@@ -223,7 +261,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
               origin,
               Set.of(name()))
           .create(source, restoration, random);
-      log.close();
+
       RestoredFolder.move(root);
     } catch (IOException e) {
       throw new RaftStartException(root + ": the old data cannot be moved: " + e, e);
@@ -242,7 +280,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
 
   @Override
   public void close() {
-    log.close();
+
     discardReplay(directory);
     directory.close();
   }

@@ -19,6 +19,7 @@ import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.Remedies;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.raft.directory.ClusterFile;
@@ -59,6 +60,7 @@ import io.leasehold.raft.net.PeerEventLoops;
 import io.leasehold.raft.net.PeerNetwork;
 import io.leasehold.raft.net.PeerObserver;
 import io.leasehold.raft.net.PeerTraffic;
+import io.leasehold.raft.storage.db.Database;
 import io.leasehold.raft.time.PeriodicCheck;
 import io.leasehold.raft.time.Pulse;
 import io.leasehold.tls.port.PeerTls;
@@ -271,7 +273,10 @@ public final class RaftMember implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RaftStartException("interrupted while the member was starting");
-    } catch (StateStoreException | IOException | DataDirectoryException e) {
+    } catch (StateStoreException e) {
+      String remedy = Database.isDamage(e.getCause()) ? Remedies.LOST_DATA : "";
+      throw new RaftStartException(Exceptions.message(e).strip() + remedy, e);
+    } catch (IOException | DataDirectoryException e) {
       throw new RaftStartException(Exceptions.message(e), e);
     } finally {
       if (running != null) {

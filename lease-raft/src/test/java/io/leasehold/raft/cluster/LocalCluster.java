@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -392,6 +393,27 @@ public final class LocalCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Copies the directory of an idle, running member while no file comes or goes. */
+  public void copyAsIfKilled(String from, String to) {
+    await("a consistent copy of " + from)
+        .ignoreExceptions()
+        .until(
+            () -> {
+              Map<Path, FileTime> before = modificationTimes(from);
+              copy(from, to);
+              return modificationTimes(from).equals(before);
+            });
+  }
+
+  /** Returns when each file in a member's directory was last changed. */
+  public Map<Path, FileTime> modificationTimes(String name) throws IOException {
+    Map<Path, FileTime> times = new TreeMap<>();
+    for (Path file : FileLoss.find(dataDirectory(name), "")) {
+      times.put(file, Files.getLastModifiedTime(file));
+    }
+    return times;
   }
 
   /** Has the settings of a member omit another member from now on. */

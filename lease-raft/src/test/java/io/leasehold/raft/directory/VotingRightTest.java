@@ -36,6 +36,15 @@ class VotingRightTest {
   }
 
   @Test
+  void syncedEntryIsRequiredUntilASnapshotReplacesIt() throws Exception {
+    directory.syncedPosition().advance(new LogPosition(5, 70));
+    VotingRight right = new VotingRight(directory);
+    assertThat(right.requiredEntry(new LogPosition(4, 69))).isEqualTo(new LogPosition(5, 70));
+    assertThat(right.requiredEntry(new LogPosition(4, 70))).isEqualTo(new LogPosition(4, 70));
+    assertThat(right.requiredEntry(new LogPosition(6, 60))).isEqualTo(new LogPosition(6, 60));
+  }
+
+  @Test
   void replacementBegunByRelease03WaitsUntilItsRecordIsApplied() throws Exception {
     Files.createFile(directory.recordedFile());
     VotingRight right = new VotingRight(directory);

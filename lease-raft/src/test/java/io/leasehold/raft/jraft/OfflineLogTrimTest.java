@@ -30,7 +30,7 @@ class OfflineLogTrimTest {
         try (DataDirectory directory = DataDirectory.reopen(cluster.dataDirectory(name))) {
           OfflineLogTrim.run(directory);
           OfflineLogTrim.run(directory);
-          try (StoredLog log = new StoredLog(directory.raftLog())) {
+          try (StoredLog log = StoredLog.open(directory.raftLog())) {
             assertThat(log.term(15)).isZero();
             assertThat(log.lastIndex()).isGreaterThan(20);
           }

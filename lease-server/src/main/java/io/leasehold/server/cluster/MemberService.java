@@ -127,8 +127,10 @@ public final class MemberService extends MembersGrpc.MembersImplBase {
 
   private void readLog(UnaryAnswer<LogResponse> answer) {
     ReplicaMaintenance.LogPosition last;
+    ReplicaMaintenance.LogPosition missing;
     try {
       last = replica.maintenance().lastEntry();
+      missing = replica.maintenance().missingEntry();
     } catch (RuntimeException e) {
       LOG.error("the log cannot be read", e);
       answer.fail(EtcdError.FAILED);
@@ -139,6 +141,8 @@ public final class MemberService extends MembersGrpc.MembersImplBase {
             .setMember(name)
             .setLastTerm(last.term())
             .setLastIndex(last.index())
+            .setMissingTerm(missing == null ? 0 : missing.term())
+            .setMissingIndex(missing == null ? 0 : missing.index())
             .setAppliedIndex(replica.maintenance().status().appliedIndex())
             .setWithheldVote(Objects.requireNonNullElse(replica.maintenance().withheldVote(), ""))
             .setLeader(Objects.requireNonNullElse(replica.log().leadership().leader(), ""))

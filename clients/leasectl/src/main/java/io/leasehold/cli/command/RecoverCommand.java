@@ -129,6 +129,11 @@ final class RecoverCommand {
     }
     String name = survivor.name();
     call.print(outlook());
+    if (survivor.hasLostData()) {
+      call.print(
+          name
+              + " has lost a part of its data, so acknowledged writes may be missing. A backup or another member may have more.\n");
+    }
     if (isDryRun) {
       call.print("Nothing was changed. To recover, run this again with --dry-run=false.\n");
       return;
@@ -224,10 +229,7 @@ final class RecoverCommand {
                 + " is the leader, so the cluster has a quorum and needs no recovery");
       }
     }
-    int votes = countVote(survivor.name(), Objects.requireNonNullElse(survivor.withheldVote(), ""));
-    for (LogResponse other : running) {
-      votes += countVote(other.getMember(), other.getWithheldVote());
-    }
+    int votes = countVotes();
     int members = survivor.names().size();
     if (votes > members / 2) {
       throw failed(
@@ -236,13 +238,51 @@ final class RecoverCommand {
     }
   }
 
-  /** Returns 1 for a member that votes; otherwise prints why it does not, and returns 0. */
-  private int countVote(String name, String withheld) {
-    if (withheld.isEmpty()) {
-      return 1;
+  /**
+   * Counts the votes that the best candidate would get, and prints why the other members give none.
+   */
+  private int countVotes() throws RaftStartException {
+    List<LogResponse> members = new ArrayList<>(running);
+    members.add(0, ownLog());
+    LogPosition bestCandidate =
+        members.stream()
+            .filter(member -> member.getMissingIndex() == 0 && member.getWithheldVote().isEmpty())
+            .map(member -> new LogPosition(member.getLastTerm(), member.getLastIndex()))
+            .reduce(LogPosition.NONE, LogPosition::max);
+    int votes = 0;
+    for (LogResponse member : members) {
+      String withheld = withheldVote(member, bestCandidate);
+      if (withheld.isEmpty()) {
+        votes++;
+      } else {
+        call.print(member.getMember() + " does not vote: " + withheld + "\n");
+      }
     }
-    call.print(name + " does not vote: " + withheld + "\n");
-    return 0;
+    return votes;
+  }
+
+  /** Returns why a member would not vote for a candidate; empty if it would. */
+  private static String withheldVote(LogResponse member, LogPosition candidate) {
+    if (member.getMissingIndex() == 0) {
+      return member.getWithheldVote();
+    }
+    LogPosition missing = new LogPosition(member.getMissingTerm(), member.getMissingIndex());
+    return candidate.isBefore(missing)
+        ? "it has stored " + missing + ", and no available member has that entry in its log"
+        : "";
+  }
+
+  /** Returns what the survivor would report if it were running. */
+  private LogResponse ownLog() throws RaftStartException {
+    LogPosition missing = Objects.requireNonNullElse(survivor.missingEntry(), LogPosition.NONE);
+    return LogResponse.newBuilder()
+        .setMember(survivor.name())
+        .setLastTerm(survivor.lastTerm())
+        .setLastIndex(survivor.lastIndex())
+        .setMissingTerm(missing.term())
+        .setMissingIndex(missing.index())
+        .setWithheldVote(Objects.requireNonNullElse(survivor.withheldVote(), ""))
+        .build();
   }
 
   private void requireMostKnown() {

@@ -15,12 +15,15 @@ import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.state.LeaseStateMachine;
+import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.EntryListener;
 import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.FatalError;
 import io.leasehold.raft.FatalErrorHandler;
+import io.leasehold.raft.Remedies;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.raft.codec.CorruptEntryException;
 import io.leasehold.raft.codec.EntryCodec;
@@ -34,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +48,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Called by JRaft's one apply thread. An entry that cannot be read or applied stops the member:
  * skipping it would make the state diverge. Entries that are in the store already, after a restart
- * or in a snapshot ahead of its index, are skipped.
+ * or in a snapshot ahead of its index, are skipped, unless their terms show that the store holds
+ * other entries.
  */
 public final class LeaseStateMachineAdapter extends StateMachineAdapter {
   /** Entries in one write to the store: bounds its batch when a long log is applied at once. */
@@ -107,12 +112,18 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
   private final ReplicaObserver observer;
   private final FatalErrorHandler fatal;
   private final StorageFault fault;
+  private final LongUnaryOperator logTerms;
+
+  /** Whether the log is known to continue the state that was opened or loaded. */
+  private boolean continuesState;
+
   private volatile EntryListener listener = EntryListener.NONE;
   private volatile Consumer<EntryEvents> eventListener = events -> {};
 
   /**
    * @param observableIndex advanced before applied entries become visible to readers of the store
    * @param fault holds the cause of a log failure
+   * @param logTerms returns the term of the entry at an index; 0 if the log does not have it
    */
   public LeaseStateMachineAdapter(
       NanoClock clock,
@@ -122,7 +133,8 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
       Roles roles,
       ReplicaObserver observer,
       FatalErrorHandler fatal,
-      StorageFault fault) {
+      StorageFault fault,
+      LongUnaryOperator logTerms) {
     this.clock = clock;
     this.local = local;
     this.machine = local.machine();
@@ -135,6 +147,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
     this.observer = observer;
     this.fatal = fatal;
     this.fault = fault;
+    this.logTerms = logTerms;
     observableIndex.reaches(store.appliedIndex());
     waiters.applied(store.appliedIndex());
   }
@@ -161,11 +174,12 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
             i < ENTRIES_PER_COMMIT_MAX && bytes < BYTES_PER_COMMIT_MAX && iterator.hasNext();
             i++, iterator.next()) {
           local.step();
-          if (iterator.getIndex() <= store.appliedIndex()) {
-            continue; // in the state already
-          }
           index = iterator.getIndex();
           long term = iterator.getTerm();
+          requireSameHistory(index, term);
+          if (index <= store.appliedIndex()) {
+            continue; // in the state already
+          }
           bytes += iterator.getData().remaining();
           LoggedEntry entry = EntryCodec.read(iterator.getData());
           List<LoggedCommand> commands = entry.commands();
@@ -201,6 +215,28 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
       fatal.fail(FatalError.of("cannot apply log entry " + index, e));
       iterator.setErrorAndRollback(
           1, new Status(RaftError.ESTATEMACHINE, "entry %d: %s", index, Exceptions.message(e)));
+    }
+  }
+
+  /** Fails if a committed entry proves that the state was built from other entries (rule S10). */
+  private void requireSameHistory(long index, long term) {
+    long stateIndex = store.appliedIndex();
+    long stateTerm = store.appliedTerm();
+    if ((index <= stateIndex && term > stateTerm) || (index >= stateIndex && term < stateTerm)) {
+      throw new StateStoreException(
+          "the cluster has committed %s, which contradicts this member's state at %s: the cluster has lost writes that this member had applied%s"
+              .formatted(
+                  new LogPosition(term, index),
+                  new LogPosition(stateTerm, stateIndex),
+                  Remedies.LOST_DATA));
+    }
+    if (index > stateIndex && !continuesState) {
+      // The entry at the state's index may be a configuration, which JRaft does not pass on.
+      long logTerm = logTerms.applyAsLong(stateIndex);
+      if (logTerm != 0) {
+        requireSameHistory(stateIndex, logTerm);
+      }
+      continuesState = true;
     }
   }
 
@@ -269,6 +305,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
     if (meta.getLastIncludedIndex() > store.appliedIndex()) {
       // The last entries changed only the configuration, but still count as applied.
       try {
+        requireSameHistory(meta.getLastIncludedIndex(), meta.getLastIncludedTerm());
         commit(meta.getLastIncludedIndex(), meta.getLastIncludedTerm());
       } catch (RuntimeException e) {
         fatal.fail(FatalError.of("cannot write the state before a snapshot", e));
@@ -293,7 +330,12 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
 
   private boolean load(SnapshotReader reader) {
     long before = store.appliedIndex();
-    long index = reader.load().getLastIncludedIndex();
+    SnapshotMeta meta = reader.load();
+    long index = meta.getLastIncludedIndex();
+    if (index <= before) {
+      requireSameHistory(index, meta.getLastIncludedTerm());
+    }
+    continuesState = false;
     observableIndex.reaches(index);
     // The new keys must not be readable under the old permissions.
     if (!snapshots.load(reader, index, () -> local.publishAuth(store.records().auth()))) {

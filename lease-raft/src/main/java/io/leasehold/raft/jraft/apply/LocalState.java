@@ -6,6 +6,7 @@ import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemberRecord;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.jraft.snapshot.Snapshots;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.util.List;
@@ -26,7 +27,11 @@ public final class LocalState {
       List<Membership> memberships,
       List<AlarmRecord> alarms,
       int clusterVersion,
-      Incarnation incarnation) {}
+      Incarnation incarnation) {
+    public LogPosition position() {
+      return new LogPosition(term, index);
+    }
+  }
 
   private final LeaseStateMachine machine;
   private final RocksStateStore store;

@@ -8,12 +8,15 @@ import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
+import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.LogResetMarker;
+import io.leasehold.raft.directory.SyncedPosition;
 import io.leasehold.raft.jraft.internals.JraftInternals;
 import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,14 +31,20 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Stores the Raft log in RocksDB, survives a crash during a log reset, and records the cause of
- * failures.
+ * Stores the Raft log in RocksDB, survives a crash during a log reset and the loss of its WAL, and
+ * records the cause of failures.
  *
  * <p>JRaft writes from its disk thread and reads from any thread.
  */
 public class RaftLogStorage extends RocksDBLogStorage {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftLogStorage.class);
+
+  private static final byte[] UNUSED_KEY = "meta/unused".getBytes(StandardCharsets.UTF_8);
+
   private static final String UNKNOWN = ": the log cannot be written; see the errors above";
 
   /** What an entry takes on disk besides its data. */
@@ -46,6 +55,8 @@ public class RaftLogStorage extends RocksDBLogStorage {
   private final LogResetMarker reset;
   private final StorageFault fault;
   private final WalFiles wal;
+  private final WalLossDetector walLoss;
+  private final SyncedPosition syncedPosition;
 
   /**
    * The data entry appended last; null after any other change. JRaft reads the last entry for every
@@ -56,13 +67,14 @@ public class RaftLogStorage extends RocksDBLogStorage {
   private volatile @Nullable LogEntry lastWritten;
   private volatile long syncedIndex;
 
-  public RaftLogStorage(
-      String path, RaftOptions options, LogResetMarker reset, StorageFault fault) {
-    super(path, options);
-    this.path = path;
-    this.reset = reset;
+  public RaftLogStorage(DataDirectory directory, RaftOptions options, StorageFault fault) {
+    super(directory.raftLog().toString(), options);
+    this.path = directory.raftLog().toString();
+    this.reset = directory.logReset();
     this.fault = fault;
-    this.wal = new WalFiles(Path.of(path));
+    this.wal = new WalFiles(directory.raftLog());
+    this.walLoss = new WalLossDetector(wal);
+    this.syncedPosition = directory.syncedPosition();
   }
 
   /** Returns a lower bound of the last index on disk, without reading it. Any thread. */
@@ -88,6 +100,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
       }
       if (super.init(options)) {
         wal.afterOpen();
+        walLoss.reset();
         syncedIndex = getLastLogIndex();
         countTables();
         reset.end();
@@ -95,7 +108,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
       }
       fault.note(reasonOfOpening());
     } catch (IOException e) {
-      fault.note(path + ": cannot finish the reset of the log: " + e);
+      fault.note(path + ": cannot open the log: " + e);
     }
     return false;
   }
@@ -124,8 +137,54 @@ public class RaftLogStorage extends RocksDBLogStorage {
   @Override
   public synchronized void shutdown() {
     if (database() != null) {
+      try {
+        replaceLostWal();
+      } catch (StateStoreException e) {
+        LOG.error("{}", Exceptions.message(e));
+      }
       super.shutdown();
       wal.afterClose();
+      syncedPosition.close();
+    }
+  }
+
+  /**
+   * Writes the memtables to disk and starts a new WAL, if a WAL file is lost. Blocks. Excludes what
+   * closes the database, but not appends.
+   *
+   * @throws StateStoreException if the entries of a lost file cannot be written again
+   */
+  public synchronized void replaceLostWal() {
+    RocksDB db = database();
+    if (db == null || !db.isOwningHandle()) {
+      return;
+    }
+    try {
+      String loss = walLoss.check(db);
+      if (loss != null) {
+        LOG.error(
+            "{}: {} while it held entries of the Raft log; writing them to disk again. Exclude the data directory from cleanup jobs and log rotation",
+            path,
+            loss);
+        flushAll(db);
+        walLoss.reset();
+      }
+    } catch (IOException e) {
+      // For example, no file descriptor is free. That proves no loss.
+      LOG.debug("{}: cannot check the WAL files: {}", path, e.toString());
+    } catch (RocksDBException e) {
+      throw new StateStoreException(path + ": " + Exceptions.message(e), e);
+    }
+  }
+
+  private void flushAll(RocksDB db) throws RocksDBException {
+    ColumnFamilyHandle configurations =
+        (ColumnFamilyHandle) JraftInternals.STORAGE_CONFIGURATIONS.get(this);
+    try (WriteOptions synced = new WriteOptions().setSync(true);
+        FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
+      // A flush starts no new WAL unless something was written to the current one.
+      db.delete(configurations, synced, UNUSED_KEY);
+      db.flush(options, List.of(configurations, db.getDefaultColumnFamily()));
     }
   }
 
@@ -151,8 +210,10 @@ public class RaftLogStorage extends RocksDBLogStorage {
     syncedIndex = 0;
     sizes.removeBefore(Long.MAX_VALUE);
     try {
+      syncedPosition.retreat(positionOf(getLastLogIndex()), LogPosition.NONE);
       reset.begin(nextLogIndex);
       if (noted(super.reset(nextLogIndex))) {
+        walLoss.reset();
         reset.end();
         return true;
       }
@@ -182,6 +243,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
             : null;
     if (isWritten) {
       syncedIndex = newest.getId().getIndex();
+      syncedPosition.advance(new LogPosition(newest.getId().getTerm(), syncedIndex));
       lastWritten = newest;
       long bytes = bytesOf(entries);
       sizes.add(syncedIndex, bytes);
@@ -219,7 +281,18 @@ public class RaftLogStorage extends RocksDBLogStorage {
     last = null;
     syncedIndex = 0;
     sizes.replacedAfter(lastIndexKept);
+    try {
+      syncedPosition.retreat(positionOf(getLastLogIndex()), positionOf(lastIndexKept));
+    } catch (IOException e) {
+      fault.note(path + ": cannot truncate the log: " + e);
+      return false;
+    }
     return noted(super.truncateSuffix(lastIndexKept));
+  }
+
+  /** Returns the position of an entry; its term is 0 if the log does not have the entry. */
+  public LogPosition positionOf(long index) {
+    return new LogPosition(getTerm(index), index);
   }
 
   private boolean noted(boolean isDone) {

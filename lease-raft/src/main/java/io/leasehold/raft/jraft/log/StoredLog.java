@@ -1,30 +1,39 @@
 package io.leasehold.raft.jraft.log;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.codec.LogEntryDecoder;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteOptions;
 
 /**
  * Opens the Raft log of a stopped member without JRaft, which would first write its memtables to a
- * disk that may be full. One thread.
+ * disk that may be full, and hide that a WAL is missing. One thread.
  */
 public final class StoredLog implements AutoCloseable {
   /** Holds all that a member can have had in its memtables, so that opening writes no table. */
   private static final long MEMTABLE_BYTES = 256L << 20;
+
+  private static final LogEntryDecoder DECODER = LogEntryV2CodecFactory.getInstance().decoder();
 
   private final DBOptions options =
       RaftLogStorageOptions.database()
@@ -37,12 +46,27 @@ public final class StoredLog implements AutoCloseable {
   private final RocksDB db;
   private final ColumnFamilyHandle configurations;
 
-  public StoredLog(Path folder) throws IOException, RocksDBException {
+  /** Opens a log in order to trim it. */
+  public static StoredLog open(Path folder) throws IOException, RocksDBException {
+    new WalFiles(folder).recover();
+    return new StoredLog(folder, false);
+  }
+
+  /** Opens a log without changing any file. A damaged WAL is read up to the damage. */
+  public static StoredLog openReadOnly(Path folder) throws RocksDBException {
+    return new StoredLog(folder, true);
+  }
+
+  private StoredLog(Path folder, boolean isReadOnly) throws RocksDBException {
+    List<ColumnFamilyDescriptor> families = RaftLogStorageOptions.families(family);
     try {
-      new WalFiles(folder).recover();
-      db =
-          RocksDB.open(options, folder.toString(), RaftLogStorageOptions.families(family), handles);
-    } catch (IOException | RocksDBException e) {
+      if (isReadOnly) {
+        options.setCreateIfMissing(false).setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
+        db = RocksDB.openReadOnly(options, folder.toString(), families, handles);
+      } else {
+        db = RocksDB.open(options, folder.toString(), families, handles);
+      }
+    } catch (RocksDBException e) {
       family.close();
       options.close();
       throw e;
@@ -58,8 +82,48 @@ public final class StoredLog implements AutoCloseable {
 
   /** Returns the term of an entry; 0 if the log does not have it. */
   public long term(long index) throws RocksDBException {
-    LogEntry entry = entryUpTo(db.getDefaultColumnFamily(), index);
-    return entry == null || entry.getId().getIndex() != index ? 0 : entry.getId().getTerm();
+    LogEntry entry = entry(index);
+    return entry == null ? 0 : entry.getId().getTerm();
+  }
+
+  /** Returns an entry; null if the log does not have it. */
+  public @Nullable LogEntry entry(long index) throws RocksDBException {
+    byte[] row = db.get(key(index));
+    return row == null ? null : decode(row);
+  }
+
+  /**
+   * Returns the first entry after an index that the log has lost; 0 if it has no gap there. A
+   * configuration is stored in both column families, and a lost file may have held only one copy.
+   */
+  public long firstGapAfter(long index) throws RocksDBException {
+    long next = index + 1;
+    if (firstIndex() > next) {
+      return next;
+    }
+    try (ReadOptions scan = RocksSettings.scan();
+        RocksIterator rows = db.newIterator(scan)) {
+      for (rows.seek(key(next)); rows.isValid(); rows.next(), next++) {
+        if (!Arrays.equals(rows.key(), key(next))
+            || (isConfiguration(rows.value()) && db.get(configurations, key(next)) == null)) {
+          return next;
+        }
+      }
+      rows.status();
+      return 0;
+    }
+  }
+
+  /** Leaves the entry's checksum to the replay. */
+  private static boolean isConfiguration(byte[] row) {
+    LogEntry entry = DECODER.decode(row);
+    return entry != null && entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION;
+  }
+
+  /** Returns the index before which the log was cut; 0 if none is on record. */
+  private long firstIndex() throws RocksDBException {
+    byte[] first = db.get(configurations, RocksDBLogStorage.FIRST_LOG_IDX_KEY);
+    return first == null ? 0 : ByteBuffer.wrap(first).getLong();
   }
 
   /** Returns the last configuration entry up to an index; null if there is none. */
@@ -72,15 +136,16 @@ public final class StoredLog implements AutoCloseable {
     try (RocksIterator rows = db.newIterator(handle)) {
       rows.seekForPrev(key(index));
       rows.status();
-      if (!rows.isValid()) {
-        return null;
-      }
-      LogEntry entry = LogEntryV2CodecFactory.getInstance().decoder().decode(rows.value());
-      if (entry == null || entry.isCorrupted()) {
-        throw new RocksDBException("a log entry is damaged");
-      }
-      return entry;
+      return rows.isValid() ? decode(rows.value()) : null;
     }
+  }
+
+  private static LogEntry decode(byte[] row) throws RocksDBException {
+    LogEntry entry = DECODER.decode(row);
+    if (entry == null || entry.isCorrupted()) {
+      throw new RocksDBException("a log entry is damaged");
+    }
+    return entry;
   }
 
   /**
@@ -94,8 +159,7 @@ public final class StoredLog implements AutoCloseable {
     byte[] end = key(index);
     try (WriteOptions synced = new WriteOptions().setSync(true);
         FlushOptions flush = new FlushOptions()) {
-      byte[] first = db.get(configurations, RocksDBLogStorage.FIRST_LOG_IDX_KEY);
-      if (first == null || ByteBuffer.wrap(first).getLong() < index) {
+      if (firstIndex() < index) {
         db.put(configurations, synced, RocksDBLogStorage.FIRST_LOG_IDX_KEY, end);
       }
       db.deleteRange(synced, from, end);

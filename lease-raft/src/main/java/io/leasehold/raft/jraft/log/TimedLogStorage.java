@@ -2,7 +2,7 @@ package io.leasehold.raft.jraft.log;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import io.leasehold.raft.directory.LogResetMarker;
+import io.leasehold.raft.directory.DataDirectory;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +17,12 @@ public final class TimedLogStorage extends RaftLogStorage {
   private volatile double averageNanos;
 
   public TimedLogStorage(
-      String path,
+      DataDirectory directory,
       RaftOptions options,
-      LogResetMarker reset,
       StorageFault fault,
       DiskWrite write,
       LongConsumer written) {
-    super(path, options, reset, fault);
+    super(directory, options, fault);
 
     this.write = write;
     this.written = written;

@@ -145,7 +145,7 @@ public final class WalFiles {
     }
   }
 
-  private List<Path> oldestFirst() throws IOException {
+  List<Path> oldestFirst() throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }

@@ -89,6 +89,13 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
     }
   }
 
+  void replaceLostWal() {
+    TimedLogStorage current = log;
+    if (current != null) {
+      current.replaceLostWal();
+    }
+  }
+
   /** Sets what runs on the starting thread just before JRaft opens the log. */
   void beforeLog(Consumer<RaftLogStorage> action) {
     beforeLog = action;
@@ -117,8 +124,7 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
 
   @Override
   public LogStorage createLogStorage(String uri, RaftOptions options) {
-    TimedLogStorage created =
-        new TimedLogStorage(uri, options, directory.logReset(), fault, logWrite, logWritten);
+    TimedLogStorage created = new TimedLogStorage(directory, options, fault, logWrite, logWritten);
     log = created;
     return created;
   }
@@ -136,7 +142,6 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
    */
   LogPosition lastEntry() {
     TimedLogStorage created = log;
-    long index = created == null ? 0 : created.getLastLogIndex();
-    return new LogPosition(created == null || index == 0 ? 0 : created.getTerm(index), index);
+    return created == null ? LogPosition.NONE : created.positionOf(created.getLastLogIndex());
   }
 }

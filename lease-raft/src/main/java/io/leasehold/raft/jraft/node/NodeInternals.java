@@ -13,7 +13,7 @@ import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.Utils;
 import io.leasehold.raft.jraft.internals.JraftInternals;
 import java.util.List;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * Reads and corrects private state of JRaft's node. Reading does not take the node's lock, which
@@ -51,16 +51,16 @@ public final class NodeInternals {
   }
 
   /**
-   * Hides the log's last configuration from the node unless its index is accepted. A node without a
+   * Hides the log's last configuration from the node unless it is accepted. A node without a
    * configuration follows a leader, but never campaigns. Call just before the node opens its log.
    */
-  static void filterConfigurations(NodeImpl node, LongPredicate isAccepted) {
+  static void filterConfigurations(NodeImpl node, Predicate<ConfigurationEntry> isAccepted) {
     ConfigurationManager filtered =
         new ConfigurationManager() {
           @Override
           public ConfigurationEntry getLastConfiguration() {
             ConfigurationEntry last = super.getLastConfiguration();
-            return isAccepted.test(last.getId().getIndex()) ? last : new ConfigurationEntry();
+            return isAccepted.test(last) ? last : new ConfigurationEntry();
           }
         };
     JraftInternals.NODE_CONFIGURATIONS.set(node, filtered);

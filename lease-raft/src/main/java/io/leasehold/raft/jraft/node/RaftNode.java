@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.leasehold.core.state.MemberRecord;
@@ -14,6 +15,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.Remedies;
 import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.VotingRight;
@@ -41,6 +43,7 @@ public final class RaftNode {
   private final RaftMemberConfig config;
   private final DataDirectory directory;
   private final VotingRight votingRight;
+  private final CandidateCheck candidates;
   private final VoteTimeout voteTimeout;
   private final StorageFault fault;
   private final TermTracker terms;
@@ -59,6 +62,7 @@ public final class RaftNode {
       RaftMemberConfig config,
       DataDirectory directory,
       VotingRight votingRight,
+      Supplier<LogPosition> applied,
       TermTracker terms,
       StorageFault fault,
       Executor workers,
@@ -73,6 +77,7 @@ public final class RaftNode {
     this.storages =
         new MemberStorageFactory(terms, directory, fault, raftOptions, workers, clock, logWritten);
     this.votingRight = votingRight;
+    this.candidates = new CandidateCheck(votingRight, applied);
     this.voteTimeout = new VoteTimeout(config.engine().electionTimeoutMillis(), this::syncMicros);
   }
 
@@ -95,6 +100,7 @@ public final class RaftNode {
     Configuration initial = new Configuration();
     initialMembers.forEach(address -> initial.addPeer(RaftSettings.peer(address)));
     options.setRaftOptions(raftOptions);
+    options.setCandidateCheck(candidates::accepts);
     RaftSettings.fill(options, config, directory, initial, stateMachine, storages);
     NodeManager.getInstance().addAddress(self.getEndpoint());
     Node started = RaftServiceFactory.createRaftNode(RaftSettings.GROUP, self);
@@ -111,10 +117,7 @@ public final class RaftNode {
       throw new RaftStartException(
           directory.root()
               + ": cannot start Raft: "
-              + fault.describe(
-                  "see the errors above",
-                  "; if they report a damaged log or damaged metadata, move the data directory"
-                      + " aside and start the member once with --replace-member"),
+              + fault.describe("see the errors above", Remedies.LOST_DATA),
           e);
     }
     this.links = links;
@@ -123,7 +126,7 @@ public final class RaftNode {
     internals = parts;
     node = started;
     links.registerProcessor(
-        new VoteRequestProcessor(workers, this::configuration, votingRight::acceptsCandidate));
+        new VoteRequestProcessor(workers, this::configuration, candidates::accepts));
     voteTimeout.start(parts, terms);
     // A new term or a vote is written under the node's lock, and the disk may hang.
     links.start(term -> term == terms.term() && terms.write().pending() == 0);
@@ -139,11 +142,48 @@ public final class RaftNode {
       Supplier<List<MemberRecord>> records,
       Executor sender) {
     NodeInternals.filterConfigurations(
-        starting, index -> votingRight.acceptsConfiguration(index, records.get()));
+        starting,
+        entry ->
+            votingRight.acceptsConfiguration(entry.getId().getIndex(), records.get())
+                && !electsItselfTooEarly(starting.getServerId(), entry));
     BoundedLogManager manager =
         new BoundedLogManager(storage, () -> index(NodeInternals::committedIndex), sender);
     NodeInternals.replaceLogManager(starting, manager);
     log = manager;
+  }
+
+  /** An only voter sends no request for votes, which {@link CandidateCheck} could stop. */
+  private boolean electsItselfTooEarly(PeerId self, ConfigurationEntry configuration) {
+    return RaftSettings.isOnlyVoter(self, configuration) && missingEntry() != null;
+  }
+
+  public CandidateCheck candidates() {
+    return candidates;
+  }
+
+  /** Returns the entry that a candidate needs, if this log ends before it. May read the disk. */
+  public @Nullable LogPosition missingEntry() {
+    // Read first, because the log receives each entry before it is synced or applied.
+    LogPosition required = candidates.requiredEntry();
+    return logEnd().isBefore(required) ? required : null;
+  }
+
+  /** Returns the last entry, synced or not, or else that of the snapshot. May read the disk. */
+  public LogPosition logEnd() {
+    BoundedLogManager current = log;
+    LogId last = current == null ? new LogId() : current.getLastLogId(false);
+    return new LogPosition(last.getTerm(), last.getIndex());
+  }
+
+  /** Returns the term of an entry; 0 if the log does not have it. May read the disk. */
+  public long termOf(long index) {
+    BoundedLogManager current = log;
+    return current == null ? 0 : current.getTerm(index);
+  }
+
+  /** As {@link RaftLogStorage#replaceLostWal}. */
+  public void replaceLostWal() {
+    storages.replaceLostWal();
   }
 
   /** Returns the log; null before the start. */
@@ -235,7 +275,7 @@ public final class RaftNode {
 
   /** Returns the last entry on disk; its term is 0 if the log is empty or not open. */
   public LogPosition lastEntry() {
-    return node == null ? new LogPosition(0, 0) : storages.lastEntry();
+    return node == null ? LogPosition.NONE : storages.lastEntry();
   }
 
   /** Returns how many files of this member's snapshot were found damaged. */

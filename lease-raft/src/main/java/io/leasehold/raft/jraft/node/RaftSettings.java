@@ -2,6 +2,7 @@ package io.leasehold.raft.jraft.node;
 
 import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.leasehold.net.PeerAddress;
@@ -9,6 +10,7 @@ import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.jraft.log.RaftLogStorageOptions;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
+import java.util.Set;
 
 /** Configures JRaft's node options, and gives the reason for each that is not the default. */
 public final class RaftSettings {
@@ -55,6 +57,11 @@ public final class RaftSettings {
 
   public static PeerAddress address(PeerId peer) {
     return new PeerAddress(peer.getIp(), peer.getPort());
+  }
+
+  /** Returns whether a member would elect itself without asking another. */
+  public static boolean isOnlyVoter(PeerId member, ConfigurationEntry configuration) {
+    return configuration.getConf().size() == 1 && configuration.listPeers().equals(Set.of(member));
   }
 
   static void fill(

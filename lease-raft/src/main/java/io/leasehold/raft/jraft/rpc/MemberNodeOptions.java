@@ -1,11 +1,14 @@
 package io.leasehold.raft.jraft.rpc;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
+import java.util.function.Predicate;
 
 /** Passes this member's transport to JRaft's RPC client, through JRaft's options. */
 public final class MemberNodeOptions extends NodeOptions {
   private final PeerLinkContext transport;
   private int stepDownMillis;
+  private Predicate<LogPosition> candidateCheck = last -> true;
 
   public MemberNodeOptions(PeerLinkContext transport) {
     this.transport = transport;
@@ -13,6 +16,15 @@ public final class MemberNodeOptions extends NodeOptions {
 
   public PeerLinkContext transport() {
     return transport;
+  }
+
+  /** Sets whether this member may ask for votes with a last entry. Call before the node starts. */
+  public void setCandidateCheck(Predicate<LogPosition> check) {
+    candidateCheck = check;
+  }
+
+  Predicate<LogPosition> candidateCheck() {
+    return candidateCheck;
   }
 
   /**

@@ -16,6 +16,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,12 +47,14 @@ final class PeerRpcClient implements RpcClient {
   private final Map<Endpoint, PeerLinks> links = new ConcurrentHashMap<>();
   private volatile @Nullable PeerLinkContext transport;
   private volatile @Nullable ReplicatorGroup group;
+  private volatile Predicate<LogPosition> mayCampaign = last -> false;
 
   private volatile boolean stopped;
   private volatile @Nullable ReplicationWindow window;
 
   @Override
   public boolean init(RpcOptions options) {
+    mayCampaign = ((MemberNodeOptions) options).candidateCheck();
     PeerLinkContext ours = ((MemberNodeOptions) options).transport();
     transport = ours;
     window =
@@ -222,6 +226,9 @@ final class PeerRpcClient implements RpcClient {
     } else if (request instanceof RequestVoteRequest vote) {
       if (!ours.stickiness().mayAskForVotes(vote.getTerm(), vote.getPreVote())) {
         throw new RemotingException("the leader is assumed alive: not requesting votes");
+      }
+      if (!mayCampaign.test(new LogPosition(vote.getLastLogTerm(), vote.getLastLogIndex()))) {
+        throw new RemotingException("the log lacks entries: not requesting votes");
       }
       boolean transfer = ours.stickiness().isSuccessor(vote.getTerm(), vote.getPreVote());
       links(endpoint)

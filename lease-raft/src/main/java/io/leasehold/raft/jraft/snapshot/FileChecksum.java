@@ -15,9 +15,12 @@ public final class FileChecksum {
 
   private final CRC32C crc = new CRC32C();
 
+  /** Treats a missing file as empty, so the loss of the state's empty WAL is no damage. */
   public static String of(Path file) throws IOException {
     FileChecksum checksum = new FileChecksum();
-    checksum.add(file);
+    if (Files.exists(file)) {
+      checksum.add(file);
+    }
     return checksum.value();
   }
 

@@ -171,6 +171,7 @@ final class ResumingCopier extends SnapshotCopier {
         Path present = Path.of(last.getPath(), name);
         if (last.getFileMeta(name) instanceof LocalFileMeta meta
             && meta.getChecksum().equals(wanted.getChecksum())
+            && Files.exists(present)
             && FileChecksum.of(present).equals(wanted.getChecksum())) {
           Files.createLink(path, present);
         }
@@ -180,6 +181,11 @@ final class ResumingCopier extends SnapshotCopier {
 
   /** Fetches the missing part of a file, or the whole file if the local data is wrong. */
   private void complete(String name, String expected, Path file) throws IOException {
+    if (name.endsWith(".log") && expected.equals(new FileChecksum().value())) {
+      // The state's WAL is always empty, and a cleanup job may have deleted the leader's copy.
+      Files.write(file, new byte[0]);
+      return;
+    }
     for (int fetches = 0; ; ) {
       long present = Files.exists(file) ? Files.size(file) : 0;
       FileChecksum checksum = new FileChecksum();
@@ -288,14 +294,5 @@ final class ResumingCopier extends SnapshotCopier {
   @Override
   public @Nullable SnapshotReader getReader() {
     return reader;
-  }
-
-  /** The leader's own copy of a file is damaged. */
-  private static final class DamagedSourceException extends IOException {
-    private static final long serialVersionUID = 1;
-
-    DamagedSourceException(String message) {
-      super(message);
-    }
   }
 }

@@ -146,6 +146,10 @@ final class SnapshotSource {
                 GetFileResponse response = getResponse();
                 if (status.isOk() && response != null) {
                   answer.complete(response);
+                } else if (status.getCode() == RaftError.EIO.getNumber()) {
+                  answer.completeExceptionally(
+                      new DamagedSourceException(
+                          "the leader cannot read its snapshot file " + name));
                 } else {
                   answer.completeExceptionally(new PieceException(name, status));
                 }

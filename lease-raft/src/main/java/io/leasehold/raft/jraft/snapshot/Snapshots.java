@@ -11,6 +11,7 @@ import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.FatalError;
 import io.leasehold.raft.FatalErrorHandler;
+import io.leasehold.raft.Remedies;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -135,7 +136,9 @@ public final class Snapshots {
         Path file = Path.of(reader.getPath(), name);
         String expected = ((LocalFileMeta) reader.getFileMeta(name)).getChecksum();
         String found = FileChecksum.of(file);
-        sync(file); // just downloaded, so not synced yet
+        if (Files.exists(file)) {
+          sync(file); // just downloaded, so not synced yet
+        }
         if (!found.equals(expected)) {
           fatal.fail(
               FatalError.of(
@@ -144,7 +147,7 @@ public final class Snapshots {
                       + found
                       + " instead of "
                       + expected
-                      + "; move the data directory aside and start the member once with --replace-member"));
+                      + Remedies.LOST_DATA));
           return false;
         }
       }

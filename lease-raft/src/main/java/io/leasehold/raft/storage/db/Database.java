@@ -17,6 +17,7 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -408,6 +409,20 @@ public final class Database implements DatabaseView, AutoCloseable {
       throw new StateStoreException(dir + ": the state is closed");
     }
     return current;
+  }
+
+  /** Returns whether an error shows lost or damaged files, unlike a full disk or denied access. */
+  public static boolean isDamage(@Nullable Throwable error) {
+    if (!(error instanceof RocksDBException failure)) {
+      return error instanceof DamagedValueException;
+    }
+    String message = Exceptions.message(failure);
+    if (message.contains("Permission denied")) {
+      return false; // RocksDB reports a table that it may not open as a corruption
+    }
+    return failure.getStatus() == null
+        || failure.getStatus().getCode() != Status.Code.IOError
+        || message.contains("No such file");
   }
 
   /** Returns a one-line exception for a failed operation. */

@@ -42,6 +42,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaseStateMachineAdapterTest {
   private static final long TERM = 3;
@@ -54,6 +56,7 @@ class LeaseStateMachineAdapterTest {
   @AutoClose private RocksStateStore store;
   private LeaseStateMachine machine;
   private LocalState local;
+  private long termInLog;
   private LeaseStateMachineAdapter log;
   private Runnable beforeApply = () -> {};
 
@@ -73,7 +76,8 @@ class LeaseStateMachineAdapterTest {
             new NoRoles(),
             observer,
             fatalErrors::add,
-            new StorageFault(root));
+            new StorageFault(root),
+            index -> termInLog);
   }
 
   @Test
@@ -132,6 +136,26 @@ class LeaseStateMachineAdapterTest {
     assertThat(machine.leases().get(3)).isNotNull();
     assertThat(machine.stateHash()).isNotEqualTo(hash);
     assertThat(fatalErrors).isEmpty();
+  }
+
+  /** The committed entry has term 3, and the state ends at index 9. */
+  @ParameterizedTest
+  @CsvSource({
+    "8, 2, 0, true", "8, 3, 0, false", "8, 4, 0, false",
+    "9, 2, 0, true", "9, 3, 0, false", "9, 4, 0, true",
+    "10, 2, 2, false", "10, 2, 3, true", "10, 4, 0, true"
+  })
+  void entryThatContradictsTheStatesTermStopsTheMember(
+      long index, long stateTerm, long termOfEntry9, boolean stops) {
+    store.commit(9, stateTerm);
+    termInLog = termOfEntry9;
+
+    log.onApply(new Entries(index, grant(1)));
+
+    assertThat(fatalErrors)
+        .hasSize(stops ? 1 : 0)
+        .allMatch(error -> error.line().contains("contradicts"));
+    assertThat(store.appliedIndex()).isEqualTo(stops ? 9 : Math.max(9, index));
   }
 
   @Test

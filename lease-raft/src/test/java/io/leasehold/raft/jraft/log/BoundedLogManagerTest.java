@@ -49,8 +49,7 @@ class BoundedLogManagerTest {
     RaftOptions raft = new RaftOptions();
     raft.setMaxLogsInMemoryBytes((long) ENTRIES_IN_MEMORY * ENTRY_BYTES);
     storage =
-        new RaftLogStorage(
-            root.resolve("log").toString(), raft, directory.logReset(), new StorageFault(root)) {
+        new RaftLogStorage(directory, raft, new StorageFault(root)) {
           @Override
           protected void onSync() {
             resultOf(disk);

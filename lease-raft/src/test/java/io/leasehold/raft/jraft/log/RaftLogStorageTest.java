@@ -8,13 +8,17 @@ import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.sun.jna.Function;
 import com.sun.jna.NativeLibrary;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
+import io.leasehold.raft.cluster.FileLoss;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DataDirectoryException;
+import io.leasehold.raft.jraft.internals.JraftInternals;
 import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -24,12 +28,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDB;
 
 class RaftLogStorageTest {
   private static final long CLUSTER = 5;
@@ -143,11 +150,109 @@ class RaftLogStorageTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"DELETED, 0", "DELETED, 200", "EMPTIED, 0", "EMPTIED, 200", "HALVED, 1"})
+  void lostWalIsReplacedWhileTheLogIsOpen(FileLoss loss, int laterAppends) throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      RaftLogStorage storage = opened(directory);
+      storage.appendEntries(List.of(configuration(1), entry(2)));
+      storage.replaceLostWal();
+      loss.hitLogFiles(directory.raftLog());
+      for (int i = 0; i < laterAppends; i++) {
+        storage.appendEntries(List.of(entry(3 + i)));
+      }
+
+      storage.replaceLostWal();
+      // The new WAL is still empty, and so are the memtables.
+      Files.delete(newestWal(directory.raftLog()));
+      storage.replaceLostWal();
+      storage.appendEntries(List.of(entry(3 + laterAppends)));
+      storage.shutdown();
+
+      try (StoredLog log = StoredLog.open(directory.raftLog())) {
+        assertThat(log.firstGapAfter(0)).isZero();
+        assertThat(log.lastIndex()).isEqualTo(3 + laterAppends);
+      }
+    }
+  }
+
+  @Test
+  void walThatIsDeletedJustBeforeACleanStopIsReplaced() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      RaftLogStorage storage = opened(directory);
+      storage.appendEntries(List.of(entry(1)));
+      FileLoss.DELETED.hitLogFiles(directory.raftLog());
+      storage.shutdown();
+
+      try (StoredLog log = StoredLog.openReadOnly(directory.raftLog())) {
+        assertThat(log.lastIndex()).isEqualTo(1);
+      }
+    }
+  }
+
+  @Test
+  void walsThatRocksDbSwitchesAndDeletesAreNotLost() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      RaftLogStorage storage = opened(directory);
+      RocksDB db = (RocksDB) JraftInternals.STORAGE_DATABASE.get(storage);
+      CompletableFuture<Void> writer =
+          CompletableFuture.runAsync(
+              () -> {
+                for (int index = 1; index <= 100; index++) {
+                  storage.appendEntries(
+                      List.of(index % 50 == 1 ? configuration(index) : entry(index, 1 << 20)));
+                  storage.flushLargeMemtable();
+                }
+              });
+      while (!writer.isDone()) {
+        storage.replaceLostWal();
+      }
+
+      // Each replacement would have added a write.
+      assertThat(db.getLatestSequenceNumber()).isEqualTo(102);
+      storage.shutdown();
+    }
+  }
+
+  @Test
+  void olderWalWithTheOnlyCopyOfAConfigurationLeavesAGap() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      RaftLogStorage storage = opened(directory);
+      storage.appendEntries(List.of(entry(1), configuration(2), entry(3)));
+      Path older = newestWal(directory.raftLog());
+      try (FlushOptions options = new FlushOptions()) {
+        ((RocksDB) JraftInternals.STORAGE_DATABASE.get(storage)).flush(options);
+      }
+      storage.appendEntries(List.of(entry(4)));
+      storage.shutdown();
+      Files.delete(older);
+
+      try (StoredLog log = StoredLog.openReadOnly(directory.raftLog())) {
+        assertThat(log.firstGapAfter(0)).isEqualTo(2);
+        assertThat(log.firstGapAfter(2)).isZero();
+      }
+    }
+  }
+
+  @Test
+  void entriesThatRaftDropsNoLongerCountAsSynced() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      RaftLogStorage storage = opened(directory);
+      storage.appendEntries(List.of(entry(1), entry(2), entry(3)));
+      assertThat(directory.syncedPosition().get()).isEqualTo(new LogPosition(1, 3));
+      storage.truncateSuffix(2);
+      assertThat(directory.syncedPosition().get()).isEqualTo(new LogPosition(1, 2));
+      storage.reset(SNAPSHOT + 1);
+      assertThat(directory.syncedPosition().get()).isEqualTo(LogPosition.NONE);
+      storage.shutdown();
+    }
+  }
+
   @Test
   void tornWriteIsDroppedOffline() throws Exception {
     try (DataDirectory directory = member(SNAPSHOT)) {
       crashAndZeroSector(directory, 4096);
-      try (StoredLog log = new StoredLog(directory.raftLog())) {
+      try (StoredLog log = StoredLog.open(directory.raftLog())) {
         assertThat(log.lastIndex()).isEqualTo(1);
       }
     }
@@ -280,11 +385,7 @@ class RaftLogStorageTest {
   private void killWhileResetting(long snapshotIndex) throws Exception {
     try (DataDirectory directory = member(snapshotIndex)) {
       RaftLogStorage storage =
-          new RaftLogStorage(
-              directory.raftLog().toString(),
-              new RaftOptions(),
-              directory.logReset(),
-              new StorageFault(root)) {
+          new RaftLogStorage(directory, new RaftOptions(), new StorageFault(root)) {
             @Override
             protected void onReset(long nextLogIndex) {
               throw new IllegalStateException("killed");
@@ -318,8 +419,7 @@ class RaftLogStorageTest {
   }
 
   private static RaftLogStorage storage(DataDirectory directory, StorageFault fault) {
-    return new RaftLogStorage(
-        directory.raftLog().toString(), new RaftOptions(), directory.logReset(), fault);
+    return new RaftLogStorage(directory, new RaftOptions(), fault);
   }
 
   private static LogStorageOptions options() {
@@ -328,6 +428,13 @@ class RaftLogStorageTest {
     options.setConfigurationManager(new ConfigurationManager());
     options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
     return options;
+  }
+
+  private static LogEntry configuration(long index) {
+    LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
+    entry.setId(new LogId(index, 1));
+    entry.setPeers(List.of(new PeerId("n1", 1)));
+    return entry;
   }
 
   private static LogEntry entry(long index, int bytes) {

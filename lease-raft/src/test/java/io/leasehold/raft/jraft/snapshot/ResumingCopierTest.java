@@ -169,6 +169,26 @@ class ResumingCopierTest {
   }
 
   @Test
+  void fileThatTheLeaderHasLostCountsAsDamage() throws Exception {
+    Files.delete(root.resolve("leader/snapshot_" + INDEX).resolve(LARGE));
+    SnapshotAudit audit = new SnapshotAudit(leader, Runnable::run, () -> {});
+
+    audit.onError(FOLLOWER, copy());
+
+    assertThat(audit.damagedFiles()).isEqualTo(1);
+  }
+
+  @Test
+  void fileThatTheLastSnapshotHasLostIsFetched() throws Exception {
+    assertThat(copy().isOk()).isTrue();
+    Path lost = root.resolve("follower/snapshot_" + INDEX).resolve(LARGE);
+    save(leader, INDEX + 1, Files.readAllBytes(lost));
+    Files.delete(lost);
+
+    assertThat(copy().isOk()).isTrue();
+  }
+
+  @Test
   void leaderWithAnIntactSnapshotKeepsLeading() {
     List<String> transfers = new ArrayList<>();
     SnapshotAudit audit = new SnapshotAudit(leader, Runnable::run, () -> transfers.add("any"));

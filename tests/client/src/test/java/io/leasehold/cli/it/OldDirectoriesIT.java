@@ -10,6 +10,7 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Directories;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,13 +18,14 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the way out of a cluster whose data directories were all set back. */
+/** Tests the way out of a cluster whose data directories were all set back, or have lost files. */
 @Timeout(300)
 @Tag("tools")
 final class OldDirectoriesIT {
@@ -76,6 +78,42 @@ final class OldDirectoriesIT {
       newest.start();
       assertThat(output(newest.endpoint(), "--command-timeout=50s", "get", "copied"))
           .contains("n3");
+    }
+  }
+
+  @Test
+  void membersWithEmptiedLogsSayThatNoLeaderCanBeElectedAndOneIsRecovered() throws Exception {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
+      output(cluster.endpoints(), "put", "key", "kept");
+      cluster.awaitEqualStates(SOON);
+      MemberProcess survivor = cluster.leader();
+      MemberProcess other = cluster.othersThan(survivor).get(0);
+      cluster.othersThan(survivor).forEach(MemberProcess::kill);
+      survivor.stop();
+      String data = "--data-dir=" + survivor.dataDirectory();
+
+      Files.write(walOf(other), new byte[0]);
+      other.start();
+      Conditions.await(
+          "it names the way back", SOON, () -> other.logText().contains("leasectl recover"));
+      assertThat(advice(other)).contains("no candidate has that entry", "leasectl recover");
+      assertThat(refusal("recover", data)).contains("no recovery is needed");
+
+      Files.write(walOf(survivor), new byte[0]);
+      assertThat(output("", "recover", data)).contains("no available member has that entry");
+
+      Files.delete(walOf(survivor));
+      assertThat(output("", "recover", data, "--dry-run=false")).contains("writes may be missing");
+      other.kill();
+      survivor.start();
+      assertThat(output(survivor.endpoint(), "--command-timeout=50s", "get", "key"))
+          .contains("kept");
+    }
+  }
+
+  private static Path walOf(MemberProcess member) throws IOException {
+    try (Stream<Path> files = Files.list(member.dataDirectory().resolve("raft/log"))) {
+      return files.filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
     }
   }
 
