@@ -2,26 +2,39 @@ package io.leasehold.core.key;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the memory of a transaction's answer before the transaction is proposed. It assumes the
  * larger branch, and keeps no keys. One thread.
+ *
+ * <p>The branch that would run now is always measured. For the other branch, the size of a large
+ * range may be a second old, so that a list which never runs is not scanned for each transaction.
  */
 public final class AnswerEstimate {
+  /** A scan of fewer keys and bytes costs less than the write itself, and is not cached. */
+  private static final int CACHED_KEYS_MIN = 32;
+
+  private static final int CACHED_BYTES_MIN = 256 << 10;
+
   private final RangeView view;
+  private final RangeSizeCache cache;
   private final long bytesMax;
   private final boolean compares;
+  private boolean hasUsedCache;
 
   /* Totals of the range that is being read. */
   private long sum;
   private long largest;
   private long count;
+  private long visited;
 
-  private AnswerEstimate(RangeView view, long bytesMax, boolean compares) {
+  private AnswerEstimate(RangeView view, RangeSizeCache cache, long bytesMax, boolean compares) {
     this.compares = compares;
     this.view = view;
-    this.bytesMax = bytesMax;
+    this.cache = cache;
+    this.bytesMax = Math.min(bytesMax, EntryBudget.BYTES);
   }
 
   /** Returns whether a transaction reads stored keys that are worth an estimate. */
@@ -72,15 +85,18 @@ public final class AnswerEstimate {
    * Returns the estimate, at most what one log entry may use. It exceeds {@code bytesMax} only if
    * the branch that would run now does.
    */
-  public static long of(RangeView view, Transaction txn, long bytesMax) {
-    long larger = of(view, txn, bytesMax, false);
-    return larger <= bytesMax ? larger : Math.max(bytesMax, of(view, txn, bytesMax, true));
+  public static long of(RangeView view, Transaction txn, long bytesMax, RangeSizeCache cache) {
+    AnswerEstimate bothBranches = new AnswerEstimate(view, cache, bytesMax, false);
+    long larger = bothBranches.total(txn);
+    if (larger <= bytesMax && !bothBranches.hasUsedCache) {
+      return larger;
+    }
+    long current = new AnswerEstimate(view, cache, bytesMax, true).total(txn);
+    return Math.max(Math.min(larger, bytesMax), current);
   }
 
-  private static long of(RangeView view, Transaction txn, long bytesMax, boolean compares) {
-    AnswerEstimate estimate =
-        new AnswerEstimate(view, Math.min(bytesMax, EntryBudget.BYTES), compares);
-    return Math.min(estimate.bytes(txn, List.of()), EntryBudget.BYTES);
+  private long total(Transaction txn) {
+    return Math.min(bytes(txn, List.of()), EntryBudget.BYTES);
   }
 
   private long bytes(Transaction txn, List<TxnOp.Put> earlier) {
@@ -109,18 +125,33 @@ public final class AnswerEstimate {
   }
 
   private long bytes(RangeQuery query) {
+    OptionalLong cached = compares ? OptionalLong.empty() : cache.get(query, bytesMax);
+    if (cached.isPresent()) {
+      hasUsedCache = true;
+      return cached.getAsLong();
+    }
+    long bytes = scan(query);
+    if (visited >= CACHED_KEYS_MIN || sum >= CACHED_BYTES_MIN) {
+      cache.put(query, bytesMax, bytes);
+    }
+    return bytes;
+  }
+
+  private long scan(RangeQuery query) {
     boolean isOld = query.revision() > 0 && RangeQueries.refusal(view, query) == null;
     long limit = RangeQueries.limit(query);
     boolean keepsValues = !query.keysOnly() || query.sortTarget() == RangeQuery.SortTarget.VALUE;
     sum = 0;
     largest = 0;
     count = 0;
+    visited = 0;
     RangeQueries.visit(
         view,
         query.range(),
         isOld ? query.revision() : view.revision(),
         keepsValues,
         one -> {
+          visited++;
           if (RangeQueries.passes(query, one)) {
             long size = AnswerBudget.sizeOf(keepsValues ? one : one.withoutValue());
             sum += size;

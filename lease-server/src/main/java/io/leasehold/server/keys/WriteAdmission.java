@@ -3,6 +3,7 @@ package io.leasehold.server.keys;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.key.AnswerEstimate;
 import io.leasehold.core.key.KeyView;
+import io.leasehold.core.key.RangeSizeCache;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.propose.CommandSize;
@@ -32,12 +33,14 @@ final class WriteAdmission {
 
   private final KeyReads reads;
   private final NanoClock clock;
+  private final RangeSizeCache rangeSizes;
   private final Consumer<String> warnings;
   private final AtomicLong heldBytes = new AtomicLong();
 
   WriteAdmission(KeyReads reads, NanoClock clock, Consumer<String> warnings) {
     this.reads = reads;
     this.clock = clock;
+    this.rangeSizes = new RangeSizeCache(clock);
     this.warnings = warnings;
   }
 
@@ -76,7 +79,7 @@ final class WriteAdmission {
         return;
       }
       long bytesMax = answer.share().answerBytesMax();
-      long bytes = AnswerEstimate.of(view, txn, bytesMax);
+      long bytes = AnswerEstimate.of(view, txn, bytesMax, rangeSizes);
       if (bytes > bytesMax) {
         release();
         warnings.accept("its answer needs more than a quarter of the heap; split it");
