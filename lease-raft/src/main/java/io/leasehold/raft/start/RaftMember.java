@@ -58,6 +58,7 @@ import io.leasehold.raft.net.PeerEventLoops;
 import io.leasehold.raft.net.PeerNetwork;
 import io.leasehold.raft.net.PeerObserver;
 import io.leasehold.raft.net.PeerTraffic;
+import io.leasehold.raft.storage.db.LogPreallocation;
 import io.leasehold.raft.time.PeriodicCheck;
 import io.leasehold.raft.time.Pulse;
 import io.leasehold.tls.port.PeerTls;
@@ -143,6 +144,7 @@ public final class RaftMember implements AutoCloseable {
     try {
       OfflineLogTrim.runIfNeeded(directory);
       directory.space().awaitSpace(timer);
+      LogPreallocation.fitTo(directory.space().freeBytes());
       // Written before the directory's identity: without this file only the initial addresses are
       // valid.
       ClusterFile.write(directory.root(), member);

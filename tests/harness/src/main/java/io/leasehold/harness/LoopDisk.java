@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +46,7 @@ public final class LoopDisk implements Disk, AutoCloseable {
     return null;
   }
 
-  public static LoopDisk make(Path home, String member, int mebibytes) {
+  public static LoopDisk make(Path home, String member, int mebibytes, String... mkfsOptions) {
     String name = member + ".lj" + RunTag.currentPid();
     LoopDisk disk = new LoopDisk(home.resolve(name + ".img"), home.resolve(name + ".disk"));
     try {
@@ -55,7 +57,10 @@ public final class LoopDisk implements Disk, AutoCloseable {
     } catch (IOException e) {
       throw new HarnessException("cannot make " + disk.image + ": " + e.getMessage(), e);
     }
-    HostPrograms.run("mkfs.ext4", "-q", "-F", disk.image.toString());
+    List<String> mkfs = new ArrayList<>(List.of("mkfs.ext4", "-q", "-F"));
+    mkfs.addAll(List.of(mkfsOptions));
+    mkfs.add(disk.image.toString());
+    HostPrograms.run(mkfs.toArray(String[]::new));
     disk.mount();
     return disk;
   }

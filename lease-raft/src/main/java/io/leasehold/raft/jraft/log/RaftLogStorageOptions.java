@@ -2,6 +2,7 @@ package io.leasehold.raft.jraft.log;
 
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
+import io.leasehold.raft.storage.db.LogPreallocation;
 import io.leasehold.raft.storage.db.RocksDbLoader;
 import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
@@ -45,7 +46,7 @@ public final class RaftLogStorageOptions {
     loadLibrary();
     StorageOptionsFactory.registerRocksDBOptions(
         RocksDBLogStorage.class,
-        new DBOptions()
+        LogPreallocation.sharedOptions()
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
             .setParanoidChecks(true)

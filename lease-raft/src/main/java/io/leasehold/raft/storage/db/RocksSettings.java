@@ -64,6 +64,8 @@ public final class RocksSettings implements AutoCloseable {
           .setMaxOpenFiles(OPEN_FILES_MAX)
           .setMaxBackgroundJobs(BACKGROUND_JOBS_MAX)
           .setBytesPerSync(BYTES_PER_SYNC)
+          // On ext4, preallocating a manifest or a table can take the last free blocks.
+          .setAllowFAllocate(false)
           // Records are a few bytes of random ID: compressing them gains little, and costs at
           // start.
           .setCompressionType(CompressionType.NO_COMPRESSION)
