@@ -263,6 +263,26 @@ tests:
               instance: n1
             exp_annotations:
               summary: "Member n1 has 90% of its file descriptors open."
+  - name: a member that finds another state for one round
+    interval: 5s
+    input_series:
+      - series: 'leasehold_state_hash_mismatches{job="leasehold",instance="n1"}'
+        values: '2x12 0x80'
+      - series: 'leasehold_state_hash_mismatches{job="leasehold",instance="n2"}'
+        values: '0x92'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: LeaseholdStatesDiffer
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: leasehold
+              instance: n1
+            exp_annotations:
+              summary: "The state of n1 differs from that of 2 of the other members. Run leasectl doctor."
+      - eval_time: 7m
+        alertname: LeaseholdStatesDiffer
+        exp_alerts: []
   - name: a member whose disk has damaged its snapshot
     interval: 5s
     input_series:

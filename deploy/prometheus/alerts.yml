@@ -307,6 +307,17 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} is {{ $value }} log entries behind.
+      - alert: LeaseholdStatesDiffer
+        # A round in which the other member does not answer must not end the alert.
+        expr: |
+          max_over_time(leasehold_state_hash_mismatches[5m]) > 0
+          unless on (cluster, job, instance) leasehold:target:duplicate
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            The state of {{ or $labels.pod $labels.kubernetes_pod_name $labels.instance }} differs from that of
+            {{ $value }} of the other members. Run leasectl doctor.
       - alert: LeaseholdAlarmRaised
         expr: max by (cluster, namespace, job) (leasehold:member:signal{signal="alarms"}) > 0
         labels:

@@ -8,6 +8,7 @@ import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.HashSamples;
 import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LockTable;
 import io.leasehold.core.state.MemberRecord;
@@ -104,6 +105,9 @@ public interface ReplicatedState {
 
   /** Returns the hash of the state as applied here, without waiting. */
   long stateHash();
+
+  /** Returns the hashes after some applied entries, for a comparison with other members. */
+  HashSamples hashSamples();
 
   /** Returns the revision of the key space as applied by this member. Cheap: called per renewal. */
   long revision();

@@ -8,6 +8,7 @@ import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.HashSamples;
 import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LockTable;
 import io.leasehold.core.state.MemberRecord;
@@ -92,6 +93,11 @@ record JraftState(
     // After a crash, the state may lack the entry that the directory has seen applied.
     long id = incarnation.isBound() ? incarnation.id() : directory.incarnation();
     return new Incarnation(id, incarnation.predecessors()).after(formerClusterId);
+  }
+
+  @Override
+  public HashSamples hashSamples() {
+    return local.hashes().samples();
   }
 
   @Override

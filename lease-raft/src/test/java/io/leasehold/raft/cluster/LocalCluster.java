@@ -583,6 +583,26 @@ public final class LocalCluster implements AutoCloseable {
                         .distinct()
                         .count()
                     == 1);
+    assertSameHashSamples();
+  }
+
+  /**
+   * Members report a different sample as an error, so no restart, snapshot or restore may cause
+   * one.
+   */
+  private void assertSameHashSamples() {
+    Map<Long, Long> seen = new TreeMap<>();
+    for (String name : runningNames()) {
+      replica(name)
+          .state()
+          .hashSamples()
+          .byIndex()
+          .forEach(
+              (index, hash) ->
+                  assertThat(hash)
+                      .as("hash of %s at index %d", name, index)
+                      .isEqualTo(seen.computeIfAbsent(index, first -> hash)));
+    }
   }
 
   /** Waits until a member sees that all members have registered, which they do after startup. */

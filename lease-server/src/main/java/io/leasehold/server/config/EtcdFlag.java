@@ -44,8 +44,7 @@ enum EtcdFlag {
           + " *compaction-sleep-interval *memory-mlock? experimental-stop-grpc-service-on-defrag?"
           + " experimental-txn-mode-write-with-shared-buffer?"),
   CORRUPTION_CHECKS(
-      "RocksDB verifies checksums when it reads; \"leasectl endpoint hashkv --cluster\" compares"
-          + " the members",
+      "RocksDB verifies checksums when it reads, and members compare state hashes once a minute",
       "experimental-initial-corrupt-check? *corrupt-check-time"
           + " experimental-compact-hash-check-enabled? *compact-hash-check-time"),
   ALWAYS_ON(

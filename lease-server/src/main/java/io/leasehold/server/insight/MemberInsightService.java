@@ -11,6 +11,8 @@ import io.leasehold.raft.proto.v1.MemberEndingSoonResponse;
 import io.leasehold.raft.proto.v1.MemberInsightGrpc;
 import io.leasehold.raft.proto.v1.RememberRequest;
 import io.leasehold.raft.proto.v1.RememberResponse;
+import io.leasehold.raft.proto.v1.StateHashesRequest;
+import io.leasehold.raft.proto.v1.StateHashesResponse;
 import io.leasehold.server.call.UnaryAnswer;
 import io.leasehold.server.contact.LastRenewals;
 import io.leasehold.server.insight.doctor.MemberDiagnostics;
@@ -99,5 +101,11 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
   @Override
   public void facts(FactsRequest request, StreamObserver<FactsResponse> observer) {
     whenStarted(observer, (known, answer) -> answer.send(known.facts().now()));
+  }
+
+  @Override
+  public void stateHashes(
+      StateHashesRequest request, StreamObserver<StateHashesResponse> observer) {
+    whenStarted(observer, (known, answer) -> answer.send(known.facts().stateHashes()));
   }
 }

@@ -11,6 +11,7 @@ import io.leasehold.server.insight.MemberInsightService;
 import io.leasehold.server.insight.doctor.DiagnosticsCollector;
 import io.leasehold.server.insight.doctor.MemberDiagnostics;
 import io.leasehold.server.insight.doctor.OverviewCollector;
+import io.leasehold.server.insight.doctor.StateHashMonitor;
 import io.leasehold.server.insight.events.EventStreams;
 import io.leasehold.server.insight.holders.HolderQueries;
 import io.leasehold.server.insight.peers.PeerFanOut;
@@ -25,6 +26,7 @@ final class InsightParts {
   private final HolderQueries holders;
   private final EventStreams events;
   private final LeaseEndMetrics leaseEnds;
+  private final StateHashMonitor stateHashes;
 
   InsightParts(
       ServiceContext member,
@@ -51,6 +53,7 @@ final class InsightParts {
             member.threads().insight);
     events = new EventStreams(replica.state(), replica.maintenance(), holders.atRisk());
     leaseEnds = new LeaseEndMetrics(member.registry());
+    stateHashes = new StateHashMonitor(replica.state(), peers, member.registry());
     MemberDiagnostics facts =
         new MemberDiagnostics(
             config,
@@ -84,6 +87,7 @@ final class InsightParts {
         .onEvents(
             buffer.andThen(leaseEnds).andThen(holders::applied).andThen(any -> applied.run()));
     events.start(member.threads().insight);
+    stateHashes.start(member.threads().insight);
   }
 
   boolean hasEventStreams() {

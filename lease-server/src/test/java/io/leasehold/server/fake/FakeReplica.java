@@ -19,6 +19,7 @@ import io.leasehold.core.lessor.LessorObserver;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.HashSamples;
 import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.LockTable;
@@ -541,6 +542,11 @@ public final class FakeReplica
   @Override
   public ReplicaMaintenance maintenance() {
     return this;
+  }
+
+  @Override
+  public HashSamples hashSamples() {
+    return new HashSamples(0, Map.of());
   }
 
   @Override

@@ -174,6 +174,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
           }
           List<Outcome> outcomes = machine.apply(index, term, entry.timeMillis(), commands);
           bytes += machine.bytesTaken();
+          local.hashes().applied(index);
           entries.add(
               new Entry(
                   index,
@@ -301,6 +302,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
     }
     if (store.appliedIndex() != before) {
       machine.reload();
+      local.hashes().reloaded(store.appliedIndex());
       local.publishAuth(machine.auth());
       local.publishApplied();
       keyChanges.reset(machine.revision());

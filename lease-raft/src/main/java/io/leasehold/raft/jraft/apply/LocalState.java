@@ -3,6 +3,7 @@ package io.leasehold.raft.jraft.apply;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.HashSampler;
 import io.leasehold.core.state.Incarnation;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemberRecord;
@@ -32,6 +33,7 @@ public final class LocalState {
   private final RocksStateStore store;
   private final CommittedKeyChanges keyChanges;
   private final Snapshots snapshots;
+  private final HashSampler hashes;
   private final AtomicLong steps = new AtomicLong();
   private volatile Applied applied;
 
@@ -52,6 +54,7 @@ public final class LocalState {
     this.keyChanges = keyChanges;
     this.snapshots = snapshots;
     machine.reload();
+    this.hashes = new HashSampler(machine, store.appliedIndex());
     this.auth = machine.auth();
     this.applied = view();
   }
@@ -70,6 +73,10 @@ public final class LocalState {
 
   public Snapshots snapshots() {
     return snapshots;
+  }
+
+  public HashSampler hashes() {
+    return hashes;
   }
 
   /** Returns the users, roles and limits as applied here. */

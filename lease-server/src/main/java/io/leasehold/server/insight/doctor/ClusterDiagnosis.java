@@ -59,6 +59,7 @@ record ClusterDiagnosis(
           "disk latency",
           "releases",
           "replication lag",
+          "state hashes",
           "quota and disk space",
           "unprotected ports",
           "election timeouts",
@@ -73,6 +74,7 @@ record ClusterDiagnosis(
     Findings found = new Findings();
     availability(found);
     alarms.forEach(alarm -> ofAlarm(alarm, found));
+    states(found);
     clocks(found);
     facts.forEach((member, told) -> ofMember(member, told, found));
     differences(found);
@@ -209,6 +211,28 @@ record ClusterDiagnosis(
           "alarm NOSPACE: the cluster refuses writes that add data",
           "delete unneeded keys or raise --quota-backend-bytes. If the alarm does not clear by itself, run leasectl"
               + " compaction REVISION, leasectl defrag --cluster and leasectl alarm disarm");
+    }
+  }
+
+  private void states(Findings found) {
+    StateDifferences differences = new StateDifferences(facts);
+    List<String> outliers = differences.outliers(voters);
+    for (String member : outliers) {
+      found.add(
+          Severity.PROBLEM,
+          member,
+          "its state differs from that of the majority, so its clients may see other keys and lock holders",
+          "stop it, keep a copy of its data directory, and " + replace(member));
+    }
+    List<String> involved = differences.involved();
+    if (outliers.isEmpty() && !involved.isEmpty()) {
+      found.add(
+          Severity.PROBLEM,
+          "",
+          "the states of "
+              + Words.list(involved)
+              + " are not all equal, and no majority is known to agree",
+          "run leasectl doctor again when all members respond; if this persists, see \"Members have different states\" in docs/run/troubleshooting.md");
     }
   }
 

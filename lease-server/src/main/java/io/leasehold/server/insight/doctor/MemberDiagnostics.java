@@ -6,6 +6,7 @@ import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.proto.v1.FactsResponse;
+import io.leasehold.raft.proto.v1.StateHashesResponse;
 import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.config.Version;
@@ -52,6 +53,11 @@ public record MemberDiagnostics(
         .addAllRefusals(maintenance.refusals())
         .addAllOpenPorts(openPorts.get())
         .addAllReadablePorts(readablePorts.get())
+        .setStateHashes(stateHashes())
         .build();
+  }
+
+  public StateHashesResponse stateHashes() {
+    return StateHashMessages.message(replica.state().hashSamples());
   }
 }

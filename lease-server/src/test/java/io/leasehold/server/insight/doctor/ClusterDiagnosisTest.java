@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.api.v1.ExamineResponse.Finding;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.proto.v1.FactsResponse;
+import io.leasehold.raft.proto.v1.StateHashesResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -26,17 +27,12 @@ final class ClusterDiagnosisTest {
   }
 
   private static List<Finding> findings(FactsResponse.Builder n2) {
+    return findings(Map.of("n1", healthy().build(), "n2", n2.build()));
+  }
+
+  private static List<Finding> findings(Map<String, FactsResponse> facts) {
     return new ClusterDiagnosis(
-            "n1",
-            Map.of("n1", healthy().build(), "n2", n2.build()),
-            Map.of(),
-            Map.of(),
-            List.of(),
-            List.of(),
-            VOTERS,
-            true,
-            List.of(),
-            0)
+            "n1", facts, Map.of(), Map.of(), List.of(), List.of(), VOTERS, true, List.of(), 0)
         .findings();
   }
 
@@ -144,5 +140,30 @@ final class ClusterDiagnosisTest {
     assertThat(answer(1500, 1501, 1700).driftSince(first)).isZero();
     assertThat(answer(1500, 1531, 1502).driftSince(first)).isBetween(0.018, 0.02);
     assertThat(answer(1500, 1471, 1502).driftSince(first)).isBetween(-0.02, -0.018);
+  }
+
+  private static FactsResponse hashes(Map<Long, Long> byIndex) {
+    return healthy()
+        .setStateHashes(StateHashesResponse.newBuilder().setIncarnation(7).putAllByIndex(byIndex))
+        .build();
+  }
+
+  @Test
+  void differentStateIsBlamedOnAMemberOnlyIfAMajorityAgrees() {
+    FactsResponse usual = hashes(Map.of(8L, 80L, 9L, 90L));
+    FactsResponse altered = hashes(Map.of(8L, 80L, 9L, 91L));
+    FactsResponse lagging = hashes(Map.of(8L, 80L));
+    FactsResponse ofRelease05 = healthy().build();
+
+    for (FactsResponse undecided : List.of(lagging, ofRelease05)) {
+      assertThat(findings(Map.of("n1", usual, "n2", usual, "n3", undecided))).isEmpty();
+      assertThat(findings(Map.of("n1", usual, "n2", altered, "n3", undecided)))
+          .extracting(Finding::getText)
+          .containsExactly(
+              "the states of n1 and n2 are not all equal, and no majority is known to agree");
+    }
+    assertThat(findings(Map.of("n1", altered, "n2", usual, "n3", usual, "learner", altered)))
+        .extracting(Finding::getMember)
+        .containsExactly("learner", "n1");
   }
 }
