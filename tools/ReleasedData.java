@@ -43,7 +43,8 @@ import java.util.zip.ZipOutputStream;
  * backup of them, for the tests that open both with the current sources. Run from source by {@code
  * released-data}.
  *
- * <p>Arguments: the archive, the backup, an empty directory to work in.
+ * <p>Arguments: the archives of the stopped and of the crashed members, the backup, an empty
+ * directory to work in.
  */
 public final class ReleasedData {
   private static final int SNAPSHOT_ENTRIES = 20;
@@ -60,8 +61,9 @@ public final class ReleasedData {
 
   public static void main(String[] args) throws IOException {
     Path archive = Path.of(args[0]);
-    Path backup = Path.of(args[1]);
-    Path root = Path.of(args[2]);
+    Path crashedArchive = Path.of(args[1]);
+    Path backup = Path.of(args[2]);
+    Path root = Path.of(args[3]);
     StringBuilder expected = new StringBuilder();
     try (LocalCluster cluster = LocalCluster.started(root, 2, SNAPSHOT_ENTRIES)) {
       changeMembers(cluster);
@@ -84,6 +86,8 @@ public final class ReleasedData {
                   .map(events -> events.index() + ":" + Arrays.hashCode(events.record().array()))
                   .collect(Collectors.joining(","))
               + "\n");
+      // The files of idle members are those that kill -9 would leave.
+      write(crashedArchive, root, expected.toString());
       try (StateCopy state = replica.maintenance().copyState();
           OutputStream out = Files.newOutputStream(backup)) {
         new BackupWriter(state, System.currentTimeMillis()).writeTo(out);

@@ -41,6 +41,7 @@ import io.leasehold.raft.start.RaftMember;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -74,6 +75,11 @@ class ReleasedDataTest {
   /** Has the same samples as release 0.3. */
   private static final String RELEASE_0_4 = "0.4.0";
 
+  private static final String RELEASE_0_5 = "0.5.0";
+
+  /** The same members before their stop: the logs are preallocated, and ahead of the states. */
+  private static final String RELEASE_0_5_CRASHED = "0.5.0-crashed";
+
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
   @TempDir Path root;
@@ -100,7 +106,8 @@ class ReleasedDataTest {
     UNVERSIONED + "," + ClusterVersion.NONE,
     RELEASE_0_2 + "," + ClusterVersion.EVENTS,
     RELEASE_0_3 + "," + ClusterVersion.LOCKS,
-    RELEASE_0_4 + "," + ClusterVersion.LOCKS
+    RELEASE_0_4 + "," + ClusterVersion.LOCKS,
+    RELEASE_0_5 + "," + ClusterVersion.LOCKS
   })
   void stateOfEachMemberHasTheHashThatItHad(String release, int version) throws IOException {
     unpack(release);
@@ -114,6 +121,21 @@ class ReleasedDataTest {
             .as(name)
             .isEqualTo(expected.getProperty("state.hash"));
         assertThat(machine.clusterVersion()).isEqualTo(version);
+      }
+    }
+  }
+
+  @Test
+  void crashedMembersHaveTheirLastWritesOnlyInAPreallocatedLog() throws IOException {
+    unpack(RELEASE_0_5_CRASHED);
+    for (String name : NAMES) {
+      Path log = root.resolve(name).resolve("raft/log");
+      assertThat(log.resolve("PREALLOCATED")).exists();
+      try (DirectoryStream<Path> wals = Files.newDirectoryStream(log, "*.log")) {
+        assertThat(wals.iterator()).toIterable().anyMatch(wal -> wal.toFile().length() == 16 << 20);
+      }
+      try (RocksStateStore store = RocksStateStore.open(root.resolve(name).resolve("state"))) {
+        assertThat(store.records().auth().mode()).as(name).isNotEqualTo(AuthMode.ON);
       }
     }
   }
@@ -133,7 +155,15 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {UNVERSIONED, RELEASE_0_2, RELEASE_0_3, RELEASE_0_4})
+  @ValueSource(
+      strings = {
+        UNVERSIONED,
+        RELEASE_0_2,
+        RELEASE_0_3,
+        RELEASE_0_4,
+        RELEASE_0_5,
+        RELEASE_0_5_CRASHED
+      })
   void releasedDataIsKeptAndUpgradedToTheNewestClusterVersion(String release) throws Exception {
     unpack(release);
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
@@ -141,6 +171,7 @@ class ReleasedDataTest {
         rememberFirstAddresses();
       }
       cluster.startAll();
+      cluster.awaitLeader();
       for (String name : NAMES) {
         await("the newest cluster version at " + name)
             .until(() -> cluster.replica(name).state().clusterVersion() == ClusterVersion.NEWEST);
@@ -148,7 +179,7 @@ class ReleasedDataTest {
             .until(() -> cluster.replica(name).state().incarnation().isBound());
       }
       cluster.awaitSameState();
-      boolean hasLocks = List.of(RELEASE_0_3, RELEASE_0_4).contains(release);
+      boolean hasLocks = !List.of(UNVERSIONED, RELEASE_0_2).contains(release);
       NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name), hasLocks ? 5 : 4));
       if (hasLocks) {
         NAMES.forEach(name -> assertKeepsIncarnationAndLocks(cluster.replica(name).state()));

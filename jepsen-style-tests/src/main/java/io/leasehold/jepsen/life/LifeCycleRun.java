@@ -221,7 +221,7 @@ final class LifeCycleRun {
     try (fleet;
         sessions) {
       faults.delay();
-      // The former release does not keep the bounds on disk and memory.
+      // Members of the former release have a fixed heap, which runs with sizes cannot use.
       boolean isFormerRelease =
           journal.chance(0.15) && plan.hasFormerRelease() && fleet.sizes() == null;
       fleet.autoReplaces = seed % 2 == 0;

@@ -96,10 +96,11 @@ final class SmallDiskIT {
         () -> HostPrograms.run("du", "-sm", snapshots).matches("(?s)[0-4]\\s.*"));
   }
 
+  /** Releases before 0.5 do not limit the size of their log. */
   @Test
-  void memberThatTheFormerReleaseHasFilledFreesItself() {
-    Server.FORMER.assumeBuilt();
-    MemberProcess member = start(Server.FORMER, 1, "400m", "--quota-backend-bytes", "64MiB");
+  void memberThatRelease03HasFilledFreesItself() {
+    Server.RELEASE_0_3.assumeBuilt();
+    MemberProcess member = start(Server.RELEASE_0_3, 1, "400m", "--quota-backend-bytes", "64MiB");
     long lease = member.grant(0, 3600).getID();
     int puts = 0;
     while (member.isRunning() && disk.toFile().getUsableSpace() > 24 * MIB) {

@@ -146,8 +146,21 @@ final class UpgradeIT {
       for (MemberProcess member : cluster.members()) {
         assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases);
         writer.assertAllAreIn(member);
+        assertThat(member.logText()).doesNotContain(StateHashesIT.DIFFERS);
       }
     }
+  }
+
+  @Test
+  @Tag("long")
+  void release04ReopensOurDataAndLoadsOurSnapshot() throws Exception {
+    earlierReleaseReopensOurDataAndLoadsOurSnapshot(Server.RELEASE_0_4);
+  }
+
+  @Test
+  @Tag("long")
+  void release04IsUpgradedWhileMembersAreBeingReplaced() throws Exception {
+    earlierReleaseIsUpgradedWhileMembersAreBeingReplaced(Server.RELEASE_0_4);
   }
 
   /** Replaces a member after the loss of its disk, and restarts it in the middle of that. */
@@ -215,6 +228,7 @@ final class UpgradeIT {
       for (MemberProcess member : cluster.members()) {
         assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases);
         writer.assertAllAreIn(member);
+        assertThat(member.logText()).doesNotContain(StateHashesIT.DIFFERS);
       }
     }
   }

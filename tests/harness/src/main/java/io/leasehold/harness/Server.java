@@ -20,6 +20,9 @@ public enum Server implements Backend {
   /** Our last release, where {@code tools/former-release} has built it. No suite runs on it. */
   FORMER(Distribution.FORMER),
 
+  /** Release 0.4, which that script builds for the long tests. */
+  RELEASE_0_4(Distribution.RELEASE_0_4),
+
   /** Release 0.3, which that script builds too. */
   RELEASE_0_3(Distribution.RELEASE_0_3),
 
