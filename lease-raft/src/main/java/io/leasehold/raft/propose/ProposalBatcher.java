@@ -7,6 +7,8 @@ import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.codec.EntryCodec;
+import io.leasehold.raft.memory.BytePool;
+import io.leasehold.raft.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -49,7 +51,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
    * lower on a small heap, because each entry is copied for every follower, and once more to be
    * applied.
    */
-  static final long IN_FLIGHT_BYTES_MAX = Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 64);
+  static final long IN_FLIGHT_BYTES_MAX = MemoryPlan.CURRENT.proposedBytes();
 
   /**
    * The number of in-flight entries at which batching begins. Two overlap replication with disk
@@ -62,18 +64,6 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
    * rejected.
    */
   static final int QUEUE_MAX = 65_536;
-
-  /**
-   * The limit on estimated queued bytes, which bounds memory: one second of writes on a slow disk,
-   * or a few dozen maximum-size requests.
-   */
-  static final long QUEUE_BYTES_MAX = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8);
-
-  /** Large transactions leave a quarter of the queue to grants, revokes and locks. */
-  private static final long QUEUE_TRANSACTION_BYTES_MAX = QUEUE_BYTES_MAX / 4 * 3;
-
-  /** A smaller transaction may be a lock of an etcd client. */
-  private static final int LARGE_TRANSACTION_BYTES = 4096;
 
   /**
    * Entries that one call appends before it leaves the rest to the next completion, so that no
@@ -89,10 +79,11 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
   private final LongSupplier timeMillis;
   private final ConcurrentLinkedQueue<Proposal> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queued = new AtomicInteger();
-  private final AtomicLong queuedBytes = new AtomicLong();
+  private final ProposalQueueMemory queuedBytes =
+      new ProposalQueueMemory(MemoryPlan.CURRENT.proposalQueueBytes());
   private final AtomicInteger drainRequests = new AtomicInteger();
   private final AtomicInteger inFlight = new AtomicInteger();
-  private final AtomicLong inFlightBytes = new AtomicLong();
+  private final BytePool inFlightBytes = new BytePool(IN_FLIGHT_BYTES_MAX);
   private final AtomicLong appended = new AtomicLong();
   private final AtomicInteger holds = new AtomicInteger();
   private volatile boolean closed;
@@ -122,13 +113,8 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
       return;
     }
     CommandSize size = CommandSize.of(command);
-    int length = queued.incrementAndGet();
-    boolean isLarge =
-        command.command() instanceof Command.Transact && size.bytes() >= LARGE_TRANSACTION_BYTES;
-    long bytesMax = isLarge ? QUEUE_TRANSACTION_BYTES_MAX : QUEUE_BYTES_MAX;
-    // The last command may exceed the limit, so that a request of any allowed size gets through.
-    if (queuedBytes.getAndAdd(size.bytes()) >= bytesMax || length > QUEUE_MAX) {
-      leftQueue(size);
+    if (queued.incrementAndGet() > QUEUE_MAX || !queuedBytes.tryTake(command.command(), size)) {
+      queued.decrementAndGet();
       answer(callback, new ProposalResult.Rejected(Rejection.OVERLOADED));
       return;
     }
@@ -214,14 +200,12 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
 
   private boolean mayAppend() {
     int inProgress = inFlight.get();
-    if (holds.get() > 0
-        || inProgress >= IN_FLIGHT_MAX
-        || inFlightBytes.get() >= IN_FLIGHT_BYTES_MAX) {
+    if (holds.get() > 0 || inProgress >= IN_FLIGHT_MAX || inFlightBytes.isFull()) {
       return false;
     }
     return inProgress < GATHER_FROM
         || queued.get() >= ENTRY_WEIGHT_MAX
-        || queuedBytes.get() >= ENTRY_BYTES_MAX;
+        || queuedBytes.taken() >= ENTRY_BYTES_MAX;
   }
 
   private void appendEntry(long term) {
@@ -237,7 +221,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
         break;
       }
       queue.remove();
-      leftQueue(size);
+      leftQueue(next);
       commands.add(next.command());
       callbacks.add(next.callback());
       weight += size.weight();
@@ -245,7 +229,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     }
     appended.incrementAndGet();
     inFlight.incrementAndGet();
-    inFlightBytes.addAndGet(bytes);
+    inFlightBytes.take(bytes);
     Entry entry = new Entry(callbacks, bytes);
     try {
       log.append(EntryCodec.encode(timeMillis.getAsLong(), commands), term, entry);
@@ -256,14 +240,14 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
 
   private void refuseAll() {
     for (Proposal next = queue.poll(); next != null; next = queue.poll()) {
-      leftQueue(next.size());
+      leftQueue(next);
       answer(next.callback(), new ProposalResult.Rejected(Rejection.STOPPING));
     }
   }
 
-  private void leftQueue(CommandSize size) {
+  private void leftQueue(Proposal proposal) {
     queued.decrementAndGet();
-    queuedBytes.addAndGet(-size.bytes());
+    queuedBytes.release(proposal.command().command(), proposal.size());
   }
 
   /** An exception is a bug in that callback and must not prevent the other responses. */
@@ -333,7 +317,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
       if (taken != null) {
         callbacks = null;
         inFlight.decrementAndGet();
-        inFlightBytes.addAndGet(-bytes);
+        inFlightBytes.release(bytes);
       }
       return taken;
     }

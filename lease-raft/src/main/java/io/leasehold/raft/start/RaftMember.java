@@ -53,6 +53,7 @@ import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.RoutedMemberChanges;
 import io.leasehold.raft.member.SettingsCheck;
 import io.leasehold.raft.member.TwinFinder;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.raft.net.PeerChannel;
 import io.leasehold.raft.net.PeerEventLoops;
 import io.leasehold.raft.net.PeerNetwork;
@@ -447,7 +448,10 @@ public final class RaftMember implements AutoCloseable {
                 tls.forServer())
             .channelFactory(
                 NettyEventLoops.serverChannels(
-                    ConnectionLimit.ofProcess("peer port", environment.clock()::nanoTime)))
+                    ConnectionLimit.ofProcess(
+                        "peer port",
+                        MemoryPlan.CURRENT.connections(),
+                        environment.clock()::nanoTime)))
             .bossEventLoopGroup(loops.acceptor())
             .workerEventLoopGroup(loops.server())
             .directExecutor()

@@ -12,6 +12,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.NettyEventLoops;
 import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.http.HttpConnection;
 import io.leasehold.server.http.HttpService;
 import io.leasehold.server.http.PageService;
@@ -64,7 +65,8 @@ public final class AdminPort implements AutoCloseable {
             .group(loop)
             .channelFactory(
                 NettyEventLoops.serverChannels(
-                    ConnectionLimit.ofProcess("metrics port", clock::nanoTime)))
+                    ConnectionLimit.ofProcess(
+                        "metrics port", MemoryPlan.CURRENT.connections(), clock::nanoTime)))
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override

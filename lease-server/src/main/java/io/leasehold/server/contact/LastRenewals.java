@@ -7,6 +7,7 @@ import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lease.Renewer;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.auth.Caller;
 import java.util.ArrayList;
@@ -24,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LastRenewals {
   /** Ended leases that are remembered, fewer in a small heap; each takes some 50 bytes. */
-  private static final int ENDED_MAX =
-      (int) Math.min(1 << 17, Runtime.getRuntime().maxMemory() / 2048);
+  private static final int ENDED_MAX = MemoryPlan.CURRENT.endedLeases();
 
   /** Maximum expired leases queued for reporting to other members. The excess is not reported. */
   private static final int UNSHARED_MAX = 1000;

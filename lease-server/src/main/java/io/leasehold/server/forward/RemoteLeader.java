@@ -9,6 +9,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.codec.EntryCodec;
+import io.leasehold.raft.memory.SmallSizes;
 import io.leasehold.raft.propose.CommandSize;
 import io.leasehold.raft.proto.v1.CommandBatch;
 import io.leasehold.raft.proto.v1.CommandRefusals;
@@ -17,7 +18,6 @@ import io.leasehold.server.route.LeaderOperations;
 import io.leasehold.server.route.PendingCommands;
 import io.leasehold.server.route.RenewalReply;
 import io.leasehold.server.route.Reply;
-import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.route.TimeLeft;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -124,7 +124,7 @@ final class RemoteLeader implements LeaderOperations {
     synchronized (this) {
       isTaken = !isClosed;
       if (isTaken) {
-        (added.bytes() < RequestRouter.LARGE_COMMAND_BYTES ? small : large).add(added);
+        (added.bytes() < SmallSizes.COMMAND_BYTES ? small : large).add(added);
         lastTerm = Math.max(lastTerm, term);
       }
       isFlushDue = isTaken && !isFlushPlanned;

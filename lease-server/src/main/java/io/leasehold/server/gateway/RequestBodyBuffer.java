@@ -1,6 +1,7 @@
 package io.leasehold.server.gateway;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.http.BodyMemory;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ final class RequestBodyBuffer {
   /**
    * Shorter bodies are not counted: a connection uses as much memory, and connections are limited.
    */
-  private static final int SMALL_BYTES = 64 * 1024;
+  private static final int UNCOUNTED_BYTES = MemoryPlan.CONNECTION_BYTES;
 
   /** A request is in memory as text and as the message that was read from it. */
   private static final int COPIES = 2;
@@ -49,7 +50,7 @@ final class RequestBodyBuffer {
     if (bytes > bytesMax) {
       return EtcdError.REQUEST_TOO_LARGE;
     }
-    long needed = bytes <= SMALL_BYTES ? 0 : bytes * COPIES;
+    long needed = bytes <= UNCOUNTED_BYTES ? 0 : bytes * COPIES;
     if (needed > takenBytes) {
       if (!memory.grow(takenBytes, needed)) {
         return EtcdError.TOO_MANY_REQUESTS;

@@ -2,6 +2,7 @@ package io.leasehold.server.keys;
 
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.call.EtcdError;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -33,12 +34,6 @@ public final class KeyReads implements AutoCloseable {
    */
   private static final int LARGE_FACTOR = 4;
 
-  /**
-   * The heap that each thread of a pool needs. A thread holds two copies of a value before {@link
-   * ReadMemory} learns its size, so only the number of threads limits that memory.
-   */
-  private static final long HEAP_BYTES_PER_THREAD = 32 << 20;
-
   private static final int THREADS_MIN = 2;
 
   private final Supplier<KeyReadTransaction> keys;
@@ -53,11 +48,11 @@ public final class KeyReads implements AutoCloseable {
   public KeyReads(
       Supplier<KeyReadTransaction> keys,
       int processors,
-      long heapBytes,
+      MemoryPlan plan,
       Function<String, ThreadFactory> named) {
     this.keys = keys;
     int threads = Math.max(THREADS_MIN, processors);
-    int threadsMax = (int) Math.max(THREADS_MIN, heapBytes / HEAP_BYTES_PER_THREAD);
+    int threadsMax = plan.readThreads();
     this.small = pool(Math.min(threads, threadsMax), named.apply("key-reads"));
     this.large = pool(Math.min(threads * LARGE_FACTOR, threadsMax), named.apply("key-scans"));
     this.checks = pool(threads * LARGE_FACTOR, named.apply("key-checks"));

@@ -7,12 +7,12 @@ import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
-import io.leasehold.server.call.KeyAnswer;
+import io.leasehold.server.memory.ReadTurn;
 import io.leasehold.server.route.LocalReaders;
 import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.route.StartupCatchUp;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Runs a read of the KV service once this member's state is recent enough and the caller may read.
@@ -23,44 +23,38 @@ public record KvReader(
     RequestRouter router,
     StartupCatchUp startupCatchUp,
     LocalReaders localReaders,
-    KeyReads reads) {
+    ReadAdmission admission) {
+  KeyReads reads() {
+    return admission.reads();
+  }
+
+  /** A read that waits for memory is checked again, but its read barrier still holds. */
   void read(
       List<RequiredPermission> needs,
       boolean isSerializable,
       boolean isSmall,
-      KeyAnswer<?> answer,
-      Consumer<KeyView> read) {
+      ReadCall call,
+      BiConsumer<KeyView, ReadTurn> read) {
     Caller caller = Caller.current();
-    Consumer<KeyView> readIfAllowed =
-        view -> {
-          EtcdError refusal = access.refusal(caller, needs);
+    BiConsumer<KeyView, ReadTurn> readIfAllowed =
+        (view, turn) -> {
+          EtcdError refusal = isCorrupt() ? EtcdError.CORRUPT : access.refusal(caller, needs);
           if (refusal == null) {
-            read.accept(view);
+            read.accept(view, turn);
           } else {
-            answer.refuse(refusal);
+            call.answer().refuse(refusal);
           }
         };
     if (isSerializable && startupCatchUp.isOver()) {
-      localReaders.whenCurrent(() -> readNow(isSmall, answer, readIfAllowed));
+      localReaders.whenCurrent(() -> admission.read(call, isSmall, readIfAllowed));
       return;
     }
-    router.readBarrier(() -> readNow(isSmall, answer, readIfAllowed), answer::failRouting);
+    router.readBarrier(
+        () -> admission.read(call, isSmall, readIfAllowed), call.answer()::failRouting);
   }
 
-  /** Reads, unless members have diverged: one could then return data that the others lack. */
-  private void readNow(boolean isSmall, KeyAnswer<?> answer, Consumer<KeyView> read) {
-    if (state.alarms().stream().anyMatch(record -> record.alarm() == Alarm.CORRUPT)) {
-      answer.refuse(EtcdError.CORRUPT);
-    } else {
-      reads.read(
-          isSmall,
-          view -> {
-            // Clients cancel many calls at once; those reads must not delay other clients.
-            if (!answer.isGivenUp()) {
-              read.accept(view);
-            }
-          },
-          answer::fail);
-    }
+  /** Returns whether members have diverged: one could then return data that the others lack. */
+  private boolean isCorrupt() {
+    return state.alarms().stream().anyMatch(record -> record.alarm() == Alarm.CORRUPT);
   }
 }

@@ -37,13 +37,13 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.KeyAnswer;
 import io.leasehold.server.call.ResponseHeaders;
+import io.leasehold.server.memory.ReadTurn;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.KeyMetrics.Call;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.RequestRouter;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -56,7 +56,7 @@ import java.util.function.Function;
  */
 public final class KvService extends KVGrpc.KVImplBase {
   /** Largest response built on the apply thread: a few microseconds of work. */
-  private static final long SMALL_BYTES = 16 * 1024;
+  private static final long INLINE_BYTES_MAX = 16 * 1024;
 
   /** Overhead per key, besides its name and value. */
   private static final long KEY_OVERHEAD_BYTES = 32;
@@ -85,7 +85,10 @@ public final class KvService extends KVGrpc.KVImplBase {
     this.ranges = new RangeReads(state, largeRanges, headers, metrics::nanoTime);
     this.admission =
         new WriteAdmission(
-            reader.reads(), metrics::nanoTime, why -> ranges.warn("a transaction", why));
+            reader.reads(),
+            router.memory(),
+            metrics::nanoTime,
+            why -> ranges.warn("a transaction", why));
     this.state = state;
     this.router = router;
     this.reader = reader;
@@ -101,7 +104,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
     KeyAnswer<RangeResponse> answer = answer(observer, Call.RANGE);
     FramedAnswer frames = FramedAnswer.current();
-    read(request, answer, (view, query) -> ranges.range(view, query, answer, frames));
+    read(request, answer, (view, query, turn) -> ranges.range(view, query, turn, answer, frames));
   }
 
   @Override
@@ -110,15 +113,19 @@ public final class KvService extends KVGrpc.KVImplBase {
     RangeSink sink =
         new RangeSink.Messages((ServerCallStreamObserver<RangeStreamResponse>) observer, answer);
     if (KeyMessages.query(request).isInOrderOfKeys()) {
-      read(request, answer, (view, query) -> ranges.stream(view, query, sink, answer.share()));
+      read(
+          request, answer, (view, query, turn) -> ranges.stream(view, query, sink, answer.share()));
     } else {
       answer.sendError(
           Status.UNIMPLEMENTED.withDescription("leasehold: RangeStream cannot sort; use Range"));
     }
   }
 
-  private void read(
-      RangeRequest request, KeyAnswer<?> answer, BiConsumer<KeyView, RangeQuery> read) {
+  private interface RangeRead {
+    void run(KeyView view, RangeQuery query, ReadTurn turn);
+  }
+
+  private void read(RangeRequest request, KeyAnswer<?> answer, RangeRead read) {
     EtcdError error = check.range(request);
     if (error != null) {
       answer.refuse(error);
@@ -129,13 +136,13 @@ public final class KvService extends KVGrpc.KVImplBase {
         List.of(new RequiredPermission.Keys(Verb.READ, query.range())),
         request.getSerializable(),
         query.range().isSingle(),
-        answer,
-        view -> {
+        new ReadCall(request, answer, answer.share()),
+        (view, turn) -> {
           KeyRefusal refusal = RangeQueries.refusal(view, query);
           if (refusal != null) {
             answer.refuse(EtcdError.of(refusal));
           } else {
-            read.accept(view, query);
+            read.run(view, query, turn);
           }
         });
   }
@@ -194,8 +201,8 @@ public final class KvService extends KVGrpc.KVImplBase {
           TxnPermissions.of(txn),
           KeyMessages.isSerializable(request),
           readsSingleKeys(txn),
-          answer,
-          view -> ranges.transaction(view, txn, answer));
+          new ReadCall(request, answer, answer.share()),
+          (view, turn) -> ranges.transaction(view, txn, turn, answer));
     } else {
       transact(
           txn,
@@ -258,7 +265,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     Consumer<Outcome> applied =
         outcome -> {
           Outcome.Transacted transacted = (Outcome.Transacted) outcome;
-          if (bytes(transacted.result()) <= SMALL_BYTES) {
+          if (bytes(transacted.result()) <= INLINE_BYTES_MAX) {
             answer.send(response.apply(transacted));
           } else {
             reader.reads().execute(() -> answer.send(response.apply(transacted)));

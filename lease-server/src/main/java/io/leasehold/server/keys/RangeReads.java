@@ -2,6 +2,7 @@ package io.leasehold.server.keys;
 
 import io.leasehold.api.etcdserverpb.RangeResponse;
 import io.leasehold.api.etcdserverpb.TxnResponse;
+import io.leasehold.core.key.AnswerBudget;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.KeySpace;
 import io.leasehold.core.key.KeyView;
@@ -15,13 +16,14 @@ import io.leasehold.core.key.TxnOutcome;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.LogThrottle;
 import io.leasehold.raft.ReplicatedState;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.FramedAnswer;
 import io.leasehold.server.call.KeyAnswer;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.memory.AnswerShare;
-import io.leasehold.server.memory.UsableHeap;
+import io.leasehold.server.memory.ReadTurn;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -30,32 +32,26 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Answers ranges and read-only transactions from a view: at once if they fit in memory, or else in
- * parts. Any reading thread.
+ * parts or after a wait. Any reading thread.
  */
 final class RangeReads {
   private static final Logger LOG = LoggerFactory.getLogger(RangeReads.class);
 
-  /** A part is in memory up to three times, and may have a large value beyond its size. */
-  private static final long HEAP_BYTES_PER_TRANSFER = 32 << 20;
+  private static final MemoryPlan PLAN = MemoryPlan.CURRENT;
 
   /** What a message of RangeStream adds to its part. */
   private static final long ENVELOPE_BYTES = 8;
 
-  private static final int TRANSFERS_MAX = 64;
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
-  private final ReadMemory memory;
   private final RecentQueues queues = new RecentQueues();
   private final RangeTransfers transfers;
   private final ResponseHeaders headers;
   private final LogThrottle refusals;
 
   RangeReads(ReplicatedState state, Executor readers, ResponseHeaders headers, NanoClock clock) {
-    int transfersMax =
-        (int) Math.min(TRANSFERS_MAX, 1 + UsableHeap.bytes() / HEAP_BYTES_PER_TRANSFER);
-    this.memory = ReadMemory.ofHeap(Runtime.getRuntime().maxMemory());
     this.transfers =
-        new RangeTransfers(state::openKeys, readers, headers::at, transfersMax, IDLE_MAX);
+        new RangeTransfers(state::openKeys, readers, headers::at, PLAN.rangeTransfers(), IDLE_MAX);
     this.headers = headers;
     this.refusals = new LogThrottle(clock::nanoTime);
   }
@@ -66,37 +62,51 @@ final class RangeReads {
   void range(
       KeyView view,
       RangeQuery query,
+      ReadTurn turn,
       KeyAnswer<RangeResponse> answer,
       @Nullable FramedAnswer frames) {
-    // An answer that fits does not wait behind slow readers.
-    boolean prefersParts =
-        frames != null && query.isInOrderOfKeys() && transfers.hasRoom(frames.connection());
-    try (ReadMemory.Share share = prefersParts ? memory.smallShare() : memory.share()) {
-      TxnOpResult.Range found = RangeQueries.answer(queues.viewFor(view, query), query, share);
-      RangeResponse whole =
-          found == null ? null : KeyMessages.rangeResponse(found, headers.at(view.revision()));
-      if (whole != null && answer.share().reserve(whole.getSerializedSize())) {
-        answer.send(whole);
-      } else if (whole != null && (frames == null || !query.isInOrderOfKeys())) {
-        answer.fail(EtcdError.TOO_MANY_REQUESTS);
-      } else if (frames == null || !query.isInOrderOfKeys()) {
-        refuse(
-            answer,
-            share,
-            (frames == null ? "a range as JSON, " : "a sorted range, ")
-                + AuditLog.nameOf(query.range()));
-      } else {
-        Runnable tooLarge =
-            () -> {
-              warn(
-                  "a range, " + AuditLog.nameOf(query.range()),
-                  "one message has at most 2 GiB; use a limit, or RangeStream");
-              answer.refuse(EtcdError.REQUEST_TOO_LARGE);
-            };
-        answer.share().markInParts();
-        transfers.start(query, new RangeSink.Frames(frames, answer, tooLarge));
-      }
+    if (frames != null && query.isInOrderOfKeys()) {
+      wholeOrInParts(view, query, turn, answer, frames);
+      return;
     }
+    RangeResponse whole = build(view, query, turn.budget(PLAN.singleReadBytes()));
+    if (whole == null) {
+      String kind = frames == null ? "a range as JSON, " : "a sorted range, ";
+      waitOrRefuse(turn, answer, kind + AuditLog.nameOf(query.range()));
+    } else if (turn.reserveOrWait(whole.getSerializedSize())) {
+      answer.send(whole);
+    }
+  }
+
+  private void wholeOrInParts(
+      KeyView view,
+      RangeQuery query,
+      ReadTurn turn,
+      KeyAnswer<RangeResponse> answer,
+      FramedAnswer frames) {
+    // An answer that fits does not wait behind slow readers.
+    long bytesMax =
+        transfers.hasRoom(frames.connection()) ? PLAN.wholeRangeBytes() : PLAN.singleReadBytes();
+    RangeResponse whole = build(view, query, turn.budget(bytesMax));
+    if (whole != null && answer.share().reserve(whole.getSerializedSize())) {
+      answer.send(whole);
+      return;
+    }
+    Runnable tooLarge =
+        () -> {
+          warn(
+              "a range, " + AuditLog.nameOf(query.range()),
+              "one message has at most 2 GiB; use a limit, or RangeStream");
+          answer.refuse(EtcdError.REQUEST_TOO_LARGE);
+        };
+    answer.share().markInParts();
+    transfers.start(query, new RangeSink.Frames(frames, answer, tooLarge));
+  }
+
+  /** Returns null if the budget does not suffice. */
+  private @Nullable RangeResponse build(KeyView view, RangeQuery query, AnswerBudget budget) {
+    TxnOpResult.Range found = RangeQueries.answer(queues.viewFor(view, query), query, budget);
+    return found == null ? null : KeyMessages.rangeResponse(found, headers.at(view.revision()));
   }
 
   /** A range of one part does not wait behind large ones. */
@@ -113,27 +123,31 @@ final class RangeReads {
     }
   }
 
-  void transaction(KeyView view, Transaction txn, KeyAnswer<TxnResponse> answer) {
-    try (ReadMemory.Share share = memory.share()) {
-      TxnOutcome read = KeySpace.read(view, txn, share);
-      if (read instanceof TxnOutcome.Ran ran) {
-        answer.send(KeyMessages.txnResponse(ran.result(), headers.at(view.revision())));
-      } else if (read instanceof TxnOutcome.Refused refused
-          && refused.why() != KeyRefusal.TOO_LARGE) {
-        answer.refuse(EtcdError.of(refused.why()));
-      } else {
-        refuse(answer, share, "a transaction");
+  void transaction(KeyView view, Transaction txn, ReadTurn turn, KeyAnswer<TxnResponse> answer) {
+    TxnOutcome read = KeySpace.read(view, txn, turn.budget(PLAN.singleReadBytes()));
+    if (read instanceof TxnOutcome.Ran ran) {
+      TxnResponse whole = KeyMessages.txnResponse(ran.result(), headers.at(view.revision()));
+      if (turn.reserveOrWait(whole.getSerializedSize())) {
+        answer.send(whole);
       }
+    } else if (read instanceof TxnOutcome.Refused refused
+        && refused.why() != KeyRefusal.TOO_LARGE) {
+      answer.refuse(EtcdError.of(refused.why()));
+    } else {
+      waitOrRefuse(turn, answer, "a transaction");
     }
   }
 
-  private void refuse(KeyAnswer<?> answer, ReadMemory.Share share, String what) {
+  private void waitOrRefuse(ReadTurn turn, KeyAnswer<?> answer, String what) {
+    if (turn.waitIfCrowded()) {
+      return;
+    }
     warn(
         what,
-        "such answers share "
-            + (memory.bytesMax() >> 20)
+        "such an answer may take "
+            + (PLAN.singleReadBytes() >> 20)
             + " MiB, an eighth of the heap; use a limit, a plain range over gRPC, or a larger heap");
-    answer.refuse(share.refusal());
+    answer.refuse(EtcdError.REQUEST_TOO_LARGE);
   }
 
   /** Logs why a request is too large. Its client gets only etcd's text, which programs compare. */

@@ -10,6 +10,7 @@ import io.leasehold.core.key.RangeCursor;
 import io.leasehold.core.key.RangeQueries;
 import io.leasehold.core.key.RangeQuery;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.call.EtcdError;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class RangeTransfers {
   private static final Logger LOG = LoggerFactory.getLogger(RangeTransfers.class);
 
-  static final long PART_BYTES = 512 << 10;
+  static final long PART_BYTES = MemoryPlan.RANGE_PART_BYTES;
   private static final int WAITING_MAX = 1024;
   private static final int CHECKS_PER_IDLE_MAX = 10;
 

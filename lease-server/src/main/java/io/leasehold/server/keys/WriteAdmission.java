@@ -5,13 +5,15 @@ import io.leasehold.core.key.AnswerEstimate;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.memory.SmallSizes;
 import io.leasehold.raft.propose.CommandSize;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.KeyAnswer;
+import io.leasehold.server.memory.PendingRequestMemory;
+import io.leasehold.server.memory.PendingRequestMemory.Priority;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -22,21 +24,17 @@ final class WriteAdmission {
   /** Long enough for a burst of writes to be applied, and below the usual timeouts of clients. */
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-  /** Bounds the requests that are held back, which the router does not count yet. */
-  private static final long HELD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-
-  /** The client port counts requests that are larger than one frame. */
-  private static final int FRAME_BYTES = 16 << 10;
-
   private static final long CALL_BYTES = 512;
 
   private final KeyReads reads;
   private final NanoClock clock;
   private final Consumer<String> warnings;
-  private final AtomicLong heldBytes = new AtomicLong();
+  private final PendingRequestMemory memory;
 
-  WriteAdmission(KeyReads reads, NanoClock clock, Consumer<String> warnings) {
+  WriteAdmission(
+      KeyReads reads, PendingRequestMemory memory, NanoClock clock, Consumer<String> warnings) {
     this.reads = reads;
+    this.memory = memory;
     this.clock = clock;
     this.warnings = warnings;
   }
@@ -48,7 +46,7 @@ final class WriteAdmission {
    */
   void admit(Transaction txn, boolean isSmall, KeyAnswer<?> answer, Runnable propose) {
     Write write = new Write(txn, answer, propose);
-    if (heldBytes.addAndGet(write.requestBytes) > HELD_BYTES_MAX) {
+    if (!write.hold()) {
       write.failForMemory();
     } else {
       reads.read(isSmall, write::estimate, write::fail);
@@ -60,14 +58,23 @@ final class WriteAdmission {
     private final KeyAnswer<?> answer;
     private final Runnable propose;
     private final long requestBytes;
-    private final AtomicBoolean isHeld = new AtomicBoolean(true);
+    private final AtomicBoolean isHeld = new AtomicBoolean();
 
     Write(Transaction txn, KeyAnswer<?> answer, Runnable propose) {
       this.txn = txn;
       this.answer = answer;
       this.propose = propose;
-      this.requestBytes =
-          CALL_BYTES + Math.min(FRAME_BYTES, CommandSize.of(new Command.Transact(txn)).bytes());
+      this.requestBytes = CommandSize.of(new Command.Transact(txn)).bytes();
+    }
+
+    /** Counts the request until the router does. Returns false if there is no room for it. */
+    boolean hold() {
+      Priority priority =
+          requestBytes < SmallSizes.COMMAND_BYTES
+              ? Priority.SMALL_HELD_WRITE
+              : Priority.LARGE_WRITE;
+      isHeld.set(memory.tryTake(CALL_BYTES + requestBytes, priority));
+      return isHeld.get();
     }
 
     void estimate(KeyView view) {
@@ -120,7 +127,7 @@ final class WriteAdmission {
 
     private void release() {
       if (isHeld.getAndSet(false)) {
-        heldBytes.addAndGet(-requestBytes);
+        memory.release(CALL_BYTES + requestBytes);
       }
     }
   }

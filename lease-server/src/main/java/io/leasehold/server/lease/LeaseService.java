@@ -34,8 +34,10 @@ import io.leasehold.server.call.UnaryAnswer;
 import io.leasehold.server.config.ServiceSettings;
 import io.leasehold.server.forward.LeaseLister;
 import io.leasehold.server.keys.KeyMessages;
-import io.leasehold.server.keys.KeyReads;
+import io.leasehold.server.keys.ReadAdmission;
+import io.leasehold.server.keys.ReadCall;
 import io.leasehold.server.memory.AnswerShare;
+import io.leasehold.server.memory.ReadTurn;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.Reply;
@@ -70,7 +72,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private final ResponseHeaders headers;
   private final ServerMetrics metrics;
   private final Executor bulkReads;
-  private final KeyReads keyReads;
+  private final ReadAdmission admission;
   private final SpaceQuota quota;
 
   public LeaseService(
@@ -79,7 +81,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       LeaseLister leases,
       ServiceSettings settings,
       Executor bulkReads,
-      KeyReads keyReads,
+      ReadAdmission admission,
       SpaceQuota quota) {
     this.access = access;
     this.renewals = renewals;
@@ -89,7 +91,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     this.headers = renewals.headers();
     this.metrics = renewals.metrics();
     this.bulkReads = bulkReads;
-    this.keyReads = keyReads;
+    this.admission = admission;
     this.quota = quota;
   }
 
@@ -166,20 +168,23 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       long leaseId,
       boolean isBehindBarrier,
       UnaryAnswer<LeaseRevokeResponse> answer) {
-    keyReads.check(
-        view -> {
-          EtcdError refusal =
-              access.refusal(caller, List.of(new RequiredPermission.RevokeLease(leaseId)), view);
-          if (refusal == null) {
-            revoke(caller, leaseId, answer);
-          } else if (isBehindBarrier) {
-            answer.refuse(refusal);
-          } else {
-            router.readBarrier(
-                () -> revokeIfAllowed(caller, leaseId, true, answer), answer::failRouting);
-          }
-        },
-        answer::fail);
+    admission
+        .reads()
+        .check(
+            view -> {
+              EtcdError refusal =
+                  access.refusal(
+                      caller, List.of(new RequiredPermission.RevokeLease(leaseId)), view);
+              if (refusal == null) {
+                revoke(caller, leaseId, answer);
+              } else if (isBehindBarrier) {
+                answer.refuse(refusal);
+              } else {
+                router.readBarrier(
+                    () -> revokeIfAllowed(caller, leaseId, true, answer), answer::failRouting);
+              }
+            },
+            answer::fail);
   }
 
   private void revoke(Caller caller, long leaseId, UnaryAnswer<LeaseRevokeResponse> answer) {
@@ -211,7 +216,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
     UnaryAnswer<LeaseTimeToLiveResponse> answer = new UnaryAnswer<>(observer);
     Caller caller = Caller.current();
-    AnswerShare share = AnswerShare.current();
+    ReadCall call = new ReadCall(request, answer, AnswerShare.current());
     router.remaining(
         request.getID(),
         answer.then(
@@ -224,7 +229,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                       .setTTL(exists ? left.remainingMillis() / MILLIS_PER_SECOND : NO_LEASE)
                       .setGrantedTTL(left.ttlMillis() / MILLIS_PER_SECOND);
               if (exists && request.getKeys()) {
-                addKeys(caller, share, response, answer);
+                addKeys(caller, call, response, answer);
               } else {
                 answer.send(response.build());
               }
@@ -234,14 +239,15 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   /** Adds the attached keys, in order, as of everything that was committed by now. */
   private void addKeys(
       Caller caller,
-      AnswerShare share,
+      ReadCall call,
       LeaseTimeToLiveResponse.Builder response,
       UnaryAnswer<LeaseTimeToLiveResponse> answer) {
     router.readBarrier(
         () ->
-            keyReads.read(
+            admission.read(
+                call,
                 false,
-                view -> {
+                (view, turn) -> {
                   List<RequiredPermission> needs =
                       List.of(new RequiredPermission.ReadAttached(response.getID()));
                   EtcdError refusal = access.refusal(caller, needs, view);
@@ -250,14 +256,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                     return;
                   }
                   response.clearKeys().setHeader(headers.at(view.revision()));
-                  sendKeys(view, share, response, answer);
-                },
-                answer::fail),
+                  sendKeys(view, turn, call.share(), response, answer);
+                }),
         answer::failRouting);
   }
 
   private static void sendKeys(
       KeyView view,
+      ReadTurn turn,
       AnswerShare share,
       LeaseTimeToLiveResponse.Builder response,
       UnaryAnswer<LeaseTimeToLiveResponse> answer) {
@@ -267,7 +273,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         key -> bytes.addAndGet(LISTED_BYTES + key.length()) <= share.answerBytesMax());
     if (bytes.get() > share.answerBytesMax()) {
       answer.refuse(EtcdError.REQUEST_TOO_LARGE);
-    } else if (share.reserve(bytes.get())) {
+    } else if (turn.reserveOrWait(bytes.get())) {
       view.forEachAttached(
           response.getID(),
           key -> {
@@ -275,8 +281,6 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             return true;
           });
       answer.send(response.build());
-    } else {
-      answer.fail(EtcdError.TOO_MANY_REQUESTS);
     }
   }
 
@@ -285,25 +289,25 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
     UnaryAnswer<LeaseLeasesResponse> answer = new UnaryAnswer<>(observer);
     Caller caller = Caller.current();
-    AnswerShare share = AnswerShare.current();
+    ReadCall call = new ReadCall(request, answer, AnswerShare.current());
     router.readBarrier(
         () -> {
           if (access.isAdmin(caller)) {
-            bulkReads.execute(() -> sendLeases(share, answer, leaseId -> true));
+            admission.readOn(bulkReads, call, turn -> sendLeases(turn, answer, leaseId -> true));
           } else {
-            keyReads.read(
+            admission.read(
+                call,
                 false,
-                view ->
+                (view, turn) ->
                     sendLeases(
-                        share,
+                        turn,
                         answer,
                         leaseId ->
                             access.refusal(
                                     caller,
                                     List.of(new RequiredPermission.ViewLease(leaseId)),
                                     view)
-                                == null),
-                answer::fail);
+                                == null));
           }
         },
         answer::failRouting);
@@ -311,9 +315,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   /** Sends the leases that a client may see. */
   private void sendLeases(
-      AnswerShare share, UnaryAnswer<LeaseLeasesResponse> answer, LongPredicate isKnown) {
-    if (!share.reserve(LISTED_BYTES * leases.count())) {
-      answer.fail(EtcdError.TOO_MANY_REQUESTS);
+      ReadTurn turn, UnaryAnswer<LeaseLeasesResponse> answer, LongPredicate isKnown) {
+    if (!turn.reserveOrWait(LISTED_BYTES * leases.count())) {
       return;
     }
     LeaseLeasesResponse.Builder response =

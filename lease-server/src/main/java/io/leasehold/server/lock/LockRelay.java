@@ -11,6 +11,8 @@ import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LockResponses;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.core.command.Description;
+import io.leasehold.raft.memory.BytePool;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.raft.proto.v1.FindStreamRequest;
 import io.leasehold.raft.proto.v1.LockRelayGrpc;
 import io.leasehold.raft.proto.v1.RelayRequest;
@@ -22,7 +24,6 @@ import io.leasehold.server.call.UnaryObserver;
 import io.leasehold.server.lease.HolderInterceptor;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,8 +43,6 @@ public final class LockRelay {
   /** Outlasts the other member's wait for a leader. */
   private static final long ANSWER_SECONDS = 20;
 
-  private static final int BYTES_MAX = 16 << 20;
-
   /** Estimates the memory of a call beside its request. */
   private static final int CALL_BYTES = 4 << 10;
 
@@ -52,7 +51,7 @@ public final class LockRelay {
           "leasehold: the member of the Follow stream did not answer");
 
   private final Supplier<List<Channel>> peers;
-  private final Semaphore freeBytes = new Semaphore(BYTES_MAX);
+  private final BytePool memory = new BytePool(MemoryPlan.CURRENT.relayBytes());
 
   /**
    * @param peers gives the channels to the peer ports of all other members
@@ -100,13 +99,14 @@ public final class LockRelay {
 
     void begin(long stream) {
       List<Channel> members = peers.get();
-      int bytes = Math.min(BYTES_MAX, CALL_BYTES + request.getSerializedSize());
+      // One request of any allowed size fits, and leaves room for small ones.
+      long bytes = Math.min(memory.bytesMax() / 4 * 3, CALL_BYTES + request.getSerializedSize());
       if (members.isEmpty()) {
         fail(EtcdError.NO_LOCK_STREAM.status());
-      } else if (!freeBytes.tryAcquire(bytes)) {
+      } else if (!memory.tryTake(bytes)) {
         fail(EtcdError.TOO_MANY_REQUESTS.status());
       } else {
-        scope.addListener(ended -> freeBytes.release(bytes), Runnable::run);
+        scope.addListener(ended -> memory.release(bytes), Runnable::run);
         call.onGivenUp(scope::close);
         scope.run(() -> find(stream, members));
       }

@@ -2,6 +2,8 @@ package io.leasehold.server.memory;
 
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.LogThrottle;
+import io.leasehold.raft.memory.MemoryPlan;
+import io.leasehold.raft.memory.SmallSizes;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -26,30 +28,19 @@ import org.slf4j.LoggerFactory;
 public final class AnswerMemory {
   private static final Logger LOG = LoggerFactory.getLogger(AnswerMemory.class);
 
-  /** The largest share that counts as small. */
-  public static final int SMALL_BYTES = 64 << 10;
-
-  /** The small shares of each kind get this fraction of the heap's size. */
-  private static final int SMALL_HEAP_SHARE = 32;
-
   /** Lists the kinds of answer, which differ in what happens at their limit. */
   public enum Kind {
-    /** Is refused. */
-    READ(8, 30),
-    /**
-     * Is refused before it is proposed. Every member builds these answers, so the pool is smaller.
-     */
-    WRITE(16, 30),
+    /** Waits in the {@link ReadQueue}, is sent in parts, or is refused. */
+    READ(30),
+    /** Is refused before it is proposed. */
+    WRITE(30),
     /** Waits. An aborted watch resumes without loss, while an idle one delays other watches. */
-    WATCH(8, 5);
-
-    private final int heapShare;
+    WATCH(5);
 
     /** How long a client may receive nothing while memory is scarce. */
     final int idleSecondsMax;
 
-    Kind(int heapShare, int idleSecondsMax) {
-      this.heapShare = heapShare;
+    Kind(int idleSecondsMax) {
       this.idleSecondsMax = idleSecondsMax;
     }
   }
@@ -59,9 +50,9 @@ public final class AnswerMemory {
   /** The shares whose progress is checked. */
   final Set<AnswerShare> active = ConcurrentHashMap.newKeySet();
 
-  private final long heapBytes;
-  private final Map<Kind, BytePool> small = new EnumMap<>(Kind.class);
-  private final Map<Kind, BytePool> large = new EnumMap<>(Kind.class);
+  private final MemoryPlan plan;
+  private final Map<Kind, QueuedPool> small = new EnumMap<>(Kind.class);
+  private final Map<Kind, QueuedPool> large = new EnumMap<>(Kind.class);
   private final Counter aborted;
   private final LogThrottle aborts;
   private final LogThrottle refusals;
@@ -69,14 +60,14 @@ public final class AnswerMemory {
   /**
    * @param grants resumes waiting streams, one task at a time
    */
-  public AnswerMemory(long heapBytes, NanoClock clock, Executor grants, MeterRegistry registry) {
-    this.heapBytes = heapBytes;
+  public AnswerMemory(MemoryPlan plan, NanoClock clock, Executor grants, MeterRegistry registry) {
+    this.plan = plan;
     this.clock = clock;
     this.aborts = new LogThrottle(clock::nanoTime);
     this.refusals = new LogThrottle(clock::nanoTime);
     for (Kind kind : Kind.values()) {
-      BytePool ofSmall = new BytePool(heapBytes / SMALL_HEAP_SHARE, task -> run(grants, task));
-      BytePool ofLarge = new BytePool(heapBytes / kind.heapShare, task -> run(grants, task));
+      QueuedPool ofSmall = new QueuedPool(plan.unsentReserveBytes(), grants);
+      QueuedPool ofLarge = new QueuedPool(largeBytesMax(plan, kind), grants);
       small.put(kind, ofSmall);
       large.put(kind, ofLarge);
       Gauge.builder("leasehold.answers.unsent", () -> ofSmall.taken() + ofLarge.taken())
@@ -91,6 +82,14 @@ public final class AnswerMemory {
             .register(registry);
   }
 
+  private static long largeBytesMax(MemoryPlan plan, Kind kind) {
+    return switch (kind) {
+      case READ -> plan.unsentReadBytes();
+      case WRITE -> plan.unsentWriteBytes();
+      case WATCH -> plan.unsentWatchBytes();
+    };
+  }
+
   /** Returns the empty share of a new call. */
   public AnswerShare open(Kind kind, CallTransport transport) {
     return new AnswerShare(this, kind, transport);
@@ -98,17 +97,18 @@ public final class AnswerMemory {
 
   /** Aborts idle calls whose memory is needed. Call once a second. */
   public void check() {
-    small.values().forEach(BytePool::sample);
-    large.values().forEach(BytePool::sample);
+    small.values().forEach(QueuedPool::sample);
+    large.values().forEach(QueuedPool::sample);
     active.forEach(AnswerShare::planCheck);
   }
 
   long answerBytesMax() {
-    return heapBytes / 4;
+    return plan.singleAnswerBytes();
   }
 
-  BytePool pool(Kind kind, long shareBytes) {
-    return Objects.requireNonNull((shareBytes <= SMALL_BYTES ? small : large).get(kind));
+  QueuedPool pool(Kind kind, long shareBytes) {
+    return Objects.requireNonNull(
+        (shareBytes <= SmallSizes.ANSWER_BYTES ? small : large).get(kind));
   }
 
   void aborted(int idleSeconds) {
@@ -122,14 +122,14 @@ public final class AnswerMemory {
     }
   }
 
-  void refused(long bytes, BytePool pool) {
+  void refused(long bytes, QueuedPool pool) {
     long others = refusals.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
           "no memory for an answer of {} bytes: unsent answers use {} of {} bytes, a limit derived from the heap size (-Xmx){}",
           bytes,
           pool.taken(),
-          pool.bytesMax,
+          pool.bytesMax(),
           LogThrottle.suppressed(others));
     }
   }

@@ -2,6 +2,7 @@ package io.leasehold.server.memory;
 
 import io.grpc.Context;
 import io.grpc.Status;
+import io.leasehold.raft.memory.SmallSizes;
 import io.leasehold.server.memory.AnswerMemory.Kind;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +47,7 @@ public final class AnswerShare {
   /** What the pool counts for this share. */
   private long charged;
 
-  private BytePool.@Nullable Waiter waiter;
+  private QueuedPool.@Nullable Waiter waiter;
   private @Nullable Runnable resume;
   private int grantChecks;
   private long chargedSinceNanos;
@@ -97,13 +98,41 @@ public final class AnswerShare {
 
   private synchronized boolean reserve(long messageBytes, int limitFactor) {
     long bytes = transport.expectedBytes(messageBytes);
-    BytePool pool = memory.pool(kind, bytes);
-    if (!charge(bytes, bytes <= reserved ? Long.MAX_VALUE : pool.bytesMax * limitFactor)) {
+    QueuedPool pool = memory.pool(kind, bytes);
+    if (!charge(bytes, bytes <= reserved ? Long.MAX_VALUE : pool.bytesMax() * limitFactor)) {
       memory.refused(bytes, pool);
       return false;
     }
     reserved = bytes;
     return true;
+  }
+
+  /**
+   * As {@link #reserve(long)}, for a read that can wait. It may exceed the pool unless other
+   * answers fill it.
+   *
+   * @param isItsTurn false if it must yield to the reads that wait
+   */
+  synchronized boolean reserveUnlessFull(long messageBytes, boolean isItsTurn) {
+    long bytes = transport.expectedBytes(messageBytes);
+    QueuedPool pool = memory.pool(kind, bytes);
+    boolean mustYield = bytes > FREE_BYTES && !isItsTurn && pool.hasWaiters();
+    if (mustYield || !charge(bytes, pool.limitUnlessFull(bytes))) {
+      return false;
+    }
+    reserved = bytes;
+    return true;
+  }
+
+  /** Releases the reservation for a call's only answer. */
+  synchronized void cancelReservation() {
+    reserved = 0;
+    recharge();
+  }
+
+  /** Returns the pool that counts an answer of this size. */
+  synchronized QueuedPool poolFor(long messageBytes) {
+    return memory.pool(kind, transport.expectedBytes(messageBytes));
   }
 
   /**
@@ -123,9 +152,9 @@ public final class AnswerShare {
     long bytes = transport.expectedBytes(messageBytes);
     long ofGrant = Math.min(granted, bytes);
     long total = total() + bytes - ofGrant;
-    BytePool pool = memory.pool(kind, total);
+    QueuedPool pool = memory.pool(kind, total);
     boolean isItsTurn = total <= FREE_BYTES || granted > 0 || !pool.hasWaiters();
-    if (isItsTurn && charge(total, pool.bytesMax)) {
+    if (isItsTurn && charge(total, pool.bytesMax())) {
       granted -= ofGrant;
       reserved += bytes;
       return true;
@@ -136,7 +165,10 @@ public final class AnswerShare {
     // A stream with unsent messages waits for its own client first.
     if (total() == 0 && waiter == null && end == null) {
       long yieldNanos = Math.min(YIELD_NANOS_MAX, YIELD_FACTOR * lastChargeNanos);
-      waiter = memory.pool(kind, bytes).enqueue(this, bytes, memory.clock.nanoTime() + yieldNanos);
+      waiter =
+          memory
+              .pool(kind, bytes)
+              .enqueue(next -> grant(next, bytes), memory.clock.nanoTime() + yieldNanos);
     }
     return false;
   }
@@ -155,17 +187,17 @@ public final class AnswerShare {
   }
 
   /** Gives a waiter its bytes. Returns false if it must wait longer. */
-  boolean grant(BytePool.Waiter next) {
+  private boolean grant(QueuedPool.Waiter next, long bytes) {
     Runnable retry;
     synchronized (this) {
       if (!next.equals(waiter)) {
         return true;
       }
-      long total = total() + next.bytes();
-      if (!charge(total, memory.pool(kind, total).bytesMax)) {
+      long total = total() + bytes;
+      if (!charge(total, memory.pool(kind, total).bytesMax())) {
         return false;
       }
-      granted += next.bytes();
+      granted += bytes;
       grantChecks = 0;
       retry = stopWaiting();
     }
@@ -177,7 +209,7 @@ public final class AnswerShare {
     Runnable retry = resume;
     resume = null;
     if (waiter != null) {
-      memory.pool(kind, waiter.bytes()).remove(waiter);
+      waiter.leave();
       waiter = null;
     }
     return retry == null ? () -> {} : retry;
@@ -228,13 +260,13 @@ public final class AnswerShare {
     if (next == charged) {
       return true;
     }
-    BytePool from = memory.pool(kind, charged);
-    BytePool to = memory.pool(kind, next);
+    QueuedPool from = memory.pool(kind, charged);
+    QueuedPool to = memory.pool(kind, next);
     if (!to.resize(from == to ? charged : 0, next, limit)) {
       return false;
     }
     if (from != to) {
-      from.resize(charged, 0, limit);
+      from.release(charged);
     }
     if (charged == 0) {
       chargedSinceNanos = memory.clock.nanoTime();
@@ -294,7 +326,7 @@ public final class AnswerShare {
   public void whenDelivered(Consumer<Status.Code> listener) {
     Status.Code code;
     synchronized (this) {
-      if (end == null && (isInParts || charged > AnswerMemory.SMALL_BYTES)) {
+      if (end == null && (isInParts || charged > SmallSizes.ANSWER_BYTES)) {
         endListener = endListener == null ? listener : endListener.andThen(listener);
         return;
       }

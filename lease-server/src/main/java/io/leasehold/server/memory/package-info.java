@@ -1,4 +1,7 @@
-/** Limits the memory of answers that clients have not received yet, over gRPC and JSON. */
+/**
+ * Limits the memory of pending requests and of answers, over gRPC and JSON, and queues the calls
+ * that wait for it.
+ */
 @NullMarked
 package io.leasehold.server.memory;
 

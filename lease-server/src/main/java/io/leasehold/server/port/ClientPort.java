@@ -15,6 +15,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.LogThrottle;
 import io.leasehold.net.NettyEventLoops;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.call.AnswerLimiter;
 import io.leasehold.server.call.ExceptionInterceptor;
 import io.leasehold.server.call.FramedAnswer;
@@ -24,7 +25,6 @@ import io.leasehold.server.config.ClientPortSettings;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.http.BodyMemory;
 import io.leasehold.server.http.HttpService;
-import io.leasehold.server.memory.UsableHeap;
 import io.leasehold.tls.port.TlsPort;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -91,7 +91,9 @@ public final class ClientPort implements AutoCloseable {
     List<ServerInterceptor> interceptors = served.interceptors();
     ClientPortSettings connections = config.clientPort();
     int messageBytesMax = config.services().requestBytesMax() + MESSAGE_OVERHEAD_BYTES;
-    RequestMemory memory = RequestMemory.ofHeap(UsableHeap.bytes(), clock);
+    RequestMemory memory =
+        new RequestMemory(
+            MemoryPlan.CURRENT.incomingBytes(), MemoryPlan.CURRENT.incomingReserveBytes(), clock);
     Map<EventExecutor, StallDetector> stalls = new HashMap<>();
     loops.workers().forEach(loop -> stalls.put(loop, new StallDetector(loop, clock)));
     FrameInterceptingNegotiator negotiator =
@@ -116,7 +118,8 @@ public final class ClientPort implements AutoCloseable {
         NettyServerBuilder.forAddress(addresses.get(0), negotiator.credentials())
             .channelFactory(
                 NettyEventLoops.serverChannels(
-                    ConnectionLimit.ofProcess("client port", clock::nanoTime)))
+                    ConnectionLimit.ofProcess(
+                        "client port", MemoryPlan.CURRENT.connections(), clock::nanoTime)))
             .bossEventLoopGroup(loops.acceptor())
             .workerEventLoopGroup(loops.workers())
             .withOption(

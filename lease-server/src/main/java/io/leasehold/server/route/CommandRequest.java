@@ -5,6 +5,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.KeyRefusal;
+import io.leasehold.raft.memory.SmallSizes;
 import io.leasehold.raft.propose.CommandSize;
 
 /** Sends one command to the leader when {@link PendingCommands} allows it. Any thread. */
@@ -53,7 +54,7 @@ final class CommandRequest extends RoutedRequest {
 
   @Override
   boolean isLarge() {
-    return weight > RequestRouter.LARGE_COMMAND_BYTES / RequestRouter.REQUEST_BYTES;
+    return weight > SmallSizes.COMMAND_BYTES / RequestRouter.REQUEST_BYTES;
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.leasehold.server.route;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.server.memory.PendingRequestMemory;
+import io.leasehold.server.memory.PendingRequestMemory.Priority;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * the lock for a few writes.
  */
 final class DeadlineList {
-  private final int weightMax;
+  private final PendingRequestMemory memory;
 
   @GuardedBy("this")
   private @Nullable RoutedRequest first;
@@ -20,17 +22,14 @@ final class DeadlineList {
   @GuardedBy("this")
   private int size;
 
-  @GuardedBy("this")
-  private int weight;
-
-  DeadlineList(int weightMax) {
-    this.weightMax = weightMax;
+  DeadlineList(PendingRequestMemory memory) {
+    this.memory = memory;
   }
 
   /** Adds a request, or returns false when there is no room for it. */
   synchronized boolean add(RoutedRequest request) {
-    int limit = request.isLarge() ? weightMax / 4 * 3 : weightMax;
-    if (weight > 0 && weight + request.weight() > limit) {
+    Priority priority = request.isLarge() ? Priority.LARGE_WRITE : Priority.SMALL_ROUTED;
+    if (!memory.tryTake(bytesOf(request), priority)) {
       return false;
     }
     insert(request);
@@ -43,6 +42,7 @@ final class DeadlineList {
       return false;
     }
     request.deadlineNanos = deadlineNanos;
+    memory.take(bytesOf(request));
     insert(request);
     return true;
   }
@@ -68,7 +68,6 @@ final class DeadlineList {
       after.earlier = request;
     }
     size += request.size();
-    weight += request.weight();
   }
 
   /** Removes a request, if it is listed. */
@@ -92,7 +91,11 @@ final class DeadlineList {
     request.earlier = null;
     request.later = null;
     size -= request.size();
-    weight -= request.weight();
+    memory.release(bytesOf(request));
+  }
+
+  private static long bytesOf(RoutedRequest request) {
+    return (long) request.weight() * RequestRouter.REQUEST_BYTES;
   }
 
   /** Removes and returns the first request whose deadline has passed, if there is one. */

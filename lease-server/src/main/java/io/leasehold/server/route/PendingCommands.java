@@ -6,7 +6,7 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.EntryListener;
-import io.leasehold.server.memory.UsableHeap;
+import io.leasehold.raft.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -56,13 +56,13 @@ public final class PendingCommands implements EntryListener {
    */
   static final int ATTEMPTS_MAX = 1 << 14;
 
-  /** The same in units of {@link RoutedRequest#weight}: an eighth of the heap, at most 64 MiB. */
-  private static final int WEIGHT_MAX =
-      (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8) / RequestRouter.REQUEST_BYTES;
+  /** The same for small commands, in units of {@link RoutedRequest#weight}. */
+  private static final long SMALL_WEIGHT_MAX =
+      MemoryPlan.CURRENT.sentSmallBytes() / RequestRouter.REQUEST_BYTES;
 
   /** Large commands get a smaller share, because the leader has to hold those of all members. */
-  private static final int LARGE_WEIGHT_MAX =
-      (int) Math.min(32 << 20, UsableHeap.bytes() / 32) / RequestRouter.REQUEST_BYTES;
+  private static final long LARGE_WEIGHT_MAX =
+      MemoryPlan.CURRENT.sentLargeBytes() / RequestRouter.REQUEST_BYTES;
 
   private final long member;
   private final long start;
@@ -340,7 +340,9 @@ public final class PendingCommands implements EntryListener {
     /** Small commands pass a large one in the queue, so their weight must not keep it there. */
     boolean isFullFor(CommandRequest request) {
       return count >= ATTEMPTS_MAX
-          || (request.isLarge() ? largeWeight >= LARGE_WEIGHT_MAX : weight >= WEIGHT_MAX);
+          || (request.isLarge()
+              ? largeWeight >= LARGE_WEIGHT_MAX
+              : weight - largeWeight >= SMALL_WEIGHT_MAX);
     }
 
     void add(CommandRequest request) {

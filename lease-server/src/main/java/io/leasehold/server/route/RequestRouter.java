@@ -13,6 +13,8 @@ import io.leasehold.core.time.RandomSource;
 import io.leasehold.raft.Leadership;
 import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.ReplicatedState;
+import io.leasehold.raft.memory.MemoryPlan;
+import io.leasehold.server.memory.PendingRequestMemory;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -40,13 +42,6 @@ public final class RequestRouter implements AutoCloseable {
   /** Memory used by a small waiting request; a large one counts as a multiple. */
   static final int REQUEST_BYTES = 200;
 
-  /** Maximum waiting requests, excluding those served from memory; more are rejected. */
-  static final int REQUESTS_MAX =
-      (int) Math.min(500_000, Runtime.getRuntime().maxMemory() / 5 / REQUEST_BYTES);
-
-  /** From this size, a command yields to smaller ones, such as those of locks and leases. */
-  public static final int LARGE_COMMAND_BYTES = 4096;
-
   /** How often an overdue request is checked again while it may still be in transit. */
   private static final long EXTENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -71,7 +66,9 @@ public final class RequestRouter implements AutoCloseable {
   private final NanoClock clock;
   private final LeaseIdGenerator idGenerator;
   private final ScheduledExecutorService scheduler;
-  private final DeadlineList waiting = new DeadlineList(REQUESTS_MAX);
+  private final PendingRequestMemory memory =
+      new PendingRequestMemory(MemoryPlan.CURRENT.pendingRequestBytes());
+  private final DeadlineList waiting = new DeadlineList(memory);
 
   @GuardedBy("itself")
   private final ArrayDeque<RoutedRequest> parked = new ArrayDeque<>();
@@ -341,6 +338,11 @@ public final class RequestRouter implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       LOG.debug("too late: the member is stopping", e);
     }
+  }
+
+  /** Returns the memory of waiting requests, which also counts writes before they are proposed. */
+  public PendingRequestMemory memory() {
+    return memory;
   }
 
   /** Returns the deadline of a request that arrives now, by this router's clock. */

@@ -5,6 +5,7 @@ import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.raft.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,10 +26,10 @@ final class WatchEventMatcher {
   private static final int MATCHES_MAX = 20_000;
 
   /** Maximum bytes of the messages built. */
-  private static final long BYTES_MAX = Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 64);
+  private static final long BYTES_MAX = MemoryPlan.CURRENT.watchBatchBytes();
 
   /** The most that one watcher may collect: one deletion can have more than the heap holds. */
-  static final long PREVIOUS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+  static final long PREVIOUS_BYTES_MAX = MemoryPlan.CURRENT.singleAnswerBytes();
 
   /** Beyond this, previous values are read for one range only. Other watchers need another pass. */
   private static final long ALL_RANGES_BYTES_MAX = PREVIOUS_BYTES_MAX / 4;

@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.admin.EtcdGauges;
 import io.leasehold.server.admin.MemberGauges;
 import io.leasehold.server.backup.BackupSender;
@@ -102,14 +103,13 @@ public final class ClientServices implements ClientPort.Services {
     ServiceContext member =
         new ServiceContext(config, environment, engine, threads, loops, registry);
     this.answers =
-        new AnswerMemory(
-            Runtime.getRuntime().maxMemory(), environment.clock(), threads.router, registry);
+        new AnswerMemory(MemoryPlan.CURRENT, environment.clock(), threads.router, registry);
     this.routing = new RoutingParts(member, metrics);
     this.keyReads =
         new KeyReads(
             replica.state()::openKeys,
             Runtime.getRuntime().availableProcessors(),
-            Runtime.getRuntime().maxMemory(),
+            MemoryPlan.CURRENT,
             ServerThreads::named);
     this.auth =
         new MemberAuth(
@@ -182,7 +182,7 @@ public final class ClientServices implements ClientPort.Services {
             new LeaseLister(config.name(), replica.log(), replica.state(), engine::channel),
             config.services(),
             threads.bulkReads,
-            keyReads,
+            keys.reads,
             keys.quota),
         new RenewalsService(renewals, loops),
         insight.service);

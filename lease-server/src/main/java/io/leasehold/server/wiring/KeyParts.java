@@ -6,6 +6,7 @@ import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.state.LockTable;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.history.AutoCompactor;
@@ -14,6 +15,7 @@ import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.keys.KeyRequestCheck;
 import io.leasehold.server.keys.KvReader;
 import io.leasehold.server.keys.KvService;
+import io.leasehold.server.keys.ReadAdmission;
 import io.leasehold.server.lock.ClientKeyAccess;
 import io.leasehold.server.lock.ElectionService;
 import io.leasehold.server.lock.EtcdLockService;
@@ -24,7 +26,7 @@ import io.leasehold.server.lock.LockProposer;
 import io.leasehold.server.lock.LockRelay;
 import io.leasehold.server.lock.LockRelayService;
 import io.leasehold.server.lock.LocksService;
-import io.leasehold.server.memory.UsableHeap;
+import io.leasehold.server.memory.ReadQueue;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.quota.AbsentMemberAlarms;
 import io.leasehold.server.quota.SpaceQuota;
@@ -42,12 +44,10 @@ import java.util.function.Function;
  * thread.
  */
 final class KeyParts {
-  /** Recent changes kept in memory for watchers that lag: some hundred thousand small ones. */
-  private static final long WATCH_RECENT_BYTES_MAX = Math.min(32L << 20, UsableHeap.bytes() / 16);
-
   final WatchHub watchHub;
   final LockClaims lockClaims;
   final SpaceQuota quota;
+  final ReadAdmission reads;
 
   private final ServiceContext member;
   private final ServerConfig config;
@@ -68,9 +68,17 @@ final class KeyParts {
     this.keyReads = keyReads;
     this.auth = auth;
     keyMetrics = new KeyMetrics(member.registry(), member.environment().clock());
+    reads =
+        new ReadAdmission(
+            keyReads,
+            new ReadQueue(
+                MemoryPlan.CURRENT,
+                member.environment().clock(),
+                threads.router,
+                member.registry()));
     watchHub =
         new WatchHub(
-            WATCH_RECENT_BYTES_MAX,
+            MemoryPlan.CURRENT.recentEventBytes(),
             replica.state()::revision,
             replica.state()::openKeys,
             threads.watchDispatch,
@@ -126,7 +134,7 @@ final class KeyParts {
                 routing.router,
                 routing.catchUp,
                 routing.localReaders,
-                keyReads),
+                reads),
             new KeyRequestCheck(config.services()),
             quota,
             routing.headers,

@@ -2,6 +2,7 @@ package io.leasehold.server.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.raft.memory.MemoryPlan;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
@@ -21,7 +22,7 @@ final class KeyReadsTest {
         new KeyReads(
             () -> null,
             processors,
-            heapMebibytes << 20,
+            new MemoryPlan(heapMebibytes << 20),
             name -> counting(name.equals("key-reads") ? small : large))) {
       // Until a pool is complete, each task starts a thread.
       for (int i = 0; i < 300; i++) {
@@ -36,7 +37,8 @@ final class KeyReadsTest {
   @Test
   void permissionChecksDoNotWaitForReads() {
     CompletableFuture<Boolean> checked = new CompletableFuture<>();
-    try (KeyReads reads = new KeyReads(() -> null, 2, 78 << 20, name -> Thread::new)) {
+    try (KeyReads reads =
+        new KeyReads(() -> null, 2, new MemoryPlan(78 << 20), name -> Thread::new)) {
       for (int i = 0; i < 20; i++) {
         reads.read(true, view -> checked.join(), error -> {});
         reads.read(false, view -> checked.join(), error -> {});

@@ -2,6 +2,8 @@ package io.leasehold.server.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.raft.memory.MemoryPlan;
+import io.leasehold.raft.memory.SmallSizes;
 import io.leasehold.server.memory.AnswerMemory.Kind;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayDeque;
@@ -16,7 +18,8 @@ final class AnswerMemoryTest {
   private final ArrayDeque<Runnable> grants = new ArrayDeque<>();
   private long nowNanos;
   private final AnswerMemory memory =
-      new AnswerMemory(8L * POOL, () -> nowNanos, grants::add, new SimpleMeterRegistry());
+      new AnswerMemory(
+          new MemoryPlan(8L * POOL), () -> nowNanos, grants::add, new SimpleMeterRegistry());
 
   private final class Client implements CallTransport {
     final AnswerShare share;
@@ -75,11 +78,11 @@ final class AnswerMemoryTest {
   @Test
   void largeAnswerLeavesRoomForSmallOnesAndOtherKinds() {
     assertThat(new Client(Kind.READ).share.reserve(2 * POOL)).isTrue();
-    assertThat(new Client(Kind.READ).share.reserve(AnswerMemory.SMALL_BYTES + 1)).isFalse();
+    assertThat(new Client(Kind.READ).share.reserve(SmallSizes.ANSWER_BYTES + 1)).isFalse();
     assertThat(
             Stream.generate(() -> new Client(Kind.READ))
                 .limit(10)
-                .filter(client -> client.share.reserve(AnswerMemory.SMALL_BYTES)))
+                .filter(client -> client.share.reserve(SmallSizes.ANSWER_BYTES)))
         .hasSize(4);
     assertThat(new Client(Kind.READ).share.reserve(AnswerShare.FREE_BYTES)).isTrue();
     assertThat(new Client(Kind.WATCH).send(POOL)).isTrue();

@@ -22,6 +22,7 @@ import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.net.ConnectionLimit;
 import io.leasehold.net.LogThrottle;
 import io.leasehold.net.NettyEventLoops;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.fake.RawCall;
 import io.leasehold.server.http.HttpExchange;
@@ -94,7 +95,9 @@ final class GrpcContractTest extends KVGrpc.KVImplBase {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 negotiator.credentials())
             .channelFactory(
-                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("test", System::nanoTime)))
+                NettyEventLoops.serverChannels(
+                    ConnectionLimit.ofProcess(
+                        "test", MemoryPlan.CURRENT.connections(), System::nanoTime)))
             .bossEventLoopGroup(loops.acceptor())
             .workerEventLoopGroup(loops.workers())
             .directExecutor()

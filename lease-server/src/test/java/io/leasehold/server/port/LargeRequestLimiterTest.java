@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.leasehold.api.etcdserverpb.PutResponse;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.fake.RawCall;
 import io.leasehold.server.fake.TestCluster;
 import java.util.ArrayDeque;
@@ -52,7 +53,7 @@ final class LargeRequestLimiterTest {
 
   @Test
   void requestThatDoesNotFitIsRefusedBeforeItIsRead() throws Exception {
-    long fitting = Runtime.getRuntime().maxMemory() / 8 / (put.length - 5);
+    long fitting = MemoryPlan.CURRENT.incomingBytes() / (put.length - 5);
     for (int i = 0; i < fitting; i++) {
       begin();
     }

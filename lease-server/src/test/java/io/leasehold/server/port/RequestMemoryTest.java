@@ -8,7 +8,7 @@ final class RequestMemoryTest {
   private static final long LIMIT = 4_000_000;
   private static final long BATCH = 25_000;
 
-  private final RequestMemory memory = RequestMemory.ofHeap(8 * LIMIT, () -> 0);
+  private final RequestMemory memory = new RequestMemory(LIMIT, LIMIT / 4, () -> 0);
 
   @Test
   void oneRequestAboveTheLimitFitsBesideAnOpenRenewalStream() {

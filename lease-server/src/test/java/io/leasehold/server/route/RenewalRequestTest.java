@@ -3,6 +3,7 @@ package io.leasehold.server.route;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.fake.StubLeader;
 import java.util.List;
@@ -148,7 +149,9 @@ final class RenewalRequestTest {
   void largeBatchesCountMoreTowardTheRequestLimit() throws Exception {
     Refusals refusals = new Refusals();
     long[] full = new long[RequestRouter.BATCH_LEASES_MAX];
-    int room = RequestRouter.REQUESTS_MAX / (1 + RequestRouter.BATCH_LEASES_MAX / 16);
+    int requestsMax =
+        (int) (MemoryPlan.CURRENT.pendingRequestBytes() / RequestRouter.REQUEST_BYTES);
+    int room = requestsMax / (1 + RequestRouter.BATCH_LEASES_MAX / 16);
     for (int i = 0; i < room; i++) {
       router.renew(full, refusals);
     }

@@ -19,12 +19,6 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
-  /** The maximum heap and off-heap memory of an idle connection. */
-  private static final long CONNECTION_BYTES = 64 * 1024;
-
-  /** Idle connections may take this part of the heap. */
-  private static final int HEAP_FRACTION = 4;
-
   private final String port;
   private final FileDescriptorBudget files;
   private final int connectionsMax;
@@ -34,21 +28,18 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   /**
    * @param port the port's name in log messages
    */
-  ConnectionLimit(String port, FileDescriptorBudget files, long heapBytes, LogThrottle throttle) {
+  ConnectionLimit(
+      String port, FileDescriptorBudget files, int connectionsMax, LogThrottle throttle) {
     this.port = port;
     this.files = files;
-    this.connectionsMax =
-        (int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_FRACTION / CONNECTION_BYTES);
+    this.connectionsMax = connectionsMax;
     this.throttle = throttle;
   }
 
   /** Returns the limit of a port of this process. */
-  public static ConnectionLimit ofProcess(String port, LongSupplier nanoTime) {
+  public static ConnectionLimit ofProcess(String port, int connectionsMax, LongSupplier nanoTime) {
     return new ConnectionLimit(
-        port,
-        FileDescriptorBudget.ofProcess(nanoTime),
-        Runtime.getRuntime().maxMemory(),
-        new LogThrottle(nanoTime));
+        port, FileDescriptorBudget.ofProcess(nanoTime), connectionsMax, new LogThrottle(nanoTime));
   }
 
   @Override

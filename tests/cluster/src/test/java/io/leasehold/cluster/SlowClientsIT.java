@@ -212,8 +212,11 @@ final class SlowClientsIT {
     String head =
         "POST " + path + " HTTP/1.0\r\nHost: 127.0.0.1\r\nContent-Length: " + json.length();
     socket.getOutputStream().write((head + "\r\n\r\n" + json).getBytes(US_ASCII));
-    assertThat(socket.getInputStream().read()).isEqualTo('H');
     return socket;
+  }
+
+  private static void awaitAnswerOn(Socket socket) throws IOException {
+    assertThat(socket.getInputStream().read()).isEqualTo('H');
   }
 
   @Test
@@ -221,6 +224,9 @@ final class SlowClientsIT {
     List<Socket> sockets = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       sockets.add(post("/v3/kv/range", "{\"key\":\"aw==\",\"range_end\":\"bA==\"}"));
+    }
+    for (Socket socket : sockets) {
+      awaitAnswerOn(socket);
     }
     assertServesSmallCalls();
     for (Socket socket : sockets) {
@@ -273,7 +279,7 @@ final class SlowClientsIT {
     var paused = call(6, WatchGrpc.getWatchMethod(), watch("x", 0));
     awaitAnswered(paused);
     for (int i = 0; i < 4; i++) {
-      post("/v3/watch", "{\"create_request\":{\"key\":\"eA==\"}}");
+      awaitAnswerOn(post("/v3/watch", "{\"create_request\":{\"key\":\"eA==\"}}"));
     }
     for (int i = 0; i < 4; i++) {
       member.keys().put(put("x", VALUE));

@@ -69,6 +69,17 @@ final class ModuleLayersTest {
   }
 
   @Test
+  void onlyTheMemoryPlanReadsTheHeapSize() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("MemoryPlan")
+        .should()
+        .callMethod(Runtime.class, "maxMemory")
+        .because("a limit outside the plan is missing from its sums")
+        .check(PRODUCT);
+  }
+
+  @Test
   void onlyTheJraftPackageUsesJraft() {
     noClasses()
         .that()

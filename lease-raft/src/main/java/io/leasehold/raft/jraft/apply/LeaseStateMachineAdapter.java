@@ -29,6 +29,7 @@ import io.leasehold.raft.jraft.apply.LocalState.Applied;
 import io.leasehold.raft.jraft.log.StorageFault;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.snapshot.Snapshots;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +55,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
    * The byte limit for one write's entries and their results, unless a single entry exceeds it.
    * Both the batch and the responses are held in memory.
    */
-  private static final long BYTES_PER_COMMIT_MAX =
-      Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32);
+  private static final long BYTES_PER_COMMIT_MAX = MemoryPlan.CURRENT.applyBatchBytes();
 
   /** Observes changes to this member's role and log. Apply thread. */
   public interface Roles {

@@ -2,6 +2,7 @@ package io.leasehold.raft.jraft.log;
 
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.raft.storage.db.RocksDbLoader;
 import io.leasehold.raft.storage.db.RocksSettings;
 import java.io.IOException;
@@ -25,8 +26,6 @@ import org.rocksdb.WALRecoveryMode;
  * log.
  */
 public final class RaftLogStorageOptions {
-  private static final int MEMTABLES_MAX = 3;
-
   /** One unflushed configuration entry keeps all later write-ahead logs, up to this size. */
   private static final long WAL_BYTES_MAX = 2 * RocksSettings.MEMTABLE_BYTES;
 
@@ -37,9 +36,6 @@ public final class RaftLogStorageOptions {
    * descriptors.
    */
   private static final int OPEN_FILES_MAX = 128;
-
-  /** With a smaller heap, there is no room for RocksDB's default block cache of 32 MiB. */
-  private static final long CACHE_HEAP_BYTES_MIN = 256L << 20;
 
   static {
     loadLibrary();
@@ -61,9 +57,9 @@ public final class RaftLogStorageOptions {
             // Cutting the log deletes whole tables, except those on level 0.
             .setLevel0FileNumCompactionTrigger(1)
             .setTargetFileSizeBase(RocksSettings.MEMTABLE_BYTES)
-            .setMaxWriteBufferNumber(MEMTABLES_MAX)
+            .setMaxWriteBufferNumber(MemoryPlan.MEMTABLES_MAX)
             .setForceConsistencyChecks(true));
-    if (Runtime.getRuntime().maxMemory() < CACHE_HEAP_BYTES_MIN) {
+    if (!MemoryPlan.CURRENT.hasLogCache()) {
       // JRaft copies these options without a cache, so it cannot be given a smaller one.
       StorageOptionsFactory.registerRocksDBTableFormatConfig(
           RocksDBLogStorage.class, new BlockBasedTableConfig().setNoBlockCache(true));

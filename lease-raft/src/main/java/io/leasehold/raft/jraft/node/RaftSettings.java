@@ -9,17 +9,12 @@ import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.jraft.log.RaftLogStorageOptions;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
+import io.leasehold.raft.memory.MemoryPlan;
 
 /** Configures JRaft's node options, and gives the reason for each that is not the default. */
 public final class RaftSettings {
   /** One group holds all leases; the name is on the wire, so more groups can be added. */
   public static final String GROUP = "leasehold";
-
-  /** Entries that JRaft keeps in memory, in bytes; followers read the last ones from there. */
-  private static final long LOGS_IN_MEMORY_BYTES_MAX = 256L << 20;
-
-  /** The same limit as a fraction of the heap, which may be small in a container. */
-  private static final int LOGS_IN_MEMORY_HEAP_PART = 8;
 
   /** The byte limit for entries in one request to a follower, unless a single entry exceeds it. */
   private static final int ENTRIES_PER_REQUEST_BYTES_MAX = 128 << 10;
@@ -97,11 +92,6 @@ public final class RaftSettings {
     return Math.max(1, (int) (electionTimeoutMillis * share));
   }
 
-  /** Returns how much of the log may be in a heap of this size. */
-  static long logsInMemoryBytes(long heapBytes) {
-    return Math.min(LOGS_IN_MEMORY_BYTES_MAX, heapBytes / LOGS_IN_MEMORY_HEAP_PART);
-  }
-
   static RaftOptions raftOptions(RaftMemberConfig config) {
     RaftOptions options = new RaftOptions();
     // JRaft's default delay of 1 s would dominate the time without a leader, whatever the election
@@ -118,7 +108,7 @@ public final class RaftSettings {
     options.setStepDownWhenVoteTimedout(true);
     options.setMaxReplicatorInflightMsgs(REQUESTS_IN_FLIGHT_MAX);
     options.setMaxBodySize(ENTRIES_PER_REQUEST_BYTES_MAX);
-    options.setMaxLogsInMemoryBytes(logsInMemoryBytes(Runtime.getRuntime().maxMemory()));
+    options.setMaxLogsInMemoryBytes(MemoryPlan.CURRENT.logBytes());
     options.setOpenStatistics(false);
     return options;
   }

@@ -17,6 +17,7 @@ import com.google.protobuf.Message;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.leaderlease.LeaderLease;
+import io.leasehold.raft.memory.MemoryPlan;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,7 +56,7 @@ final class PeerRpcClient implements RpcClient {
     transport = ours;
     window =
         new ReplicationWindow(
-            ((MemberNodeOptions) options).getRaftOptions(), Runtime.getRuntime().maxMemory());
+            ((MemberNodeOptions) options).getRaftOptions(), MemoryPlan.CURRENT.replicationBytes());
     ours.replicators().start(Objects.requireNonNull(group), new FollowerLinks());
     for (PeerAddress other : ours.others()) {
       PeerLinks unused = links(new Endpoint(other.host(), other.port()));

@@ -10,8 +10,6 @@ import java.util.PriorityQueue;
  * Three requests are always allowed. Any thread.
  */
 final class ReplicationWindow {
-  private static final int HEAP_PART = 64;
-
   /** With a lower limit, JRaft would send entries again whenever two responses swap places. */
   private static final int LIMIT_MIN = 2;
 
@@ -22,10 +20,10 @@ final class ReplicationWindow {
   /** The sizes of the large requests in flight, the largest first. */
   private final PriorityQueue<Integer> large = new PriorityQueue<>(Comparator.reverseOrder());
 
-  ReplicationWindow(RaftOptions options, long heapBytes) {
+  ReplicationWindow(RaftOptions options, long bytesMax) {
     this.options = options;
     this.requestsMax = options.getMaxReplicatorInflightMsgs();
-    this.bytesMax = heapBytes / HEAP_PART;
+    this.bytesMax = bytesMax;
   }
 
   void sent(int bytes) {

@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage.db;
 
+import io.leasehold.raft.memory.MemoryPlan;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
@@ -15,22 +16,16 @@ import org.rocksdb.WriteOptions;
  * Owns native memory; closed after the database that uses it.
  */
 public final class RocksSettings implements AutoCloseable {
-  /** The heap's limit follows the machine's or the container's memory, and so do these sizes. */
-  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-
   /** A third of a million writes; also about what a restart after a crash has to apply again. */
-  public static final long MEMTABLE_BYTES = Math.min(16L << 20, HEAP_BYTES / 32);
+  public static final long MEMTABLE_BYTES = MemoryPlan.CURRENT.memtableBytes();
 
   /** A smaller memtable is not worth a file of its own. */
   public static final long IDLE_MEMTABLE_BYTES_MAX = 2L << 20;
 
-  /** One takes writes and one is being flushed; the third spares the apply thread a wait. */
-  private static final int MEMTABLES_MAX = 3;
-
   /**
    * For keys that are read, and the indexes and filters that lead to them; leases are in memory.
    */
-  private static final long BLOCK_CACHE_BYTES = Math.min(64L << 20, HEAP_BYTES / 8);
+  private static final long BLOCK_CACHE_BYTES = MemoryPlan.CURRENT.stateCacheBytes();
 
   /** In 99% of cases, looking up a key that is not in a table reads no block. */
   private static final double FILTER_BITS_PER_KEY = 10;
@@ -60,7 +55,7 @@ public final class RocksSettings implements AutoCloseable {
           .setParanoidChecks(true)
           .setForceConsistencyChecks(true)
           .setWriteBufferSize(MEMTABLE_BYTES)
-          .setMaxWriteBufferNumber(MEMTABLES_MAX)
+          .setMaxWriteBufferNumber(MemoryPlan.MEMTABLES_MAX)
           .setMaxOpenFiles(OPEN_FILES_MAX)
           .setMaxBackgroundJobs(BACKGROUND_JOBS_MAX)
           .setBytesPerSync(BYTES_PER_SYNC)

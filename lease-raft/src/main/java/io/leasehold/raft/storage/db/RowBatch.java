@@ -2,6 +2,7 @@ package io.leasehold.raft.storage.db;
 
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.memory.MemoryPlan;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -39,8 +40,7 @@ public final class RowBatch {
    * Rows beyond this are handed to RocksDB one by one. The array and its copy take up to three
    * times as much heap.
    */
-  private static final long BYTES_HERE_MAX =
-      Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
+  private static final long BYTES_HERE_MAX = MemoryPlan.CURRENT.rowBatchBytes();
 
   private byte[] rows = new byte[CAPACITY_INITIAL];
   private int length = HEADER_BYTES;

@@ -10,7 +10,7 @@ class ReplicationWindowTest {
   void largestRequestInFlightDecidesHowManyMayFollow() {
     RaftOptions options = new RaftOptions();
     options.setMaxReplicatorInflightMsgs(16);
-    ReplicationWindow window = new ReplicationWindow(options, 256 << 20);
+    ReplicationWindow window = new ReplicationWindow(options, 4 << 20);
 
     window.sent(128 << 10);
     assertThat(options.getMaxReplicatorInflightMsgs()).isEqualTo(16);

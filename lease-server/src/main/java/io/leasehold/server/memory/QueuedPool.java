@@ -1,26 +1,37 @@
 package io.leasehold.server.memory;
 
+import io.leasehold.raft.memory.BytePool;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
-/** Counts reserved bytes against a limit, and queues the streams that wait for them. Any thread. */
-final class BytePool {
-  /** A stream that waits. Lower ranks are served first. */
-  record Waiter(AnswerShare share, long bytes, long rank, long number) {}
+/**
+ * Queues the calls that wait for a {@link BytePool}, and offers them released bytes. Any thread.
+ */
+final class QueuedPool {
+  /**
+   * A call that waits. Lower ranks are served first.
+   *
+   * @param grant reserves the bytes and leaves the queue, or returns false to wait longer
+   */
+  record Waiter(QueuedPool queue, Predicate<Waiter> grant, long rank, long number) {
+    void leave() {
+      queue.waiters.remove(this);
+      queue.planGrants();
+    }
+  }
 
-  final long bytesMax;
-
+  private final BytePool pool;
   private final Executor grants;
-  private final AtomicLong taken = new AtomicLong();
   private final AtomicLong numbers = new AtomicLong();
   private final AtomicBoolean isGrantPlanned = new AtomicBoolean();
   private final AtomicBoolean hasRefused = new AtomicBoolean();
 
-  /** At most one for each open stream. */
+  /** At most one for each open call. */
   private final Set<Waiter> waiters =
       new ConcurrentSkipListSet<>(
           Comparator.comparingLong(Waiter::rank).thenComparingLong(Waiter::number));
@@ -30,57 +41,63 @@ final class BytePool {
   /**
    * @param grants runs one task at a time
    */
-  BytePool(long bytesMax, Executor grants) {
-    this.bytesMax = bytesMax;
+  QueuedPool(long bytesMax, Executor grants) {
+    this.pool = new BytePool(bytesMax);
     this.grants = grants;
   }
 
-  /** Changes a reservation, unless it would grow beyond a limit. A single one always fits. */
+  /** As {@link BytePool#tryResize}. */
   boolean resize(long from, long to, long limit) {
-    long before;
-    do {
-      before = taken.get();
-      if (to > from && before > from && before - from + to > limit) {
-        hasRefused.set(true);
-        return false;
-      }
-    } while (!taken.compareAndSet(before, before - from + to));
+    if (!pool.tryResize(from, to, limit)) {
+      hasRefused.set(true);
+      return false;
+    }
     if (to < from) {
       planGrants();
     }
     return true;
   }
 
+  void release(long bytes) {
+    if (bytes > 0) {
+      pool.release(bytes);
+      planGrants();
+    }
+  }
+
+  long bytesMax() {
+    return pool.bytesMax();
+  }
+
+  long limitUnlessFull(long bytes) {
+    return pool.limitUnlessFull(bytes);
+  }
+
   long taken() {
-    return taken.get();
+    return pool.taken();
   }
 
   boolean hasWaiters() {
     return !waiters.isEmpty();
   }
 
-  Waiter enqueue(AnswerShare share, long bytes, long rank) {
-    Waiter waiter = new Waiter(share, bytes, rank, numbers.incrementAndGet());
+  Waiter enqueue(Predicate<Waiter> grant, long rank) {
+    Waiter waiter = new Waiter(this, grant, rank, numbers.incrementAndGet());
     waiters.add(waiter);
     planGrants();
     return waiter;
   }
 
-  void remove(Waiter waiter) {
-    waiters.remove(waiter);
-    planGrants();
-  }
-
   private void planGrants() {
     if (hasWaiters() && isGrantPlanned.compareAndSet(false, true)) {
-      grants.execute(this::grant);
+      AnswerMemory.run(grants, this::grant);
     }
   }
 
   private void grant() {
     isGrantPlanned.set(false);
     for (Waiter waiter : waiters) {
-      if (!waiter.share().grant(waiter)) {
+      if (!waiter.grant().test(waiter)) {
         return;
       }
     }
