@@ -106,7 +106,7 @@ public record MemoryPlan(long heapBytes) {
             applyBatchBytes() + ROW_BATCH_COPIES * rowBatchBytes()),
         new Part("answers to reads, while they are built", readBuildBytes()),
         new Part("reads that wait for memory", waitingReadBytes()),
-        new Part("ranges that are sent in parts", rangeTransfers() * 2 * RANGE_PART_BYTES),
+        new Part("ranges that are sent in parts", rangeTransfers() * 2L * RANGE_PART_BYTES),
         new Part("events for watchers", recentEventBytes() + WATCH_THREADS * watchBatchBytes()),
         new Part("the last renewals of ended leases", endedLeases() * ENDED_LEASE_BYTES));
   }
