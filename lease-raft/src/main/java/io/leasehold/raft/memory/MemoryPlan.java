@@ -199,7 +199,7 @@ public record MemoryPlan(long heapBytes) {
 
   /** Limits the rows of that write that are collected on the heap. */
   public long rowBatchBytes() {
-    return Math.min(16 * MIB, workingBytes() / 128);
+    return Math.min(16 * MIB, workingBytes() / 96);
   }
 
   /* Reads. */
