@@ -18,6 +18,7 @@ import java.util.List;
  *   <li>the result of one log entry, and the events and previous values of one revision;
  *   <li>answers to applied writes beyond their estimate;
  *   <li>a third and further followers, and connections to the peer and metrics ports;
+ *   <li>the cached sizes of ranges in transactions;
  *   <li>backups, the console's queries, and the keys that are read ahead of a wide deletion;
  *   <li>the JVM's own memory outside the heap.
  * </ul>

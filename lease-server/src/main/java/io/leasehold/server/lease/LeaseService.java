@@ -293,7 +293,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     router.readBarrier(
         () -> {
           if (access.isAdmin(caller)) {
-            admission.readOn(bulkReads, call, turn -> sendLeases(turn, answer, leaseId -> true));
+            admission.readOn(bulkReads, call, turn -> sendAllLeases(turn, answer, caller));
           } else {
             admission.read(
                 call,
@@ -311,6 +311,16 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
           }
         },
         answer::failRouting);
+  }
+
+  private void sendAllLeases(
+      ReadTurn turn, UnaryAnswer<LeaseLeasesResponse> answer, Caller caller) {
+    // The caller may have lost its role while the read waited.
+    if (access.isAdmin(caller)) {
+      sendLeases(turn, answer, leaseId -> true);
+    } else {
+      answer.fail(EtcdError.PERMISSION_DENIED);
+    }
   }
 
   /** Sends the leases that a client may see. */

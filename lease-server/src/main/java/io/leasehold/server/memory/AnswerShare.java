@@ -47,6 +47,9 @@ public final class AnswerShare {
   /** What the pool counts for this share. */
   private long charged;
 
+  /** Whether the pool of small answers counts this share, whatever its size. */
+  private boolean borrowsReserve;
+
   private QueuedPool.@Nullable Waiter waiter;
   private @Nullable Runnable resume;
   private int grantChecks;
@@ -98,7 +101,7 @@ public final class AnswerShare {
 
   private synchronized boolean reserve(long messageBytes, int limitFactor) {
     long bytes = transport.expectedBytes(messageBytes);
-    QueuedPool pool = memory.pool(kind, bytes);
+    QueuedPool pool = pool(bytes);
     if (!charge(bytes, bytes <= reserved ? Long.MAX_VALUE : pool.bytesMax() * limitFactor)) {
       memory.refused(bytes, pool);
       return false;
@@ -115,13 +118,33 @@ public final class AnswerShare {
    */
   synchronized boolean reserveUnlessFull(long messageBytes, boolean isItsTurn) {
     long bytes = transport.expectedBytes(messageBytes);
-    QueuedPool pool = memory.pool(kind, bytes);
+    QueuedPool pool = pool(bytes);
     boolean mustYield = bytes > FREE_BYTES && !isItsTurn && pool.hasWaiters();
-    if (mustYield || !charge(bytes, pool.limitUnlessFull(bytes))) {
+    boolean fits = !mustYield && charge(bytes, pool.limitUnlessFull(bytes));
+    if (!fits && (isItsTurn || !borrowReserve(bytes))) {
       return false;
     }
     reserved = bytes;
     return true;
+  }
+
+  /**
+   * Lets a modest answer, such as one value, pass slow lists. Small answers keep half their pool.
+   */
+  private boolean borrowReserve(long bytes) {
+    long lendableBytes = pool(SmallSizes.ANSWER_BYTES).bytesMax() / 2;
+    if (charged > 0 || bytes >= lendableBytes / 2) {
+      return false;
+    }
+    borrowsReserve = true;
+    if (!charge(bytes, lendableBytes)) {
+      borrowsReserve = false;
+    }
+    return borrowsReserve;
+  }
+
+  private QueuedPool pool(long shareBytes) {
+    return memory.pool(kind, borrowsReserve ? SmallSizes.ANSWER_BYTES : shareBytes);
   }
 
   /** Releases the reservation for a call's only answer. */
@@ -132,7 +155,7 @@ public final class AnswerShare {
 
   /** Returns the pool that counts an answer of this size. */
   synchronized QueuedPool poolFor(long messageBytes) {
-    return memory.pool(kind, transport.expectedBytes(messageBytes));
+    return pool(transport.expectedBytes(messageBytes));
   }
 
   /**
@@ -152,7 +175,7 @@ public final class AnswerShare {
     long bytes = transport.expectedBytes(messageBytes);
     long ofGrant = Math.min(granted, bytes);
     long total = total() + bytes - ofGrant;
-    QueuedPool pool = memory.pool(kind, total);
+    QueuedPool pool = pool(total);
     boolean isItsTurn = total <= FREE_BYTES || granted > 0 || !pool.hasWaiters();
     if (isItsTurn && charge(total, pool.bytesMax())) {
       granted -= ofGrant;
@@ -166,9 +189,7 @@ public final class AnswerShare {
     if (total() == 0 && waiter == null && end == null) {
       long yieldNanos = Math.min(YIELD_NANOS_MAX, YIELD_FACTOR * lastChargeNanos);
       waiter =
-          memory
-              .pool(kind, bytes)
-              .enqueue(next -> grant(next, bytes), memory.clock.nanoTime() + yieldNanos);
+          pool(bytes).enqueue(next -> grant(next, bytes), memory.clock.nanoTime() + yieldNanos);
     }
     return false;
   }
@@ -194,7 +215,7 @@ public final class AnswerShare {
         return true;
       }
       long total = total() + bytes;
-      if (!charge(total, memory.pool(kind, total).bytesMax())) {
+      if (!charge(total, pool(total).bytesMax())) {
         return false;
       }
       granted += bytes;
@@ -260,8 +281,8 @@ public final class AnswerShare {
     if (next == charged) {
       return true;
     }
-    QueuedPool from = memory.pool(kind, charged);
-    QueuedPool to = memory.pool(kind, next);
+    QueuedPool from = pool(charged);
+    QueuedPool to = pool(next);
     if (!to.resize(from == to ? charged : 0, next, limit)) {
       return false;
     }
@@ -296,10 +317,7 @@ public final class AnswerShare {
       long now = transport.progress();
       idleSeconds = now == progress && (isInParts || written > flushed) ? idleSeconds + 1 : 0;
       progress = now;
-      isOverdue =
-          charged > 0
-              && idleSeconds >= kind.idleSecondsMax
-              && memory.pool(kind, charged).isScarce();
+      isOverdue = charged > 0 && idleSeconds >= kind.idleSecondsMax && pool(charged).isScarce();
     }
     if (isOverdue) {
       abort();

@@ -26,6 +26,9 @@ public final class ReadQueue {
   /** Counts from the first time that a read lacks memory. */
   static final long WAIT_SECONDS_MAX = 10;
 
+  /** How often a waiting read checks whether its client has cancelled it. */
+  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   /** Estimates the heap of a waiting call beside its request. */
   static final long CALL_BYTES = 2 << 10;
 
@@ -86,7 +89,7 @@ public final class ReadQueue {
     long others = refusals.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "refused a read: {}; the memory for answers follows the heap size (-Xmx){}",
+          "refused a read: {}; check for slow clients and a busy CPU, or raise the heap size (-Xmx){}",
           why,
           LogThrottle.suppressed(others));
     }
@@ -128,20 +131,19 @@ public final class ReadQueue {
     }
 
     void begin() {
+      check(shortage.pool().enqueue(this::grant, position.deadlineNanos));
+    }
+
+    private void check(QueuedPool.Waiter waiter) {
       long leftNanos = position.deadlineNanos - clock.nanoTime();
-      if (leftNanos <= 0) {
+      if (leftNanos <= 0 || position.turn.isGivenUp()) {
+        waiter.leave();
         timeOut();
-        return;
+      } else {
+        timeout =
+            scheduler.schedule(
+                () -> check(waiter), Math.min(leftNanos, CHECK_NANOS), TimeUnit.NANOSECONDS);
       }
-      QueuedPool.Waiter waiter = shortage.pool().enqueue(this::grant, position.deadlineNanos);
-      timeout =
-          scheduler.schedule(
-              () -> {
-                waiter.leave();
-                timeOut();
-              },
-              leftNanos,
-              TimeUnit.NANOSECONDS);
     }
 
     private boolean grant(QueuedPool.Waiter waiter) {

@@ -195,6 +195,24 @@ final class ReadQueueTest {
   }
 
   @Test
+  void singleValuesPassSlowListsAndLeaveRoomForSmallAnswers() {
+    new Read(LARGEST).run();
+    new Read(LARGEST).run();
+    assertThat(Stream.generate(() -> new Read(MIB / 2).run().result).limit(5))
+        .containsExactly(Result.SENT, Result.SENT, Result.SENT, Result.SENT, Result.OPEN);
+    assertThat(new Read(SmallSizes.ANSWER_BYTES).run().result).isEqualTo(Result.SENT);
+  }
+
+  @Test
+  void cancelledReadLeavesTheMiddleOfTheQueue() {
+    new Read(LARGEST).run();
+    new Read(LARGEST).run();
+    new Read(LARGEST).run().isCancelled = true;
+    scheduler.passSeconds(1);
+    assertThat(registry.get("leasehold.reads.waiting").gauge().value()).isEqualTo(1);
+  }
+
+  @Test
   void cancelledOrFailedReadPassesItsTurnOn() {
     Read holder = new Read(LARGEST).run();
     Read cancelled = new Read(LARGEST).run();
