@@ -8,6 +8,7 @@ import io.leasehold.raft.cluster.FileLoss;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.start.QuorumLossRecovery;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,19 +41,47 @@ class EachLostFileTest {
     loseEachFile(loss);
   }
 
+  @Test
+  void recoveryReadsTheWalOfALogThatCannotBeOpened() throws Exception {
+    try (LocalCluster cluster = LocalCluster.started(root, 1, 25)) {
+      saveImages(cluster);
+      Path log = cluster.dataDirectory("n1").resolve("raft/log");
+      cluster.copy("killed", "n1");
+      List<Path> files =
+          FileLoss.find(log, "").stream()
+              .filter(file -> !file.toString().endsWith(".log"))
+              .toList();
+      assertThat(files).contains(log.resolve("CURRENT"));
+      for (Path file : files) {
+        cluster.copy("killed", "n1");
+        Files.delete(file);
+        try (QuorumLossRecovery survivor = QuorumLossRecovery.open(cluster.dataDirectory("n1"))) {
+          assertThat(survivor.lastIndex())
+              .as("without %s", file)
+              .isGreaterThan(LEASES)
+              .isGreaterThanOrEqualTo(survivor.syncedIndex());
+        }
+      }
+    }
+  }
+
+  /** Copies the directory as kill -9 and as a clean stop leave it. */
+  private static void saveImages(LocalCluster cluster) {
+    // Some leases are in the snapshot, some in a table of the log, and some only in its WAL.
+    cluster.grantEach(1, LEASES - 5);
+    await().until(() -> cluster.replica("n1").maintenance().status().snapshotIndex() > 0);
+    cluster.grantEach(LEASES - 4, 2);
+    cluster.stop("n1");
+    cluster.start("n1");
+    cluster.grantEach(LEASES - 2, 3);
+    cluster.copyAsIfKilled("n1", "killed");
+    cluster.stop("n1");
+    cluster.copy("n1", "stopped");
+  }
+
   private void loseEachFile(FileLoss loss) throws IOException {
     try (LocalCluster cluster = LocalCluster.started(root, 1, 25)) {
-      // Some leases are in the snapshot, some in a table of the log, and some only in its WAL.
-      cluster.grantEach(1, LEASES - 5);
-      await().until(() -> cluster.replica("n1").maintenance().status().snapshotIndex() > 0);
-      cluster.grantEach(LEASES - 4, 2);
-      cluster.stop("n1");
-      cluster.start("n1");
-      cluster.grantEach(LEASES - 2, 3);
-      cluster.copyAsIfKilled("n1", "killed");
-      cluster.stop("n1");
-      cluster.copy("n1", "stopped");
-
+      saveImages(cluster);
       List<String> outcomes = new ArrayList<>();
       for (String image : List.of("stopped", "killed")) {
         Path directory = cluster.dataDirectory(image);

@@ -133,7 +133,7 @@ public final class VotingRight {
 
   /** Describes a log that ends before the {@link #requiredEntry}. */
   public static String describeMissingEntry(LogPosition last, LogPosition required) {
-    return "its log %s, although it has stored %s"
+    return "its log %s, although it had synced or applied %s"
         .formatted(last.index() == 0 ? "is empty" : "ends at " + last, required);
   }
 

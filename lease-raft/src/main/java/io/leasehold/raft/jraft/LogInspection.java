@@ -13,6 +13,7 @@ import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.jraft.log.StoredLog;
 import io.leasehold.raft.jraft.log.WalFiles;
+import io.leasehold.raft.storage.db.Database;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,7 +51,7 @@ public record LogInspection(LogPosition snapshot, LogPosition last, Configuratio
       }
       return withoutLog.followedBy(log);
     } catch (RocksDBException e) {
-      throw new IOException(directory.raftLog() + ": " + Exceptions.message(e).strip(), e);
+      throw new IOException(directory.raftLog() + ": " + Database.reason(e), e);
     }
   }
 

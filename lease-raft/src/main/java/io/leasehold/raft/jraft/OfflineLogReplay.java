@@ -6,16 +6,16 @@ import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
-import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.codec.CorruptEntryException;
 import io.leasehold.raft.codec.EntryCodec;
 import io.leasehold.raft.codec.EntryCodec.LoggedEntry;
 import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.jraft.log.LogSalvage;
 import io.leasehold.raft.jraft.log.StoredLog;
 import io.leasehold.raft.storage.RocksStateStore;
 import io.leasehold.raft.storage.db.Database;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -45,19 +45,32 @@ public final class OfflineLogReplay {
    *
    * @param directory is locked by this process
    * @param store a copy of the member's state
-   * @return why the log could not be read; null if it could
+   * @param scratch a folder for temporary files, which the caller deletes
+   * @return why the log could not be read as it is; null if it could
    */
-  public static @Nullable String applyTo(DataDirectory directory, RocksStateStore store)
-      throws IOException {
+  public static @Nullable String applyTo(
+      DataDirectory directory, RocksStateStore store, Path scratch) throws IOException {
     long snapshotIndex = OfflineSnapshots.open(directory).getLastSnapshotIndex();
     if (store.appliedIndex() < snapshotIndex) {
       store.replaceWith(OfflineSnapshots.state(directory, snapshotIndex));
     }
-    if (directory.logReset().isDisconnected()
-        || !Files.exists(directory.raftLog().resolve("CURRENT"))) {
+    if (directory.logReset().isDisconnected()) {
       return null;
     }
-    try (StoredLog log = StoredLog.openReadOnly(directory.raftLog())) {
+    String damage = tryReplay(directory.raftLog(), store);
+    if (damage != null) {
+      for (Path remains : LogSalvage.assemble(directory.raftLog(), scratch)) {
+        if (tryReplay(remains, store) == null) {
+          break;
+        }
+      }
+    }
+    return damage;
+  }
+
+  /** Returns the damage that has ended the replay; null if there was none. */
+  private static @Nullable String tryReplay(Path folder, RocksStateStore store) throws IOException {
+    try (StoredLog log = StoredLog.openReadOnly(folder)) {
       long term = log.term(store.appliedIndex());
       // With another term, the log still has entries that a later leader has replaced.
       if (term == 0 || term == store.appliedTerm()) {
@@ -65,7 +78,7 @@ public final class OfflineLogReplay {
       }
       return null;
     } catch (RocksDBException e) {
-      String why = directory.raftLog() + ": " + Exceptions.message(e).strip();
+      String why = folder + ": " + Database.reason(e);
       if (!Database.isDamage(e)) {
         throw new IOException(why, e);
       }

@@ -70,7 +70,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
       if (!Database.isDamage(e.getCause())) {
         throw e;
       }
-      noteDamage(Exceptions.message(e).strip());
+      noteDamage(Exceptions.message(e));
     }
     if (raftAddresses.isEmpty()) {
       raftAddresses.putAll(cluster.raftAddresses());
@@ -80,7 +80,8 @@ public final class QuorumLossRecovery implements AutoCloseable {
   private void inspectLog() throws RaftStartException {
     try {
       LogInspection log = LogInspection.of(directory);
-      LogPosition required = votingRight().requiredEntry(applied.max(log.snapshot()));
+      applied = applied.max(log.snapshot());
+      LogPosition required = votingRight().requiredEntry(applied);
       missingEntry = log.last().isBefore(required) ? required : null;
     } catch (IOException e) {
       noteDamage(Exceptions.message(e));
@@ -113,7 +114,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
    */
   private void replay() throws IOException {
     try (RocksStateStore whole = RocksStateStore.open(wholeState())) {
-      noteDamage(OfflineLogReplay.applyTo(directory, whole));
+      noteDamage(OfflineLogReplay.applyTo(directory, whole, wholeState().resolveSibling("log")));
       last = new LogPosition(whole.appliedTerm(), whole.appliedIndex());
       readMembers(whole);
     }
@@ -155,7 +156,11 @@ public final class QuorumLossRecovery implements AutoCloseable {
     } catch (IOException | StateStoreException | RaftStartException e) {
       discardReplay(directory);
       directory.close();
-      throw new RaftStartException(directory.root() + ": " + Exceptions.message(e), e);
+      String remedy =
+          Database.isDamage(e.getCause())
+              ? ". Neither the state nor its snapshot can be used: recover from another member, or restore a backup"
+              : "";
+      throw new RaftStartException(directory.root() + ": " + Exceptions.message(e) + remedy, e);
     }
   }
 
@@ -191,6 +196,11 @@ public final class QuorumLossRecovery implements AutoCloseable {
    */
   public boolean hasLostData() {
     return damage != null || missingEntry != null;
+  }
+
+  /** Returns the index up to which the log is known to have been synced; 0 if that is unknown. */
+  public long syncedIndex() {
+    return directory.syncedPosition().get().index();
   }
 
   /** Returns false for a replacement whose copy of the log ends before its own record. */

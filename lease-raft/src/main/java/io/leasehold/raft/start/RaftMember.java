@@ -278,7 +278,7 @@ public final class RaftMember implements AutoCloseable {
       throw new RaftStartException("interrupted while the member was starting");
     } catch (StateStoreException e) {
       String remedy = Database.isDamage(e.getCause()) ? Remedies.LOST_DATA : "";
-      throw new RaftStartException(Exceptions.message(e).strip() + remedy, e);
+      throw new RaftStartException(Exceptions.message(e) + remedy, e);
     } catch (IOException | DataDirectoryException e) {
       throw new RaftStartException(Exceptions.message(e), e);
     } finally {

@@ -134,6 +134,11 @@ final class RecoverCommand {
           name
               + " has lost a part of its data, so acknowledged writes may be missing. A backup or another member may have more.\n");
     }
+    if (survivor.syncedIndex() > survivor.lastIndex()) {
+      call.print(
+          "Its log once reached index %d, but cannot be read after index %d.\n"
+              .formatted(survivor.syncedIndex(), survivor.lastIndex()));
+    }
     if (isDryRun) {
       call.print("Nothing was changed. To recover, run this again with --dry-run=false.\n");
       return;
@@ -268,7 +273,9 @@ final class RecoverCommand {
     }
     LogPosition missing = new LogPosition(member.getMissingTerm(), member.getMissingIndex());
     return candidate.isBefore(missing)
-        ? "it has stored " + missing + ", and no available member has that entry in its log"
+        ? "it had synced or applied "
+            + missing
+            + ", and no available member has that entry in its log"
         : "";
   }
 

@@ -22,7 +22,6 @@ import io.leasehold.raft.EntryListener;
 import io.leasehold.raft.Exceptions;
 import io.leasehold.raft.FatalError;
 import io.leasehold.raft.FatalErrorHandler;
-import io.leasehold.raft.Remedies;
 import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.raft.codec.CorruptEntryException;
@@ -225,11 +224,8 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
     long stateTerm = store.appliedTerm();
     if ((index <= stateIndex && term > stateTerm) || (index >= stateIndex && term < stateTerm)) {
       throw new StateStoreException(
-          "the cluster has committed %s, which contradicts this member's state at %s: the cluster has lost writes that this member had applied%s"
-              .formatted(
-                  new LogPosition(term, index),
-                  new LogPosition(stateTerm, stateIndex),
-                  Remedies.LOST_DATA));
+          "the cluster has committed %s, which contradicts this member's state at %s: the cluster has lost writes that this member had applied. Move the data directory aside, and start the member once with --replace-member"
+              .formatted(new LogPosition(term, index), new LogPosition(stateTerm, stateIndex)));
     }
     if (index > stateIndex && !continuesState) {
       // The entry at the state's index may be a configuration, which JRaft does not pass on.

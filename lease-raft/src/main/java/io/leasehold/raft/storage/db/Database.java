@@ -431,8 +431,15 @@ public final class Database implements DatabaseView, AutoCloseable {
   }
 
   private static StateStoreException failure(Path path, String what, Throwable cause) {
-    String reason = Exceptions.message(cause).replaceAll("\\s*\\R\\s*", " ");
-    return new StateStoreException(path + ": " + what + ": " + reason, cause);
+    return new StateStoreException(path + ": " + what + ": " + reason(cause), cause);
+  }
+
+  /** Returns an error in one line, without RocksDB's guess that the manifest is at fault. */
+  public static String reason(Throwable error) {
+    return Exceptions.message(error)
+        .replaceAll("\\s*\\R\\s*", " ")
+        .replaceFirst("(\\.sst.*) The file .* may be corrupted\\.", "$1")
+        .replaceFirst("[.\\s]+$", "");
   }
 
   @Override
