@@ -3,6 +3,7 @@ import { appendFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import { connect, NotAcquired, runName } from "../lib/index.js";
+import { script } from "./adapter-script.js";
 
 const NAME = process.env.LEASE_CLIENT_NAME;
 const holds = new Map();
@@ -94,6 +95,7 @@ const commands = {
     return run.ended;
   },
   period: runName,
+  script,
   async connect(url) {
     database?.end().catch(() => {});
     const options = { host: "127.0.0.1", port: new URL(url).port, user: "test", database: "test" };

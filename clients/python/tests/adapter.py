@@ -10,6 +10,8 @@ from contextlib import ExitStack, nullcontext
 from queue import Queue
 from urllib.parse import urlsplit
 
+import adapter_script
+
 import leasehold
 import leasehold.aio
 
@@ -24,6 +26,7 @@ database = {}
 client = functools.cache(lambda: leasehold.connect(discover_members="ADAPTER_DISCOVERS" in os.environ))
 observe = functools.cache(lambda name: client().observe(name))
 discover = functools.cache(lambda service: client().discover(service))
+script = adapter_script.answer
 
 
 def hold(mode, name, **options):

@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +34,16 @@ final class Adapter implements AutoCloseable {
 
   /** Names a client, and the shell command that runs its adapter. */
   record Language(String name, String command) {
+    static Language java() {
+      String command =
+          "exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' %s"
+              .formatted(
+                  System.getProperty("java.home"),
+                  System.getProperty("java.class.path"),
+                  JavaAdapter.class.getName());
+      return new Language("java", command);
+    }
+
     static Language python(Path clients) {
       return new Language(
           "python",
@@ -69,13 +81,7 @@ final class Adapter implements AutoCloseable {
 
     /** Returns Java, the installed ones of Python and Node, and that of the property "adapter". */
     static List<Language> all() {
-      String java =
-          "exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' %s"
-              .formatted(
-                  System.getProperty("java.home"),
-                  System.getProperty("java.class.path"),
-                  JavaAdapter.class.getName());
-      List<Language> all = new ArrayList<>(List.of(new Language("java", java)));
+      List<Language> all = new ArrayList<>(List.of(java()));
       if (hasPython()) {
         all.add(python(CLIENTS));
       }
@@ -93,6 +99,7 @@ final class Adapter implements AutoCloseable {
   private final Process process;
   private final PrintStream commands;
   private final BufferedReader answers;
+  private final Queue<String> log = new ConcurrentLinkedQueue<>();
 
   /** Starts it, without waiting for its connection. */
   Adapter(Language language, String role, String endpoints, Map<String, String> variables) {
@@ -108,13 +115,18 @@ final class Adapter implements AutoCloseable {
     }
     commands = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
     answers = process.inputReader(StandardCharsets.UTF_8);
-    new Thread(
-            () ->
-                process
-                    .errorReader(StandardCharsets.UTF_8)
-                    .lines()
-                    .forEach(line -> System.out.println(name + ": " + line)))
+    new Thread(() -> process.errorReader(StandardCharsets.UTF_8).lines().forEach(this::addToLog))
         .start();
+  }
+
+  private void addToLog(String line) {
+    log.add(line);
+    System.out.println(name + ": " + line);
+  }
+
+  /** Returns the lines that the process has written to its standard error. */
+  List<String> log() {
+    return List.copyOf(log);
   }
 
   synchronized String ask(String command) {
@@ -166,6 +178,10 @@ final class Adapter implements AutoCloseable {
 
   void signal(String signal) {
     HostPrograms.run("sh", "-c", "kill -s " + signal + " " + process.pid());
+  }
+
+  void awaitExit(Duration max) {
+    Conditions.await("the exit of " + name, max, () -> !process.isAlive());
   }
 
   /** Continues a stopped process, whose first task is a command. */

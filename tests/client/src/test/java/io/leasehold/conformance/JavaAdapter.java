@@ -23,6 +23,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -49,12 +50,17 @@ public final class JavaAdapter {
   private final JavaSqlAdapter sql = new JavaSqlAdapter(this);
   private CompletableFuture<String> outcome;
   private CompletableFuture<String> run;
+  private ScriptInterpreter script;
 
   public static void main(String[] args) throws Exception {
     JavaAdapter adapter = new JavaAdapter();
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = in.readLine(); line != null; line = in.readLine()) {
+      if (line.equals("script return")) {
+        System.out.println("ok");
+        return;
+      }
       try {
         System.out.println(adapter.answer(line.split(" ", -1)));
       } catch (Exception e) {
@@ -123,6 +129,13 @@ public final class JavaAdapter {
           leading.put(name, new LeaderWork(client, name, seconds(words[2]), Path.of(words[3])));
       case "end-work" -> leading.get(name).order.set(words[2]);
       case "unlead" -> leading.remove(name).leadership.close();
+      case "script" -> {
+        if (name.equals("open")) {
+          script = new ScriptInterpreter(Path.of(words[2]), seconds(words[3]));
+        } else {
+          script.answer(name, List.of(words).subList(2, words.length));
+        }
+      }
       case "put" -> hold(name).put(words[2], words[3]);
       case "get" -> {
         return client.keys().get(name).orElse("");

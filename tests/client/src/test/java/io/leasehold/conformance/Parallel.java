@@ -1,5 +1,7 @@
 package io.leasehold.conformance;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.function.ThrowingConsumer;
@@ -8,12 +10,13 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 final class Parallel {
   private Parallel() {}
 
+  /** Waits for all items, and reports each that has failed. */
   static <T> void each(List<T> items, ThrowingConsumer<T> scenario) {
-    CompletableFuture.allOf(
-            items.stream()
-                .map(item -> CompletableFuture.runAsync(() -> run(item, scenario), Parallel::start))
-                .toArray(CompletableFuture[]::new))
-        .join();
+    List<CompletableFuture<Void>> runs =
+        items.stream()
+            .map(item -> CompletableFuture.runAsync(() -> run(item, scenario), Parallel::start))
+            .toList();
+    assertAll(runs.stream().map(run -> run::join));
   }
 
   private static <T> void run(T item, ThrowingConsumer<T> scenario) {
