@@ -3,6 +3,7 @@ package io.leasehold.client;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.lock.WorkScope;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -29,8 +30,9 @@ final class ChangeSignal {
     for (var change = next();
         !condition.getAsBoolean() && timeout.leftNanos() > 0;
         change = next()) {
-      boolean unused =
-          change.await(Math.min(timeout.leftNanos(), LOOK_NANOS), TimeUnit.NANOSECONDS);
+      CountDownLatch latch = change;
+      long nanos = Math.min(timeout.leftNanos(), LOOK_NANOS);
+      boolean unused = WorkScope.await(() -> latch.await(nanos, TimeUnit.NANOSECONDS));
     }
   }
 

@@ -6,6 +6,7 @@ import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.PendingLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.lock.WorkScope;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.Optional;
@@ -46,6 +47,9 @@ public final class DistributedLock implements Lock {
   /** Written by the thread that has {@link #local}, read by any. */
   private volatile @Nullable HeldKey held;
 
+  /** The hold of the outermost work in progress. */
+  private @Nullable Hold workHold;
+
   DistributedLock(Session session, SessionLocks table, WaitQueue queue) {
     this.session = session;
     this.core = session.core();
@@ -59,15 +63,18 @@ public final class DistributedLock implements Lock {
    * <p>Your code is not interrupted if the lock is lost afterwards. For that, use {@link
    * #runWhileHeld(HeldWork)} or {@link LeaseClient#withLock}.
    *
-   * @throws LeaseLostException when the session's lease is lost
+   * @throws LeaseLostException when the session's lease is lost, or the guarded work that calls
+   *     this must stop
    * @throws LeaseholdException if the cluster is unreachable or does not respond; the lock is not
    *     taken, and the attempt blocks no other waiter
    */
   @Override
-  @SuppressWarnings("LockNotBeforeTry") // released by unlock, or by acquireOrFree
   public void lock() {
-    local.lock();
     boolean unused =
+        local.isHeldByCurrentThread()
+            ? local.tryLock()
+            : WorkScope.awaitUntilStop(() -> lockLocally(Long.MAX_VALUE));
+    unused =
         acquireOrFree(
             session::currentLease,
             WaitTimeout.endless(core.clock()),
@@ -81,9 +88,10 @@ public final class DistributedLock implements Lock {
    */
   @Override
   public void lockInterruptibly() throws InterruptedException {
-    local.lockInterruptibly();
     boolean unused =
-        acquireOrFree(session::currentLease, WaitTimeout.endless(core.clock()), PendingLock::await);
+        lockLocally(Long.MAX_VALUE)
+            && acquireOrFree(
+                session::currentLease, WaitTimeout.endless(core.clock()), PendingLock::await);
   }
 
   /**
@@ -114,8 +122,7 @@ public final class DistributedLock implements Lock {
 
   private boolean tryLock(Supplier<LeaseSource> leases, Duration most) throws InterruptedException {
     WaitTimeout timeout = WaitTimeout.of(core.clock(), most);
-    return local.tryLock(timeout.leftNanos(), TimeUnit.NANOSECONDS)
-        && acquireOrFree(leases, timeout, PendingLock::await);
+    return lockLocally(timeout.leftNanos()) && acquireOrFree(leases, timeout, PendingLock::await);
   }
 
   @Override
@@ -138,6 +145,13 @@ public final class DistributedLock implements Lock {
     return tryLock(session::anyLease, most);
   }
 
+  /** Waits for the other threads of the session. */
+  private boolean lockLocally(long nanos) throws InterruptedException {
+    WorkScope.Step<Boolean, InterruptedException> attempt =
+        () -> local.tryLock(nanos, TimeUnit.NANOSECONDS);
+    return nanos == 0 || local.isHeldByCurrentThread() ? attempt.run() : WorkScope.await(attempt);
+  }
+
   /** Waits for an acquisition, and throws {@code X} on an interrupt. */
   private interface Waiter<X extends Exception> {
     Optional<HeldKey> await(PendingLock pending) throws X;
@@ -151,7 +165,7 @@ public final class DistributedLock implements Lock {
       HeldKey key = held;
       if (key == null) {
         PendingLock pending =
-            Acquisition.start(core, core.lockSpec(queue, 0), leases.get(), timeout);
+            Acquisition.startBlocking(core, core.lockSpec(queue, 0), leases.get(), timeout);
         held = waiter.await(pending).orElse(null);
       } else if (!key.isHeld()) {
         throw key.lost();
@@ -296,22 +310,24 @@ public final class DistributedLock implements Lock {
    */
   public CompletableFuture<HandOverRequest> handOverRequested() {
     HeldKey key = ownKey();
-    return key.core().told(key.handOvers().request());
+    return key.core().told(key.handOvers().heed());
   }
 
   /** Returns whether the lock is held in this session, and its holder was asked to hand over. */
   public boolean isHandOverRequested() {
     HeldKey key = held;
-    return key != null && key.handOvers().request().isDone();
+    return key != null && key.handOvers().poll();
   }
 
   /**
    * Checks whether the named run of a job is already done, and that its completion can be recorded.
-   * Prefer {@link Hold#runOnce}, which also runs the job and records it.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    * @throws RefusedException if the record cannot be written
+   * @deprecated Use {@link Hold#once}, which also runs the job, and records it only if it was not
+   *     stopped.
    */
+  @Deprecated(since = "0.6")
   public NamedRun beginRun(String name) {
     return new NamedRun(ownKey(), name);
   }
@@ -343,27 +359,42 @@ public final class DistributedLock implements Lock {
   /**
    * Acquires the lock, runs the work on this thread, and releases the lock. The thread is
    * interrupted when the lock is {@linkplain LeaseState#AT_RISK at risk}, and the work must then
-   * stop.
+   * stop. The work may pass its {@link Hold} to other threads.
    *
    * @throws LeaseLostException if the lock was lost or at risk before the work ended. This replaces
    *     the work's own result or exception, and the work may be partly or fully done
    */
+  public <T> T runWhileHeld(HeldWork<T> work) throws Exception {
+    lockInterruptibly();
+    Hold outer = workHold;
+    try {
+      HeldKey key = ownKey();
+      Hold hold = Hold.of(key, key::release);
+      workHold = outer == null ? hold : outer;
+      return hold.runWhileHeld(work);
+    } finally {
+      workHold = outer;
+      // A loss that affected the work has already been thrown.
+      boolean unused = release();
+    }
+  }
+
+  /**
+   * Runs work like {@link #runWhileHeld(HeldWork)}, without passing the hold to it.
+   *
+   * @deprecated Use {@link #runWhileHeld(HeldWork)}, whose work can check its hold.
+   */
+  @Deprecated(since = "0.6")
+  @SuppressWarnings("InlineMeSuggester")
   public <T> T runWhileHeld(Callable<T> work) throws Exception {
     return runWhileHeld(hold -> work.call());
   }
 
   /**
-   * Runs work under the lock like {@link #runWhileHeld(Callable)}. The work receives a {@link
-   * Hold}, which it may pass to other threads.
+   * Returns the hold of the work that this thread runs in {@link #runWhileHeld(HeldWork)}; empty
+   * outside such work.
    */
-  public <T> T runWhileHeld(HeldWork<T> work) throws Exception {
-    lockInterruptibly();
-    try {
-      HeldKey key = ownKey();
-      return Hold.of(key, key::release).runWhileHeld(work);
-    } finally {
-      // A loss that affected the work has already been thrown.
-      boolean unused = release();
-    }
+  public Optional<Hold> currentHold() {
+    return Optional.ofNullable(local.isHeldByCurrentThread() ? workHold : null);
   }
 }

@@ -5,6 +5,7 @@ import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.lock.WorkScope;
 import io.leasehold.client.internal.protocol.LockSpec;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.sql.Connection;
@@ -89,7 +90,7 @@ public final class Hold implements AutoCloseable {
       throws InterruptedException {
     ClientContext core = session.core();
     LockSpec lock = core.lockSpec(queue, session.nextHold());
-    return Acquisition.start(core, lock, session.currentLease(), timeout)
+    return Acquisition.startBlocking(core, lock, session.currentLease(), timeout)
         .await()
         .map(held -> closedByCaller(held, Kind.OWN_KEY));
   }
@@ -140,7 +141,7 @@ public final class Hold implements AutoCloseable {
   /**
    * Keeps the lock taken for at least the given time from now, even if you close the hold earlier
    * and the process then exits. This stops a host with a slightly late clock from repeating a short
-   * job. For scheduled jobs, prefer {@link #runOnce}.
+   * job. For scheduled jobs, prefer {@link #once}.
    *
    * @return this
    * @throws UnsupportedOperationException if this is a term of an election, or the lock of {@link
@@ -168,7 +169,7 @@ public final class Hold implements AutoCloseable {
    * process. Call this method once and keep the future.
    */
   public CompletableFuture<Void> atRisk() {
-    return held.core().told(held.atRisk());
+    return held.core().told(held.stops().signal());
   }
 
   /**
@@ -186,7 +187,7 @@ public final class Hold implements AutoCloseable {
 
   /** Returns whether the holder was asked to hand over; see {@link #handOverRequested}. */
   public boolean isHandOverRequested() {
-    return held.handOvers().heed().isDone();
+    return held.handOvers().poll();
   }
 
   /**
@@ -225,11 +226,11 @@ public final class Hold implements AutoCloseable {
    * that must not be done twice, and send the token with the step.
    *
    * @throws LeaseLostException if the hold has ended, or its lease is {@link LeaseState#AT_RISK}.
-   *     Within {@link #runOnce}, {@link LeaseClient#withLock} and {@link LeaseClient#lead}, it
-   *     keeps failing even if the lease recovers
+   *     Within {@link #once}, {@link LeaseClient#withLock} and {@link LeaseClient#lead}, it keeps
+   *     failing even if the lease recovers
    */
   public long requireHeld() {
-    held.requireSafe();
+    held.stops().requireSafe();
     return held.fencingToken();
   }
 
@@ -312,19 +313,26 @@ public final class Hold implements AutoCloseable {
    *     the work's own result or exception, and the work may be partly or fully done
    * @throws IllegalStateException if the hold was already released
    */
+  public <T> T runWhileHeld(HeldWork<T> work) throws Exception {
+    return guard(GuardedWork.Kind.BORROWS_HOLD, work);
+  }
+
+  /**
+   * Runs work like {@link #runWhileHeld(HeldWork)}, without passing the hold to it.
+   *
+   * @deprecated Use {@link #runWhileHeld(HeldWork)}, whose work can check its hold.
+   */
+  @Deprecated(since = "0.6")
+  @SuppressWarnings("InlineMeSuggester")
   public <T> T runWhileHeld(Callable<T> work) throws Exception {
     return runWhileHeld(hold -> work.call());
   }
 
-  /** Runs work like {@link #runWhileHeld(Callable)}, and passes this hold to it. */
-  public <T> T runWhileHeld(HeldWork<T> work) throws Exception {
+  <T> T guard(GuardedWork.Kind workKind, HeldWork<T> work) throws Exception {
     if (isGivenBack.get()) {
       throw new IllegalStateException("the hold was released");
     }
-    if (!isHeld()) {
-      throw held.notSafe("the work did not begin");
-    }
-    return GuardedWork.run(held, () -> work.run(this));
+    return GuardedWork.run(held, workKind, () -> work.run(this));
   }
 
   /**
@@ -336,63 +344,30 @@ public final class Hold implements AutoCloseable {
    *
    * @param run the name of the run, such as a date; see {@link RunSchedule}
    * @return empty if the job ran, or the earlier run's record if the job was skipped
-   * @throws LeaseLostException if the job was asked to stop, in which case the run is not recorded.
-   *     A hand-over request counts only if the job has checked for hand-over requests
+   * @throws LeaseLostException if a stop can have reached the job, in which case the run is not
+   *     recorded. A hand-over request counts only if the job can have seen it
+   * @throws CallInterruptedException if the job returned with an outside interrupt set, which also
+   *     prevents the record
    * @throws RefusedException if the record cannot be written. This is also checked before the job
    *     starts
    */
-  public Optional<RecordedRun> runOnce(String run, HeldWork<?> work) throws Exception {
-    if (!held.runs().addIfAbsent(run)) {
-      throw new IllegalStateException("run " + run + " is already in progress on this hold");
-    }
-    try {
-      NamedRun named = new NamedRun(held, run);
-      if (named.earlier().isEmpty()) {
-        Object unused = runUntilRisk(work);
-        held.requireRunsRecordable();
-        named.record();
-      }
-      return named.earlier();
-    } finally {
-      held.runs().remove(run);
-    }
-  }
-
-  /** Runs a job that has no result, unless the named run is already done; see {@link #runOnce}. */
   public Optional<RecordedRun> once(String run, HeldTask<Exception> work) throws Exception {
-    return runOnce(
-        run,
-        hold -> {
-          work.run(hold);
-          return true;
-        });
-  }
-
-  /** Returns the name of the run in progress under {@link #runOnce}; empty if there is none. */
-  public Optional<String> runName() {
-    return held.runs().stream().reduce((outer, inner) -> inner);
+    return NamedRun.perform(this, run, work);
   }
 
   /**
-   * As {@link #runWhileHeld(HeldWork)}, and after a risk {@link #requireHeld} fails until the work
-   * ends.
+   * Runs a job like {@link #once}, and ignores its result.
+   *
+   * @deprecated Use {@link #once}.
    */
-  <T> T runUntilRisk(HeldWork<T> work) throws Exception {
-    long mark = held.risks().beginRun();
-    try {
-      T result =
-          runWhileHeld(
-              hold -> {
-                held.requireSafe();
-                return work.run(hold);
-              });
-      if (held.risks().mark() != mark) {
-        throw held.notSafe("the work was told to stop");
-      }
-      return result;
-    } finally {
-      held.risks().endRun(mark);
-    }
+  @Deprecated(since = "0.6")
+  public Optional<RecordedRun> runOnce(String run, HeldWork<?> work) throws Exception {
+    return NamedRun.perform(this, run, work::run);
+  }
+
+  /** Returns the name of the run in progress under {@link #once}; empty if there is none. */
+  public Optional<String> runName() {
+    return held.runs().stream().reduce((outer, inner) -> inner);
   }
 
   HeldKey held() {
@@ -424,12 +399,24 @@ public final class Hold implements AutoCloseable {
     if (!isGivenBack.compareAndSet(false, true)) {
       return false;
     }
-    ClientContext core = held.core();
-    Long notBefore = notBeforeNanos;
-    long restNanos = notBefore == null ? 0 : notBefore - core.clock().nanoTime();
-    if (restNanos <= 0 || !held.isHeld()) {
-      return release.release(isToWarn);
+    long restNanos = restNanos();
+    return restNanos <= 0
+        ? release.release(isToWarn)
+        : WorkScope.shield(() -> held.releaseAfter(restNanos, isToWarn));
+  }
+
+  /** Closes a hold that has its own key, without blocking; a direct future. */
+  CompletableFuture<Boolean> closeAsync() {
+    if (!isGivenBack.compareAndSet(false, true)) {
+      return CompletableFuture.completedFuture(false);
     }
-    return held.releaseAfter(restNanos, isToWarn);
+    long restNanos = restNanos();
+    return restNanos <= 0 ? held.releaseAsync(true) : held.releaseAfterAsync(restNanos);
+  }
+
+  /** Returns how long the lock must stay taken after a release. */
+  private long restNanos() {
+    Long notBefore = notBeforeNanos;
+    return notBefore == null || !held.isHeld() ? 0 : notBefore - held.core().clock().nanoTime();
   }
 }

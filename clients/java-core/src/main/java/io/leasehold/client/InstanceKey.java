@@ -174,6 +174,6 @@ final class InstanceKey {
 
   private boolean commitIf(long leaseId, Operation... changes) {
     Txn txn = Txn.when(Condition.leaseIs(key, leaseId)).then(changes).repeatable();
-    return core.keys().commit(txn).succeeded();
+    return core.holderKeys().commit(txn).succeeded();
   }
 }

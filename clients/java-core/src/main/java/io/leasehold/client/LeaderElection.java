@@ -7,11 +7,9 @@ import io.leasehold.client.ElectionEvent.Recovered;
 import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.Waits;
 import io.leasehold.client.internal.cluster.ClientContext;
-import io.leasehold.client.internal.cluster.Retry;
-import io.leasehold.client.internal.lock.Acquisition;
+import io.leasehold.client.internal.lock.Campaign;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.OwnedLease;
-import io.leasehold.client.internal.lock.PendingLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.protocol.LockSpec;
 import java.time.Duration;
@@ -40,25 +38,17 @@ public final class LeaderElection implements AutoCloseable {
   private final ClientContext core;
   private final LockSpec candidate;
   private final Session session;
-  private final Retry retry;
+  private final Campaign campaign;
   private final ElectionListener listener;
   private final EventQueue<Runnable> events;
 
   /** Notified when this candidate becomes leader or stops campaigning. */
   private final ChangeSignal turns = new ChangeSignal();
 
-  /** Completes when this is closed, and neither waits nor leads. */
-  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-
-  /** Ends the current pause, wait or leadership, for a close. */
-  private volatile Runnable interruption = () -> {};
-
   private volatile @Nullable Term leading;
 
   /** Set while the listener runs. */
   private volatile @Nullable Thread listenerThread;
-
-  private volatile boolean isClosed;
 
   /** Holds one period of leadership; {@code over} completes with the reason for its end. */
   private record Term(HeldKey key, Hold hold, CompletableFuture<String> over) {}
@@ -74,11 +64,10 @@ public final class LeaderElection implements AutoCloseable {
     this.candidate = candidate;
     this.listener = listener;
     events = new EventQueue<>(executor, Runnable::run);
-    retry = new Retry(core, "the candidate for " + candidate.queue().own());
     session = Session.start(core, ttl);
-    var unused = stopped.thenRun(turns::signal).thenCompose(signalled -> session.end());
-    var unusedEnd = session.ended().thenRun(this::stop);
-    stand();
+    campaign = new Campaign(core, candidate, session.anyLease(), this::lead);
+    var unused = campaign.ended().thenRun(turns::signal).thenCompose(signalled -> session.end());
+    campaign.start();
   }
 
   static LeaderElection start(
@@ -93,43 +82,11 @@ public final class LeaderElection implements AutoCloseable {
         Executors.newSingleThreadExecutor(
             task -> core.threads().adopt(new Thread(task, "leasehold-election-events-" + name)));
     LeaderElection election = new LeaderElection(core, candidate, ttl, listener, executor);
-    var unused = election.stopped.thenRun(executor::shutdown);
+    var unused = election.campaign.ended().thenRun(executor::shutdown);
     return election;
   }
 
-  private void stand() {
-    if (isClosed || core.isClosed()) {
-      stopped.complete(null);
-      return;
-    }
-    PendingLock pending =
-        Acquisition.start(core, candidate, session.anyLease(), WaitTimeout.endless(core.clock()));
-    onClose(pending::stop);
-    var unused =
-        pending
-            .future()
-            .whenComplete(
-                (key, failure) -> {
-                  if (failure == null) {
-                    retry.succeeded();
-                    key.ifPresentOrElse(this::lead, this::stand);
-                  } else {
-                    CompletableFuture<Void> pause = new CompletableFuture<>();
-                    onClose(() -> pause.complete(null));
-                    retry.failed(failure, () -> pause.complete(null));
-                    var unusedPause = pause.thenRun(this::stand);
-                  }
-                });
-  }
-
-  private void onClose(Runnable action) {
-    interruption = action;
-    if (isClosed || core.isClosed()) {
-      action.run();
-    }
-  }
-
-  private void lead(HeldKey key) {
+  private CompletableFuture<Boolean> lead(HeldKey key) {
     CompletableFuture<String> over = new CompletableFuture<>();
     Hold hold =
         Hold.of(
@@ -166,16 +123,21 @@ public final class LeaderElection implements AutoCloseable {
                   }
                 });
     var unusedLoss = key.ended().thenRun(() -> over.complete("closed"));
-    onClose(() -> over.complete("closed"));
+    campaign.onStop(
+        () -> {
+          // A closing client ends the key itself, and gives its work more time than a resignation.
+          if (!core.isClosed()) {
+            over.complete("closed");
+          }
+        });
     // On another thread, so that the work of the thread that resigns is interrupted and awaited
     // too.
-    var unused =
-        over.thenAcceptAsync(
-            reason -> {
-              key.lease().removeListener(risks);
-              depose(key, reason, listening);
-            },
-            core.waiting());
+    return over.thenComposeAsync(
+        reason -> {
+          key.lease().removeListener(risks);
+          return depose(key, reason, listening);
+        },
+        core.waiting());
   }
 
   /**
@@ -183,7 +145,8 @@ public final class LeaderElection implements AutoCloseable {
    * so that no other candidate leads meanwhile. Waits no longer than the lease would live without
    * renewals.
    */
-  private void depose(HeldKey key, String reason, CompletableFuture<Void> listening) {
+  private CompletableFuture<Boolean> depose(
+      HeldKey key, String reason, CompletableFuture<Void> listening) {
     String loss =
         key.reason() == LossReason.HISTORY_CHANGED
             ? "the leadership is not held in the cluster's new incarnation"
@@ -194,18 +157,15 @@ public final class LeaderElection implements AutoCloseable {
     tell(deposed);
     events.tell(() -> listening.complete(null));
     OwnedLease lease = key.lease();
-    var unused =
-        core.within(WaitTimeout.nanos(lease.kept().remaining()), lease.work().whenIdle())
-            .thenCompose(
-                isIdle -> {
-                  if (!isIdle && !lease.isLost()) {
-                    LOG.warn(
-                        "the work of {} has not ended with its leadership",
-                        candidate.queue().own());
-                  }
-                  return key.remove();
-                })
-            .thenRun(this::stand);
+    return core.within(WaitTimeout.nanos(lease.kept().remaining()), lease.work().whenIdle())
+        .thenCompose(
+            isIdle -> {
+              if (!isIdle && !lease.isLost()) {
+                LOG.warn(
+                    "the work of {} has not ended with its leadership", candidate.queue().own());
+              }
+              return key.remove();
+            });
   }
 
   private void tell(ElectionEvent event) {
@@ -271,8 +231,7 @@ public final class LeaderElection implements AutoCloseable {
    * @return true if this candidate leads; false on timeout, or if this or its client was closed
    */
   public boolean awaitLeadership(Duration most) throws InterruptedException {
-    turns.await(
-        () -> isSafeLeader() || isClosed || core.isClosed(), WaitTimeout.of(core.clock(), most));
+    turns.await(() -> isSafeLeader() || campaign.isStopped(), WaitTimeout.of(core.clock(), most));
     return isSafeLeader();
   }
 
@@ -307,7 +266,7 @@ public final class LeaderElection implements AutoCloseable {
   public void close() {
     session.lease().ifPresent(lease -> lease.work().leaveOutCaller());
     stop();
-    if (Waits.await(stopped, CLOSE_MAX)) {
+    if (Waits.await(campaign.ended(), CLOSE_MAX)) {
       if (!core.isClosed()) {
         session.close();
       }
@@ -318,9 +277,7 @@ public final class LeaderElection implements AutoCloseable {
 
   /** As {@link #close}, without a wait. */
   void stop() {
-    isClosed = true;
-    retry.close();
-    interruption.run();
+    campaign.stop();
     turns.signal();
   }
 }

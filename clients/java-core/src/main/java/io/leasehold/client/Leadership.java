@@ -1,48 +1,70 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.FailureLog;
-import io.leasehold.client.internal.Waits;
+import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.ShutdownLimit;
 import io.leasehold.client.internal.cluster.ClientContext;
-import io.leasehold.client.internal.cluster.OpenSessions;
-import io.leasehold.client.internal.lock.Acquisition;
+import io.leasehold.client.internal.lock.Campaign;
+import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
-import io.leasehold.client.internal.lock.PendingLock;
+import io.leasehold.client.internal.lock.Stop;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.protocol.LockSpec;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs work whenever this process leads an election, until it is closed; see {@link
- * LeaseClient#lead}. The work has a daemon thread of its own. Any thread may call these methods.
+ * LeaseClient#lead}. Each term runs on a new daemon thread. Any thread may call these methods.
  */
 public final class Leadership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
   private static final long PAUSE_MIN_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long PAUSE_MAX_NANOS = Duration.ofSeconds(10).toNanos();
 
+  private static final long SHUTDOWN_POLL_MILLIS = 250;
+
   private final ClientContext core;
   private final String name;
-  private final LockSpec candidate;
   private final Duration ttl;
   private final HeldTask<?> work;
-  private final Thread thread;
-  private final FailureLog failures;
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final Campaign campaign;
+  private final ShutdownLimit shutdownLimit;
 
-  /** Ends the current wait, term or pause. */
-  private volatile Runnable interruption = () -> {};
+  /** Completes on a thread that callbacks may block. */
+  private final CompletableFuture<Void> ended;
 
-  private volatile @Nullable HeldKey term;
-  private volatile boolean isClosed;
+  private volatile Term next;
+
+  /** Null unless the work runs. */
+  private volatile @Nullable Term current;
+
   private long pauseNanos = PAUSE_MIN_NANOS;
+
+  /**
+   * Holds the thread of one term. Each is created before any work has run on the creating thread,
+   * so it inherits the class loader and thread-local values of the caller of {@code lead}.
+   */
+  private final class Term {
+    final CompletableFuture<HeldKey> key = new CompletableFuture<>();
+
+    /** Completes with the pause before the next campaign, in nanoseconds. */
+    final CompletableFuture<Long> resigned = new CompletableFuture<>();
+
+    final Thread thread = core.threads().adopt(new Thread(this::run, "leasehold-lead-" + name));
+
+    private void run() {
+      next = new Term();
+      resigned.complete(serve(this));
+    }
+  }
 
   private Leadership(ClientContext core, String name, LeadOptions options, HeldTask<?> work) {
     this.core = core;
@@ -52,9 +74,11 @@ public final class Leadership implements AutoCloseable {
     String value =
         Objects.requireNonNullElse(
             options.value, core.name().isEmpty() ? core.describeProcess() : core.name());
-    candidate = options.priority.candidate(name, Bytes.of(value));
-    failures = new FailureLog("the candidate for " + name);
-    thread = core.threads().adopt(new Thread(this::campaignUntilClosed, "leasehold-lead-" + name));
+    LockSpec candidate = options.priority.candidate(name, Bytes.of(value));
+    campaign = new Campaign(core, candidate, LeaseSource.own(core, ttl), this::begin);
+    ended = CallFutures.on(core.waiting(), campaign.ended());
+    shutdownLimit = new ShutdownLimit(core.clock(), options.shutdownWaitOrDefault());
+    next = new Term();
   }
 
   static Leadership start(ClientContext core, String name, LeadOptions options, HeldTask<?> work) {
@@ -62,62 +86,42 @@ public final class Leadership implements AutoCloseable {
       throw new UnavailableException("the client is closed", null);
     }
     Leadership leadership = new Leadership(core, name, options, work);
-    leadership.thread.start();
+    leadership.campaign.start();
     return leadership;
   }
 
-  private void campaignUntilClosed() {
-    // The lease of a term ends with the client by itself, after the work.
-    OpenSessions.Open open =
-        () -> {
-          stop();
-          return CompletableFuture.completedFuture(null);
-        };
-    core.sessions().add(open);
+  private CompletableFuture<Boolean> begin(HeldKey key) {
+    Term term = next;
+    term.key.complete(key);
+    campaign.onStop(() -> key.stops().request(Stop.LEADERSHIP_CLOSED));
     try {
-      while (!isStopped()) {
-        campaign().ifPresent(this::serve);
-      }
-    } finally {
-      core.sessions().remove(open);
-      ended.complete(null);
+      term.thread.start();
+    } catch (OutOfMemoryError e) {
+      // The system has no thread left, so another candidate must lead.
+      key.releaseInBackground();
+      next = new Term();
+      throw e;
     }
+    return term.resigned.thenCompose(campaign::pause);
   }
 
-  private Optional<HeldKey> campaign() {
-    PendingLock pending =
-        Acquisition.start(
-            core, candidate, LeaseSource.own(core, ttl), WaitTimeout.endless(core.clock()));
-    onStop(pending::stop);
-    try {
-      Optional<HeldKey> key = pending.awaitUninterruptibly();
-      key.ifPresent(won -> failures.succeeded(this));
-      return key;
-    } catch (RuntimeException e) {
-      if (!isStopped()) {
-        failures.failed(this, e);
-      }
-      pause(PAUSE_MIN_NANOS);
-      return Optional.empty();
-    }
-  }
-
-  private void serve(HeldKey key) {
+  /** Runs the work and resigns. Returns the pause before the next campaign, in nanoseconds. */
+  private long serve(Term term) {
+    HeldKey key = term.key.join();
     long begunNanos = core.clock().nanoTime();
-    CompletableFuture<Void> told = key.atRisk();
     CompletableFuture<Void> workEnded = new CompletableFuture<>();
     var unused =
-        told.thenCompose(any -> core.within(WaitTimeout.nanos(ttl), workEnded))
+        key.stops()
+            .signal()
+            .thenCompose(any -> core.within(WaitTimeout.nanos(ttl), workEnded))
             .thenAccept(this::warnUnless);
-    unused =
-        key.handOvers().request().thenRun(() -> key.stopWork("the leader was asked to hand over"));
-    onStop(() -> key.stopWork("the leadership is closed"));
+    unused = key.handOvers().request().thenRun(() -> key.stops().request(Stop.HAND_OVER));
 
-    term = key;
+    current = term;
     Throwable failure = runWork(key);
-    term = null;
+    current = null;
     workEnded.complete(null);
-    boolean wasTold = told.isDone() || key.risks().mark() > 0;
+    boolean wasTold = !key.stops().isUndisturbed();
     boolean unusedRelease = key.release(false);
 
     if (core.clock().nanoTime() - begunNanos >= PAUSE_MAX_NANOS) {
@@ -128,8 +132,8 @@ public final class Leadership implements AutoCloseable {
           "the work of leader {} has stopped: {}",
           name,
           failure == null ? "it resigned" : failure.getMessage(),
-          unexpected(failure));
-      return;
+          GuardedWork.ownFailure(failure));
+      return 0;
     }
     LOG.warn(
         "the work of leader {} has {}; this candidate has resigned, and campaigns again in {} s",
@@ -137,8 +141,9 @@ public final class Leadership implements AutoCloseable {
         failure == null ? "returned" : "failed",
         Duration.ofNanos(pauseNanos).toSeconds(),
         failure);
-    pause(pauseNanos);
-    pauseNanos = Math.min(2 * pauseNanos, PAUSE_MAX_NANOS);
+    long pause = pauseNanos;
+    pauseNanos = Math.min(2 * pause, PAUSE_MAX_NANOS);
+    return pause;
   }
 
   /** Returns what the work has thrown; null if it has returned. */
@@ -147,14 +152,13 @@ public final class Leadership implements AutoCloseable {
         Hold.of(
             key,
             isToWarn -> {
-              key.stopWork("the leader has resigned");
+              key.stops().request(Stop.RESIGNED);
               return key.isHeld();
             });
-    // The work of the last term may have left an interrupt.
-    boolean unused = Thread.interrupted();
     try {
-      unused =
-          hold.runUntilRisk(
+      boolean unused =
+          hold.guard(
+              GuardedWork.Kind.OWNS_HOLD,
               held -> {
                 work.run(held);
                 return true;
@@ -165,17 +169,6 @@ public final class Leadership implements AutoCloseable {
     }
   }
 
-  /** Returns what stopping work has thrown beside the signs of its stop; null for nothing. */
-  private static @Nullable Throwable unexpected(@Nullable Throwable failure) {
-    if (!(failure instanceof LeaseLostException)) {
-      return failure;
-    }
-    return Stream.of(failure.getSuppressed())
-        .filter(own -> !(own instanceof InterruptedException))
-        .findFirst()
-        .orElse(null);
-  }
-
   private void warnUnless(boolean hasWorkEnded) {
     if (!hasWorkEnded) {
       LOG.warn(
@@ -184,37 +177,29 @@ public final class Leadership implements AutoCloseable {
     }
   }
 
-  private void pause(long nanos) {
-    CompletableFuture<Void> stopped = new CompletableFuture<>();
-    onStop(() -> stopped.complete(null));
-    core.within(nanos, stopped).join();
-  }
-
-  private void onStop(Runnable action) {
-    interruption = action;
-    if (isStopped()) {
-      action.run();
-    }
-  }
-
-  private boolean isStopped() {
-    return isClosed || core.isClosed();
-  }
-
-  private void stop() {
-    isClosed = true;
-    interruption.run();
-  }
-
-  /** Returns whether this candidate leads, as far as this process knows. */
+  /** Returns whether this candidate leads, and its work has not been told to stop. */
   public boolean isLeader() {
-    HeldKey key = term;
-    return key != null && key.isHeld();
+    Term term = current;
+    return term != null && term.key.join().stops().isUndisturbed();
   }
 
-  /** Waits until this or its client is closed, and the work has ended. */
+  /**
+   * Waits until this or its client is closed, and the work has ended. While the JVM shuts down, the
+   * wait for the work is limited by {@link LeadOptions#shutdownWait}.
+   */
   public void await() throws InterruptedException {
-    thread.join();
+    while (!ended.isDone()) {
+      try {
+        ended.get(SHUTDOWN_POLL_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException | ExecutionException e) {
+        if (campaign.isStopped() && shutdownLimit.isReached()) {
+          LOG.warn(
+              "the JVM shuts down, but the work of leader {} still runs; another candidate leads within one TTL of the exit",
+              name);
+          return;
+        }
+      }
+    }
   }
 
   /** Returns a future that completes when this or its client is closed, and the work has ended. */
@@ -225,14 +210,25 @@ public final class Leadership implements AutoCloseable {
   /**
    * Interrupts the work, waits until it has ended, and resigns. If the work itself calls this, or
    * the caller is interrupted while it waits, the rest happens in the background. Never fails.
+   *
+   * <p>While the JVM shuts down, the wait is limited by {@link LeadOptions#shutdownWait}. The
+   * candidate never resigns while its work runs.
    */
   @Override
   public void close() {
-    stop();
-    if (Thread.currentThread().equals(thread)) {
-      thread.interrupt();
-    } else {
-      boolean unused = Waits.await(ended, Duration.ofNanos(Long.MAX_VALUE));
+    campaign.stop();
+    Term term = current;
+    if (term != null && term.thread.equals(Thread.currentThread())) {
+      return;
+    }
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      await();
+    } catch (InterruptedException e) {
+      wasInterrupted = true;
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 }

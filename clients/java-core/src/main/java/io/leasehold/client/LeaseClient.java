@@ -5,15 +5,11 @@ import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.KeyClusters;
 import io.leasehold.client.internal.grpc.Transport;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
-import io.leasehold.net.Address;
 import io.leasehold.tls.ClientTls;
 import io.leasehold.tls.TlsException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,9 +33,8 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #close} revokes the leases of open sessions and stops all renewals. Listeners receive
  * {@link LossReason#CLOSED}, and leases that are not revoked expire after their TTL.
  */
-public final class LeaseClient implements AutoCloseable {
+public final class LeaseClient implements LockOperations, ElectionOperations, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseClient.class);
-  private static final String ENDPOINTS = "LEASE_CLIENT_ENDPOINTS";
 
   private final KeyClusters clusters;
 
@@ -81,43 +76,7 @@ public final class LeaseClient implements AutoCloseable {
    * Returns a builder like {@link #fromEnvironment()}, but reads the variables from the given map.
    */
   public static Builder fromEnvironment(Map<String, String> environment) {
-    String endpoints = environment.getOrDefault(ENDPOINTS, "");
-    if (endpoints.isBlank()) {
-      endpoints = environment.getOrDefault("LEASEHOLD_ENDPOINTS", "");
-    }
-    if (endpoints.isBlank()) {
-      throw new IllegalArgumentException(
-          ENDPOINTS + " is not set in the environment, nor is LEASEHOLD_ENDPOINTS");
-    }
-    Builder builder =
-        builder(endpoints)
-            .name(environment.getOrDefault("LEASE_CLIENT_NAME", ""))
-            .namespace(environment.getOrDefault("LEASE_CLIENT_NAMESPACE", ""))
-            .allowUnfencedDatabases(isTrue(environment, "LEASE_CLIENT_ALLOW_UNFENCED_DATABASES"));
-    String user = environment.getOrDefault("LEASE_CLIENT_USER", "");
-    if (!user.isEmpty()) {
-      builder = builder.user(user, environment.getOrDefault("LEASE_CLIENT_PASSWORD", ""));
-    }
-    Path trustedCa = file(environment, "LEASE_CLIENT_CACERT");
-    Path certificate = file(environment, "LEASE_CLIENT_CERT");
-    Path key = file(environment, "LEASE_CLIENT_KEY");
-    return trustedCa == null && certificate == null && key == null
-        ? builder
-        : builder.tlsFiles(trustedCa, certificate, key);
-  }
-
-  private static boolean isTrue(Map<String, String> environment, String name) {
-    String value = environment.getOrDefault(name, "");
-    return switch (value.strip().toLowerCase(Locale.ROOT)) {
-      case "true", "1" -> true;
-      case "false", "0", "" -> false;
-      default -> throw new IllegalArgumentException(name + " must be true or false: " + value);
-    };
-  }
-
-  private static @Nullable Path file(Map<String, String> environment, String name) {
-    String value = environment.getOrDefault(name, "");
-    return value.isBlank() ? null : Path.of(value);
+    return ClientEnvironment.read(environment);
   }
 
   /**
@@ -128,106 +87,19 @@ public final class LeaseClient implements AutoCloseable {
     return builder(endpoints).build();
   }
 
-  /**
-   * Waits indefinitely for a lock, runs the work on this thread, and releases the lock. The TTL is
-   * 10 seconds. See {@link #withLock(String, LockOptions, HeldTask)} for details.
-   *
-   * @throws LeaseLostException if the work was interrupted because the lock was at risk or lost
-   */
-  public <E extends Exception> void withLock(String name, HeldTask<E> work)
-      throws E, InterruptedException {
-    withLock(name, LockOptions.defaults(), work);
-  }
-
-  /**
-   * Waits for a lock, runs the work on this thread, and releases the lock. The client renews the
-   * lock while the work runs. The lock is fair and not reentrant: pass the {@link Hold} to nested
-   * code instead of locking again.
-   *
-   * <p>If renewals fail, the thread is interrupted a third of the TTL before another client can get
-   * the lock. An interrupt does not stop child processes or other threads: stop them and wait for
-   * them before the work returns.
-   *
-   * @throws NotAcquiredException if other clients held the lock for the whole {@link
-   *     LockOptions#maxWait(Duration)}
-   * @throws UnavailableException if the cluster did not respond within that time
-   * @throws LeaseLostException if the lock was at risk or lost while the work ran, regardless of
-   *     what the work returned or threw
-   * @throws IllegalStateException if this thread is already in such a call for the same lock, and
-   *     would wait for itself indefinitely
-   */
-  public <E extends Exception> void withLock(String name, LockOptions options, HeldTask<E> work)
-      throws E, InterruptedException {
-    boolean unused =
-        callWithLock(
-            name,
-            options,
-            hold -> {
-              work.run(hold);
-              return true;
-            });
-  }
-
-  /**
-   * Runs work under a lock like {@link #withLock(String, HeldTask)}, and returns the work's result.
-   */
-  public <T, E extends Exception> T callWithLock(String name, HeldCall<T, E> work)
-      throws E, InterruptedException {
-    return callWithLock(name, LockOptions.defaults(), work);
-  }
-
-  /**
-   * Runs work under a lock like {@link #withLock(String, LockOptions, HeldTask)}, and returns the
-   * work's result.
-   */
+  @Override
   public <T, E extends Exception> T callWithLock(
       String name, LockOptions options, HeldCall<T, E> work) throws E, InterruptedException {
     return new LockedCall(clusters.ofName(name), name, options).run(work);
   }
 
-  /**
-   * Runs asynchronous work under a lock, with a TTL of 10 seconds and no limit on the wait. See
-   * {@link #withLockAsync(String, LockOptions, Function)} for details.
-   */
-  public <T> CompletableFuture<T> withLockAsync(
-      String name, Function<Hold, ? extends CompletionStage<T>> work) {
-    return withLockAsync(name, LockOptions.defaults(), work);
-  }
-
-  /**
-   * Waits for a lock without blocking, starts the work on a client thread, and releases the lock
-   * when the work's stage completes. Use it for coroutines and reactive code. There is no thread to
-   * interrupt, so the work must check {@link Hold#requireHeld} or {@link Hold#atRisk}.
-   *
-   * <p>If the returned future is cancelled or times out, the client stops waiting for the lock.
-   * Work that has already started continues, and keeps the lock until it ends.
-   *
-   * @return the result of the work, or one of the exceptions of {@link #withLock(String,
-   *     LockOptions, HeldTask)}
-   */
+  @Override
   public <T> CompletableFuture<T> withLockAsync(
       String name, LockOptions options, Function<Hold, ? extends CompletionStage<T>> work) {
     return new LockedCall(clusters.ofName(name), name, options).runAsync(work);
   }
 
-  /**
-   * Runs work whenever this process leads an election, and returns at once. The TTL is 10 seconds,
-   * and observers see the client's name. See {@link #lead(String, LeadOptions, HeldTask)} for
-   * details.
-   */
-  public Leadership lead(String name, HeldTask<Exception> work) {
-    return lead(name, LeadOptions.defaults(), work);
-  }
-
-  /**
-   * Campaigns in an election, and runs work each time this process leads, until the result is
-   * closed. Returns at once, and keeps trying through outages.
-   *
-   * <p>The work must stop when the leadership is at risk, or a hand-over is requested: its thread
-   * is interrupted, and {@link Hold#requireHeld} fails. The candidate resigns only after the work
-   * has ended. If the work returns or throws by itself, the candidate logs that, resigns, and
-   * campaigns again after 1 to 10 seconds.
-   */
+  @Override
   public Leadership lead(String name, LeadOptions options, HeldTask<Exception> work) {
     return Leadership.start(clusters.ofName(name), name, options, work);
   }
@@ -298,67 +170,27 @@ public final class LeaseClient implements AutoCloseable {
     return Session.start(clusters.main(), ttl);
   }
 
-  /**
-   * Acquires a lock on its own lease, and renews it until you close the result. This is the same
-   * lock as the {@link Session#lock} of that name. Prefer {@link #withLock}, which also releases
-   * the lock and interrupts your work before the lock is lost.
-   *
-   * @param wait the maximum wait, even if the cluster does not respond. With zero, the lock is
-   *     acquired only if it is free now
-   * @param ttl how long the lock outlives this process if it dies; rounded up to seconds, and
-   *     raised to the cluster's minimum. Unlike Redisson's {@code leaseTime}, it does not limit how
-   *     long you hold the lock; {@link Hold#atMost} does
-   * @return the hold, or empty on timeout
-   * @throws LeaseholdException if the cluster rejects the request, or this client is closed
-   */
+  @Override
   public Optional<Hold> tryHold(String lock, Duration wait, Duration ttl)
       throws InterruptedException {
     return LeasedLocks.take(clusters.ofName(lock), lock, wait, ttl);
   }
 
-  /**
-   * Acquires a lock like {@link #tryHold}, without blocking. The future completes on a client
-   * thread, where callbacks may block. Cancelling the future before it completes gives up the lock.
-   *
-   * <p>With timeouts or coroutines, use {@link #withLockAsync} instead. A cancellation that arrives
-   * just after this future completes leaves a hold that is never closed.
-   */
+  @Deprecated(since = "0.6")
+  @Override
   public CompletableFuture<Optional<Hold>> tryHoldAsync(String lock, Duration wait, Duration ttl) {
     return LeasedLocks.takeAsync(clusters.ofName(lock), lock, wait, ttl);
   }
 
-  /**
-   * Campaigns in an election repeatedly until the result is closed. Returns at once. If the cluster
-   * is unreachable, the candidate logs that and keeps trying.
-   *
-   * <p>The listener must start and stop the leader's work. Prefer {@link #lead}, which does that
-   * for you.
-   *
-   * @param name the election's name, the same for all candidates; it must not be a lock's name,
-   *     because the two would exclude each other
-   * @param value what observers see while this candidate leads
-   * @param ttl the maximum time until another candidate leads if this process dies
-   * @throws IllegalArgumentException if the TTL is not positive
-   */
-  public LeaderElection campaign(
-      String name, String value, Duration ttl, ElectionListener listener) {
-    return campaign(name, value, ttl, Priority.NONE, listener);
-  }
-
-  /**
-   * Campaigns like {@link #campaign(String, String, Duration, ElectionListener)}, and asks a leader
-   * of lower priority to hand over. On etcd, the client logs that the priority has no effect.
-   */
+  @Deprecated(since = "0.6")
+  @Override
   public LeaderElection campaign(
       String name, String value, Duration ttl, Priority priority, ElectionListener listener) {
     return LeaderElection.start(
         clusters.ofName(name), name, Bytes.of(value), ttl, priority, listener);
   }
 
-  /**
-   * Builds a request that asks a lock's holder to release it, or an election's leader to resign.
-   * Nothing is sent until you call {@link HandOver#request}.
-   */
+  @Override
   public HandOver handOver(String name) {
     return new HandOver(clusters.ofName(name).handOvers(), Bytes.of(name));
   }
@@ -397,12 +229,7 @@ public final class LeaseClient implements AutoCloseable {
     return Partitions.start(clusters.ofName(name), name, count, ttl, instance, grace, consumer);
   }
 
-  /**
-   * Observes the leader of an election without campaigning. Waits until the current leader is
-   * known.
-   *
-   * @throws LeaseholdException if the leader cannot be read
-   */
+  @Override
   public LeaderView observe(String name, LeaderListener listener) {
     return LeaderView.start(clusters.ofName(name), name, listener);
   }
@@ -444,26 +271,12 @@ public final class LeaseClient implements AutoCloseable {
     return new ServiceRegistry(clusters.main(), Bytes.of(prefix));
   }
 
-  /**
-   * Returns the holder of a lock, with its client's {@link Builder#name(String)}; empty if the lock
-   * is free.
-   *
-   * @throws LeaseholdException if the holder cannot be read
-   */
+  @Override
   public Optional<LockHolder> holder(String lock) {
     return LockHolders.find(clusters.ofName(lock), lock);
   }
 
-  /**
-   * Takes a lock from its holder and passes it to the next waiter. The holder notices the loss
-   * within moments. Its writes in flight are not cancelled: only the fencing token protects against
-   * them.
-   *
-   * <p>To let the holder finish its current step first, use {@link #handOver}.
-   *
-   * @return whether there was a holder
-   * @throws LeaseholdException if the cluster is unreachable
-   */
+  @Override
   public boolean breakLock(String lock) {
     return LockHolders.breakLock(clusters.ofName(lock), lock);
   }
@@ -486,10 +299,10 @@ public final class LeaseClient implements AutoCloseable {
    * Revokes the leases of open sessions, and ends all renewals, watches and pending requests. Never
    * throws, and may be called more than once.
    *
-   * <p>Work in {@link #withLock}, {@link #lead} or {@code runWhileHeld} is interrupted, and its
-   * lease is revoked only after the work has ended. <b>The revocation does not wait for code
-   * between {@code lock()} and {@code unlock()}, or for code that only keeps a {@link Hold}
-   * open.</b> In a shutdown hook, stop such code before you close the client.
+   * <p>Work in {@link #withLock}, {@link #lead} or {@code runWhileHeld} is interrupted. Its lock is
+   * renewed for up to 60 seconds more, and released when the work ends. <b>The revocation does not
+   * wait for code between {@code lock()} and {@code unlock()}, or for code that only keeps a {@link
+   * Hold} open.</b> In a shutdown hook, stop such code before you close the client.
    *
    * <p>The call waits up to one second for the revocations, which then continue in the background.
    * It waits another half second at most for the client's threads, and logs any that still run.
@@ -507,13 +320,10 @@ public final class LeaseClient implements AutoCloseable {
     /** Hardware clock rates differ by less than 0.1%. */
     private static final double CLOCK_DRIFT = 0.01;
 
-    /** The members of each cluster, by its prefix. */
-    private final Map<String, List<String>> addresses = new LinkedHashMap<>();
-
+    private final ConfiguredEndpoints members = new ConfiguredEndpoints();
     private String name = "";
     private String namespace = "";
     private @Nullable SSLContext tls;
-    private boolean needsTls;
     private Transport.@Nullable User user;
     private Duration requestTimeout = REQUEST_TIMEOUT;
     private Duration connectTimeout = CONNECT_TIMEOUT;
@@ -534,20 +344,7 @@ public final class LeaseClient implements AutoCloseable {
      * without a prefix.
      */
     public Builder endpoints(List<String> endpoints) {
-      for (String endpoint : endpoints) {
-        // A prefix may contain spaces and quotes.
-        for (String one :
-            endpoint.contains("=") ? List.of(endpoint.split(",", -1)) : Address.split(endpoint)) {
-          if (one.isBlank()) {
-            continue;
-          }
-          int equals = one.lastIndexOf('=');
-          String prefix = one.substring(0, Math.max(0, equals)).strip();
-          addresses
-              .computeIfAbsent(prefix, first -> new ArrayList<>())
-              .add(address(one.substring(equals + 1).strip()));
-        }
-      }
+      members.add(endpoints);
       return this;
     }
 
@@ -568,21 +365,6 @@ public final class LeaseClient implements AutoCloseable {
     public Builder allowUnfencedDatabases(boolean isAllowed) {
       allowsUnfenced = isAllowed;
       return this;
-    }
-
-    private String address(String endpoint) {
-      try {
-        Address address = Address.parseEndpoint(endpoint);
-        needsTls |= address.isTls();
-        return address.hostAndPort();
-      } catch (IllegalArgumentException e) {
-        throw new IllegalArgumentException(
-            "the endpoint \""
-                + endpoint
-                + "\" "
-                + e.getMessage()
-                + "; write host:port, with or without http:// or https://");
-      }
     }
 
     /**
@@ -644,8 +426,7 @@ public final class LeaseClient implements AutoCloseable {
       return tlsFiles(trustedCa, certificate, key);
     }
 
-    private Builder tlsFiles(
-        @Nullable Path trustedCa, @Nullable Path certificate, @Nullable Path key) {
+    Builder tlsFiles(@Nullable Path trustedCa, @Nullable Path certificate, @Nullable Path key) {
       try {
         return tls(ClientTls.context(trustedCa, certificate, key, LOG::warn));
       } catch (TlsException e) {
@@ -703,29 +484,21 @@ public final class LeaseClient implements AutoCloseable {
      * @throws IllegalArgumentException if no endpoint was named, or each has a prefix
      */
     public LeaseClient build() {
-      Map<String, List<String>> further = new LinkedHashMap<>(addresses);
-      List<String> main = further.remove("");
-      if (main == null) {
-        String which = further.isEmpty() ? "" : " without a prefix";
-        throw new IllegalArgumentException("a client needs at least one endpoint" + which);
-      }
       DeadlineRule rule = new DeadlineRule(clockDrift);
       return new LeaseClient(
           KeyClusters.start(
               namespace,
-              further.keySet(),
-              prefix ->
-                  ClientContext.start(
-                      settings(List.copyOf(further.getOrDefault(prefix, main)), rule))));
+              members.furtherPrefixes(),
+              prefix -> ClientContext.start(settings(prefix, rule))));
     }
 
-    private ClientContext.Settings settings(List<String> members, DeadlineRule rule) {
+    private ClientContext.Settings settings(String prefix, DeadlineRule rule) {
       return new ClientContext.Settings(
           name,
           namespace,
-          members,
+          members.of(prefix),
           tls,
-          needsTls,
+          members.needsTls(),
           user,
           requestTimeout,
           connectTimeout,

@@ -19,7 +19,13 @@ final class LeasedLocks {
   /** Takes a lock within a timeout; with zero, only if it is free now. */
   static Optional<Hold> take(ClientContext core, String name, Duration wait, Duration ttl)
       throws InterruptedException {
-    return start(core, name, wait, ttl).await().map(Hold::withOwnLease);
+    return Acquisition.startBlocking(
+            core,
+            core.lockSpec(WaitQueue.of(name), 0),
+            LeaseSource.own(core, ttl),
+            WaitTimeout.of(core.clock(), wait))
+        .await()
+        .map(Hold::withOwnLease);
   }
 
   /** Takes a lock as above, without a thread that waits. */

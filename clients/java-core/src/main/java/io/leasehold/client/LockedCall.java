@@ -3,33 +3,28 @@ package io.leasehold.client;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
+import io.leasehold.client.internal.lock.EnclosingWork;
+import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.PendingLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.protocol.LockSpec;
 import io.leasehold.client.internal.protocol.WaitQueue;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Takes a lock with a lease of its own, runs work under it, and releases it. Serves one call. */
 final class LockedCall {
-
-  private record Caller(ClientContext core, String lock, Thread thread) {}
-
-  /** The threads whose work runs now. */
-  private static final Set<Caller> WORKING = ConcurrentHashMap.newKeySet();
 
   private final ClientContext core;
   private final String name;
   private final LockOptions options;
   private final WaitTimeout timeout;
+  private final EnclosingWork enclosing = EnclosingWork.ofThisThread();
 
   LockedCall(ClientContext core, String name, LockOptions options) {
     this.core = core;
@@ -44,33 +39,24 @@ final class LockedCall {
   /** Runs the work on this thread. */
   @SuppressWarnings("unchecked") // any other checked exception is the work's
   <T, E extends Exception> T run(HeldCall<T, E> work) throws E, InterruptedException {
-    Caller caller = new Caller(core, name, Thread.currentThread());
-    if (options.maxWait == null && WORKING.contains(caller)) {
-      throw new IllegalStateException(
-          "this thread holds lock "
-              + name
-              + " and would wait for itself; pass the Hold on instead");
-    }
     Optional<Hold> taken = Optional.empty();
     while (taken.isEmpty()) {
-      PendingLock pending = acquire();
+      PendingLock pending =
+          Acquisition.startBlocking(core, lock(), LeaseSource.own(core, options.ttl), timeout);
       taken = usable(pending.await().orElseThrow(pending::whyNot));
     }
-    WORKING.add(caller);
+
     try (Hold hold = taken.get()) {
-      return hold.runUntilRisk(work::call);
+      return hold.guard(GuardedWork.Kind.OWNS_HOLD, work::call);
     } catch (InterruptedException | RuntimeException e) {
       throw e;
     } catch (Exception e) {
       throw (E) e;
-    } finally {
-      WORKING.remove(caller);
     }
   }
 
-  private PendingLock acquire() {
-    return Acquisition.start(
-        core, core.lockSpec(WaitQueue.of(name), 0), LeaseSource.own(core, options.ttl), timeout);
+  private LockSpec lock() {
+    return core.lockSpec(WaitQueue.of(name), 0);
   }
 
   /**
@@ -100,12 +86,20 @@ final class LockedCall {
   }
 
   private void acquireFor(CompletableFuture<?> result, Consumer<Hold> next) {
-    PendingLock pending = acquire();
+    PendingLock pending =
+        Acquisition.start(core, lock(), LeaseSource.own(core, options.ttl), timeout);
     var unusedStop = result.whenComplete((value, failure) -> pending.stop());
+    enclosing.onStop(result, pending::stop);
     var unused =
         pending
             .future()
-            .thenApply(held -> usable(held.orElseThrow(pending::whyNot)))
+            .thenApply(
+                held -> {
+                  if (held.isEmpty()) {
+                    enclosing.requireNoStop();
+                  }
+                  return usable(held.orElseThrow(pending::whyNot));
+                })
             .whenCompleteAsync(
                 (hold, failure) -> {
                   if (failure == null) {
@@ -124,42 +118,21 @@ final class LockedCall {
       held.releaseInBackground();
       return;
     }
-    CompletableFuture<Void> end = new CompletableFuture<>();
-    held.addWork(end, thread -> false);
-    long mark = held.risks().beginRun();
+    CompletableFuture<T> outcome = GuardedWork.start(held, enclosing, () -> work.apply(hold));
     var unused =
-        CompletableFuture.completedFuture(hold)
-            .<T>thenCompose(
-                begun -> {
-                  held.requireSafe();
-                  return Objects.requireNonNull(
-                      work.apply(begun), "the work returned null instead of a stage");
-                })
+        outcome
+            .handle((value, failure) -> true)
+            .thenCompose(ended -> held.lease().whenRevoked())
+            .thenCompose(revoked -> hold.closeAsync())
+            .thenCompose(wasHeld -> outcome)
             .whenCompleteAsync(
                 (value, failure) -> {
-                  Throwable cause = failureOf(held, mark, failure);
-                  held.endWork(end);
-                  hold.close();
-                  if (cause == null) {
+                  if (failure == null) {
                     result.complete(value);
                   } else {
-                    result.completeExceptionally(cause);
+                    result.completeExceptionally(CallFutures.unwrapped(failure));
                   }
                 },
                 core.lockResults());
-  }
-
-  /** Returns the loss of the lock if the work was told to stop, and else the work's own failure. */
-  private static @Nullable Throwable failureOf(
-      HeldKey held, long mark, @Nullable Throwable failure) {
-    Throwable own = failure == null ? null : CallFutures.unwrapped(failure);
-    if (own instanceof LeaseLostException || (held.risks().mark() == mark && !held.isLost())) {
-      return own;
-    }
-    LeaseLostException lost = held.notSafe("the work was told to stop");
-    if (own != null) {
-      lost.addSuppressed(own);
-    }
-    return lost;
   }
 }

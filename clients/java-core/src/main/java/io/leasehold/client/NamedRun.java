@@ -3,7 +3,9 @@ package io.leasehold.client;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.ConfirmedWrites;
+import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
+import io.leasehold.client.internal.lock.WorkScope;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -16,13 +18,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks and records one run of a job under its lock, so that other hosts skip it. Prefer {@link
- * Hold#runOnce}, which checks, runs the job and records it in one call. The cluster keeps the last
- * 64 runs of a lock. Not thread-safe.
+ * Hold#once}, which checks, runs the job and records it in one call. The cluster keeps the last 64
+ * runs of a lock. Not thread-safe.
  */
 public final class NamedRun {
+  private static final Logger LOG = LoggerFactory.getLogger(NamedRun.class);
   private static final int RUNS_MAX = 64;
   private static final Duration RETRY = Duration.ofMillis(250);
   private static final Pattern NAME = Pattern.compile("\\P{Cntrl}{1,200}");
@@ -40,10 +45,73 @@ public final class NamedRun {
     this.earlier = addUnlessRecorded(List.of());
   }
 
+  /** Implements {@link Hold#once}. */
+  static Optional<RecordedRun> perform(Hold hold, String name, HeldTask<Exception> job)
+      throws Exception {
+    HeldKey held = hold.held();
+    if (!held.runs().addIfAbsent(name)) {
+      throw new IllegalStateException("run " + name + " is already in progress on this hold");
+    }
+    // The record counts as work too, so that a closing client waits for it.
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    held.addWork(ended, Thread.currentThread()::equals);
+    NamedRun run = null;
+    try {
+      run = new NamedRun(held, name);
+      if (run.earlier.isEmpty()) {
+        run.runAndRecord(hold, job);
+      }
+      return run.earlier;
+    } finally {
+      if (run == null || run.earlier.isPresent()) {
+        // A loop that has skipped a stopped run must not go on for ever.
+        WorkScope.interruptAgain(null);
+      }
+      held.runs().remove(name);
+      ended.complete(null);
+      held.lease().awaitRevoke();
+    }
+  }
+
+  private void runAndRecord(Hold hold, HeldTask<Exception> job) throws Exception {
+    try {
+      boolean unused =
+          hold.guard(
+              GuardedWork.Kind.RUN,
+              own -> {
+                job.run(own);
+                return true;
+              });
+      WorkScope.runShielded(this::recordDespiteInterrupts);
+    } catch (Exception | Error e) {
+      LOG.warn("run {} of lock {} is not recorded: {}", name, held.exclusiveName(), e.toString());
+      throw e;
+    }
+  }
+
+  private void recordDespiteInterrupts() {
+    RecordedRun own = ownRecord();
+    boolean wasInterrupted = false;
+    try {
+      while (true) {
+        try {
+          store(own);
+          return;
+        } catch (CallInterruptedException e) {
+          wasInterrupted |= Thread.interrupted();
+        }
+      }
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
   /**
-   * Returns a run name for the minute, hour or day that contains the given time. A day is named by
-   * its local date. Read the time before you wait for the lock. If a delay could push the job past
-   * midnight, use {@link RunSchedule}.
+   * * Returns a run name for the minute, hour or day that contains the given time. A day is named
+   * by its local date. Read the time before you wait for the lock. If a delay could push the job
+   * past midnight, use {@link RunSchedule}.
    */
   public static String nameOf(ChronoUnit period, ZonedDateTime time) {
     return switch (period) {
@@ -84,12 +152,19 @@ public final class NamedRun {
    *     again
    */
   public void record() {
+    if (earlier.isEmpty()) {
+      store(ownRecord());
+    }
+  }
+
+  private RecordedRun ownRecord() {
     ClientContext core = held.core();
-    String by = core.describeProcess();
-    RecordedRun own =
-        new RecordedRun(name, core.wallClock().now().truncatedTo(ChronoUnit.SECONDS), by);
-    if (earlier.isEmpty()
-        && !addDespiteRefusals(name + "\t" + own.time() + "\t" + by).orElse(own).equals(own)) {
+    return new RecordedRun(
+        name, core.wallClock().now().truncatedTo(ChronoUnit.SECONDS), core.describeProcess());
+  }
+
+  private void store(RecordedRun own) {
+    if (!addDespiteRefusals(name + "\t" + own.time() + "\t" + own.by()).orElse(own).equals(own)) {
       throw lost();
     }
   }
@@ -101,17 +176,17 @@ public final class NamedRun {
       try {
         return addUnlessRecorded(List.of(line));
       } catch (RefusedException e) {
-        if (!held.isHeld() || core.clock().nanoTime() - endNanos >= 0) {
+        if (!held.mayWrite() || core.clock().nanoTime() - endNanos >= 0) {
           throw new RefusedException(
               e.code(), "run " + name + " has succeeded, but may run again: " + e.getMessage(), e);
         }
-        boolean unused = CallFutures.await(core.within(RETRY.toNanos(), new CompletableFuture<>()));
+        boolean unused = CallFutures.await(core.within(RETRY.toNanos(), held.released()));
       }
     }
   }
 
   private Optional<RecordedRun> addUnlessRecorded(List<String> lines) {
-    KeyValue keys = held.core().keys();
+    KeyValue keys = held.core().holderKeys();
     for (boolean isLost = false; ; ) {
       try {
         Optional<KeyEntry> stored = keys.get(key);
@@ -136,7 +211,7 @@ public final class NamedRun {
         throw new RefusedException(
             e.code(), "cannot keep the record " + key + ": " + e.getMessage(), e);
       } catch (UnavailableException | OutcomeUnknownException e) {
-        if (!held.isHeld()) {
+        if (!held.mayWrite()) {
           throw held.notSafe("the run may not be on record");
         }
       }

@@ -3,9 +3,11 @@ package io.leasehold.client;
 import io.leasehold.client.internal.Waits;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
+import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.OwnedLease;
+import io.leasehold.client.internal.lock.Stop;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.protocol.LockSpec;
 import io.leasehold.client.internal.protocol.WaitQueue;
@@ -85,7 +87,7 @@ final class PartitionWorker {
         stop.thenAccept(
             request -> {
               key.handOvers().askLocally(request);
-              unlessReturnedSoon(thread::interrupt);
+              unlessReturnedSoon(() -> key.stops().interrupt(Stop.HAND_OVER));
             });
     var unusedLoss = key.ended().thenRun(() -> unlessReturnedSoon(() -> warnIfConsuming(thread)));
     thread.start();
@@ -141,19 +143,19 @@ final class PartitionWorker {
     try {
       boolean unused =
           hold.runWhileHeld(
-              () -> {
+              own -> {
                 isConsuming = true;
                 try {
-                  consumer.consume(partition, hold);
+                  if (!stop.isDone()) {
+                    consumer.consume(partition, own);
+                  }
                 } finally {
                   isConsuming = false;
                 }
                 return true;
               });
     } catch (Exception | Error e) {
-      boolean isInterrupt =
-          e instanceof InterruptedException || e instanceof CallInterruptedException;
-      if (e instanceof LeaseLostException || (isInterrupt && stop.isDone())) {
+      if (GuardedWork.ownFailure(e) == null) {
         LOG.debug("the consumer of {} was stopped", lock, e);
       } else {
         LOG.warn("the consumer of {} failed", lock, e);

@@ -192,7 +192,10 @@ public final class Partitions implements AutoCloseable {
     holding.forEach(worker -> worker.releaseAfter(keyChanged));
     stopAll("this instance leaves");
     try {
-      if (!session.isLost() && (grace.isZero() || !reserve(holding))) {
+      if (session.lease().filter(OwnedLease::isExtended).isPresent()) {
+        // The client is closed, and a slow consumer must not keep the other partitions.
+        key.leave(session.leaseId(), true);
+      } else if (!session.isLost() && (grace.isZero() || !reserve(holding))) {
         key.leave(session.leaseId(), !holding.isEmpty());
       }
     } catch (LeaseholdException e) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Names each run of a job by its scheduled time, however late in its period the run starts. Pass
- * the name to {@link Hold#runOnce}. Immutable.
+ * the name to {@link Hold#once}. Immutable.
  *
  * <pre>{@code
  * String run = RunSchedule.every("day").from("23:30").zone(ZoneId.of("Europe/Berlin")).runName();

@@ -389,15 +389,15 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Stops the renewals and revokes the lease, which releases the session's locks and deletes its
-   * keys. Never throws, and preserves the thread's interrupt flag.
+   * Revokes the lease, which releases the session's locks and deletes its keys. Never throws, and
+   * preserves the thread's interrupt flag.
    *
    * <p>Work in {@code runWhileHeld} is interrupted, and the revocation waits for it to end. <b>The
    * revocation does not wait for code between {@code lock()} and {@code unlock()}.</b> In a
    * shutdown hook, stop such code before you close the session.
    *
-   * <p>The call waits one second at most, and closing then continues in the background. At the
-   * latest, the lease expires after its TTL.
+   * <p>The call waits one second at most, and closing then continues in the background. The lease
+   * is renewed for that work for up to 60 seconds more.
    */
   @Override
   public void close() {

@@ -37,6 +37,7 @@ final class ClientSimulationTest {
   private final VirtualTime time = new VirtualTime();
   private final SimulatedMember member = new SimulatedMember(time);
   private final List<SimulatedUser> users = new ArrayList<>();
+  private final List<SimulatedService> services = new ArrayList<>();
 
   /** The tokens of the keys that an operator has taken from their holders. */
   private final Set<Long> broken = new HashSet<>();
@@ -89,6 +90,32 @@ final class ClientSimulationTest {
         .isFalse();
   }
 
+  /** Here the seed fixes the mix of faults, but not the order in which the threads wake up. */
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void guardedWorkStopsAndResumes(long seed) {
+    Random random = new Random(seed);
+    for (int number = 0; number < 2; number++) {
+      users.add(new SimulatedUser(number, random, time, member));
+    }
+    users.forEach(user -> services.add(new SimulatedService(user, time, random.nextLong())));
+    pass(STEPS, () -> act(random, users.get(random.nextInt(users.size()))));
+    users.forEach(user -> user.faults.heal());
+    pass(STEPS / 4, () -> {});
+
+    services.forEach(service -> service.leaderSteps.set(0));
+    pass(STEPS / 4, () -> {});
+    assertThat(services)
+        .as("working leaders")
+        .filteredOn(service -> service.leaderSteps.get() > 0)
+        .hasSize(1);
+
+    services.forEach(SimulatedService::close);
+    pass(STEPS / 4, () -> {});
+    assertThat(services).allMatch(SimulatedService::hasEnded);
+    assertThat(member.queue("g/")).isEmpty();
+  }
+
   @Test
   void aSeedRepeatsItsRun() {
     ClientSimulationTest again = new ClientSimulationTest();
@@ -120,6 +147,8 @@ final class ClientSimulationTest {
       users.forEach(each -> each.core.incarnations().revisionFell(0, 0));
     } else if (lot < 520) {
       user.faults.silenceOne(user.network.streams(""));
+    } else if (lot < 600) {
+      user.callAsync();
     }
   }
 
@@ -137,7 +166,9 @@ final class ClientSimulationTest {
   private void pass(int steps, Runnable action) {
     for (int step = 1; step <= steps; step++) {
       action.run();
-      time.pass(STEP, () -> {});
+      Runnable settle = () -> services.forEach(SimulatedService::awaitBlocked);
+      settle.run();
+      time.pass(STEP, settle);
       for (SimulatedUser user : users) {
         user.uses.removeIf(use -> use.lost.isDone() && !use.hold.isHeld());
         user.uses.forEach(use -> check(user, use));

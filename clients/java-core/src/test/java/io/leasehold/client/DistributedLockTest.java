@@ -126,7 +126,7 @@ final class DistributedLockTest {
     DistributedLock lock = session(TTL).lock("l");
     CountDownLatch begun = new CountDownLatch(1);
     BackgroundCall<Boolean> working =
-        BackgroundCall.run(() -> lock.runWhileHeld(() -> BackgroundCall.beginAndBlock(begun)));
+        BackgroundCall.run(() -> lock.runWhileHeld(own -> BackgroundCall.beginAndBlock(begun)));
     begun.await();
     cluster.fallSilent();
     cluster.pass(Duration.ofMillis(3400));

@@ -52,7 +52,7 @@ final class GuardedWorkTest {
         BackgroundCall.start(
             () ->
                 lock.runWhileHeld(
-                    () -> {
+                    own -> {
                       workUntilInterrupted();
                       return "half";
                     }));
@@ -79,7 +79,7 @@ final class GuardedWorkTest {
         BackgroundCall.start(
             () ->
                 lock.runWhileHeld(
-                    () -> {
+                    own -> {
                       workUntilInterrupted();
                       throw thrown;
                     }));
@@ -95,7 +95,7 @@ final class GuardedWorkTest {
         BackgroundCall.run(
             () ->
                 lock.runWhileHeld(
-                    () -> {
+                    own -> {
                       workUntilInterrupted();
                       while (!Thread.currentThread().isInterrupted()) {
                         Thread.onSpinWait();
@@ -117,7 +117,7 @@ final class GuardedWorkTest {
     assertThatThrownBy(
             () ->
                 lock.runWhileHeld(
-                    () -> {
+                    own -> {
                       cluster.pause(TTL.plusSeconds(1));
                       throw thrown;
                     }))
@@ -131,7 +131,7 @@ final class GuardedWorkTest {
         BackgroundCall.run(
             () ->
                 lock.runWhileHeld(
-                    () -> {
+                    own -> {
                       cluster.pause(TTL.plusSeconds(1));
                       throw new InterruptedException("by another");
                     }));
@@ -167,7 +167,7 @@ final class GuardedWorkTest {
     cluster.fallSilent();
     cluster.pass(UNTIL_RISK);
     assertThat(hold.isHeld()).isTrue();
-    assertThatThrownBy(() -> hold.runWhileHeld(() -> hasBegun.getAndSet(true)))
+    assertThatThrownBy(() -> hold.runWhileHeld(own -> hasBegun.getAndSet(true)))
         .isInstanceOf(LeaseLostException.class);
     assertThat(hasBegun).isFalse();
     assertThat(Thread.currentThread().isInterrupted()).isFalse();

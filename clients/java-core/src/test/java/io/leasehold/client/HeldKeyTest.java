@@ -88,7 +88,7 @@ final class HeldKeyTest {
     DistributedLock lock = session.lock("l");
     CountDownLatch begun = new CountDownLatch(1);
     BackgroundCall<Boolean> working =
-        BackgroundCall.run(() -> lock.runWhileHeld(() -> BackgroundCall.beginAndBlock(begun)));
+        BackgroundCall.run(() -> lock.runWhileHeld(own -> BackgroundCall.beginAndBlock(begun)));
     begun.await();
     cluster.member.delete(cluster.queue("l/").get(0).key().text());
     cluster.pass(SOON);
@@ -165,7 +165,7 @@ final class HeldKeyTest {
     Hold permit = session.semaphore("s", 1).acquire();
     boolean wasInterrupted =
         permit.runWhileHeld(
-            () -> {
+            own -> {
               permit.close();
               return Thread.currentThread().isInterrupted();
             });
@@ -178,7 +178,8 @@ final class HeldKeyTest {
   void aPermitReleasedByAnotherThreadIsFreeOnceItsWorkHasStopped() throws Exception {
     Hold permit = session.semaphore("s", 1).acquire();
     SlowStop slow = new SlowStop();
-    BackgroundCall<Boolean> working = BackgroundCall.run(() -> permit.runWhileHeld(slow::work));
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(() -> permit.runWhileHeld(own -> slow.work()));
     slow.awaitBegin();
     slow.expectNext(cluster, Kind.COMMIT);
     assertThat(permit.release()).isTrue();
@@ -196,7 +197,7 @@ final class HeldKeyTest {
         BackgroundCall.run(
             () ->
                 permit.runWhileHeld(
-                    () -> {
+                    own -> {
                       begun.countDown();
                       // An interrupt does not end this.
                       return end.join();

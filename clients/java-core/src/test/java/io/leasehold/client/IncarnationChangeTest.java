@@ -78,7 +78,7 @@ final class IncarnationChangeTest {
     Hold hold = permit(first);
     CountDownLatch begun = new CountDownLatch(1);
     BackgroundCall<Boolean> work =
-        BackgroundCall.start(() -> hold.runWhileHeld(() -> BackgroundCall.beginAndBlock(begun)));
+        BackgroundCall.start(() -> hold.runWhileHeld(own -> BackgroundCall.beginAndBlock(begun)));
     begun.await();
     restore(backup);
     assertThat(work.failure(LeaseLostException.class).reason())

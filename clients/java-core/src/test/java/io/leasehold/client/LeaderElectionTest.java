@@ -229,7 +229,7 @@ final class LeaderElectionTest {
         BackgroundCall.run(
             () ->
                 term.runWhileHeld(
-                    () -> {
+                    own -> {
                       leader.close();
                       return true;
                     }));
@@ -319,7 +319,8 @@ final class LeaderElectionTest {
     LeaderElection leader = leader();
     SlowStop slow = new SlowStop();
     BackgroundCall<Boolean> working =
-        BackgroundCall.run(() -> leader.leadership().orElseThrow().runWhileHeld(slow::work));
+        BackgroundCall.run(
+            () -> leader.leadership().orElseThrow().runWhileHeld(own -> slow.work()));
     slow.awaitBegin();
     slow.expectNext(cluster, Kind.COMMIT);
     leader.resign();

@@ -70,7 +70,7 @@ final class LeadershipTest {
       case "close" -> BackgroundCall.run(leadership::close);
       default -> {
         cluster.fallSilent();
-        cluster.passUntil("the risk", () -> term.hold.held().risks().mark() > 0);
+        cluster.passUntil("the risk", () -> term.hold.held().stops().riskMark() > 0);
         cluster.speak();
       }
     }
@@ -83,6 +83,7 @@ final class LeadershipTest {
         .extracting(entry -> entry.value().text())
         .containsExactly("simulated");
     assertThat(leadership.ended()).isNotDone();
+    assertThat(leadership.isLeader()).isFalse();
 
     term.end.complete(null);
     if (cause.equals("close")) {
@@ -128,6 +129,23 @@ final class LeadershipTest {
       assertThat(cluster.queue("e/")).isEmpty();
       term = nextTerm();
     }
+  }
+
+  @Test
+  void eachTermStartsWithTheThreadLocalValuesOfTheCaller() {
+    ThreadLocal<String> context = new InheritableThreadLocal<>();
+    context.set("caller");
+    Queue<String> seen = new ConcurrentLinkedQueue<>();
+    lead(
+        hold -> {
+          seen.add(context.get());
+          context.set("an earlier term");
+          work(hold);
+        });
+    nextTerm().end.complete(null);
+    nextTerm();
+
+    assertThat(seen).containsExactly("caller", "caller");
   }
 
   @Test

@@ -148,7 +148,7 @@ final class LeasedLocksTest {
     CompletableFuture<Boolean> begun = new CompletableFuture<>();
     CompletableFuture<Boolean> end = new CompletableFuture<>();
     var unused =
-        BackgroundCall.start(() -> hold.runWhileHeld(() -> begun.complete(true) && end.join()));
+        BackgroundCall.start(() -> hold.runWhileHeld(own -> begun.complete(true) && end.join()));
     assertThat(begun.join()).isTrue();
     return end;
   }

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -138,6 +139,33 @@ final class LockedCallTest {
   }
 
   @Test
+  void asynchronousReleasesBlockNoThread() {
+    AtomicInteger working = new AtomicInteger();
+    var results =
+        IntStream.range(0, 200)
+            .mapToObj(
+                number ->
+                    new LockedCall(cluster.core, "l/" + number, DEFAULTS)
+                        .runAsync(
+                            hold -> {
+                              working.incrementAndGet();
+                              return stage;
+                            }))
+            .toList();
+    cluster.awaitThat("all work", () -> working.get() == results.size());
+    int asked = cluster.asked(Kind.COMMIT);
+    cluster.fallSilent();
+    stage.complete("done");
+
+    // While the time stands still, the client starts no more than 64 threads.
+    cluster.awaitThat(
+        "all releases are sent", () -> cluster.asked(Kind.COMMIT) == asked + results.size());
+    assertThat(results).noneMatch(CompletableFuture::isDone);
+    cluster.speak();
+    assertThat(results).allMatch(result -> result.join().equals("done"));
+  }
+
+  @Test
   void noTimeoutLeavesALockBehind() {
     stage.complete("done");
     for (int micros = 0; micros < 730; micros++) {
@@ -172,7 +200,7 @@ final class LockedCallTest {
   @Test
   void aRiskLastsUntilTheEndOfItsRun() throws Exception {
     Hold hold = take();
-    var run = BackgroundCall.start(() -> hold.runOnce("monday", held -> work(held).join()));
+    var run = BackgroundCall.start(() -> hold.once("monday", held -> work(held).join()));
     assertThat(begun.join().runName()).contains("monday");
     riskAndRecover();
     assertThatThrownBy(hold::requireHeld).hasMessageContaining("was at risk");
@@ -236,7 +264,7 @@ final class LockedCallTest {
     AtomicInteger interrupts = new AtomicInteger();
     FutureTask<?> nested =
         new FutureTask<>(
-            () -> hold.runWhileHeld(() -> hold.runOnce("monday", held -> work(held).join())));
+            () -> hold.runWhileHeld(own -> hold.once("monday", held -> work(held).join())));
     new Thread(nested) {
       @Override
       public void interrupt() {

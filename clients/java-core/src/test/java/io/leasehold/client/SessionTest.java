@@ -128,7 +128,7 @@ final class SessionTest {
     Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
     SlowStop slow = new SlowStop();
     BackgroundCall<Boolean> working =
-        BackgroundCall.run(() -> session.lock("l").runWhileHeld(slow::work));
+        BackgroundCall.run(() -> session.lock("l").runWhileHeld(own -> slow.work()));
     slow.awaitBegin();
     slow.expectNext(cluster, Kind.REVOKE);
     session.close();

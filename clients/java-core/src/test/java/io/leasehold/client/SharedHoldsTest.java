@@ -171,7 +171,7 @@ final class SharedHoldsTest {
     Hold hold = session.semaphore("s", 1).acquire();
     AtomicBoolean hasBegun = new AtomicBoolean();
     cluster.pause(TTL.plusSeconds(1));
-    assertThatThrownBy(() -> hold.runWhileHeld(() -> hasBegun.getAndSet(true)))
+    assertThatThrownBy(() -> hold.runWhileHeld(own -> hasBegun.getAndSet(true)))
         .isInstanceOf(LeaseLostException.class);
     assertThat(hasBegun).isFalse();
   }
@@ -182,7 +182,7 @@ final class SharedHoldsTest {
     assertThatThrownBy(
             () ->
                 hold.runWhileHeld(
-                    () -> {
+                    own -> {
                       cluster.pause(TTL.plusSeconds(1));
                       return true;
                     }))
@@ -201,7 +201,7 @@ final class SharedHoldsTest {
     hold.close();
     assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(asked);
     assertThat(hold.isHeld()).isFalse();
-    assertThatThrownBy(() -> hold.runWhileHeld(() -> true))
+    assertThatThrownBy(() -> hold.runWhileHeld(own -> true))
         .isInstanceOf(IllegalStateException.class);
   }
 

@@ -21,9 +21,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /**
  * Uses one client of a {@link ClientSimulationTest} at random, and checks what that client alone
@@ -55,6 +55,7 @@ final class SimulatedUser {
 
   private final Random random;
   private final VirtualTime time;
+  private final Thread simulation = Thread.currentThread();
 
   /** Until the user has started, responses come at once, since the start of a cache blocks. */
   private boolean hasStarted;
@@ -85,7 +86,7 @@ final class SimulatedUser {
             time,
             member,
             task -> (hasStarted ? time : (Executor) Runnable::run).execute(task),
-            request -> (hasStarted ? faults : (Consumer<Request>) Request::serve).accept(request));
+            this::sent);
     network.hasLockService = random.nextInt(4) > 0;
     core =
         network.client(
@@ -99,6 +100,16 @@ final class SimulatedUser {
     election =
         new LeaderElection(
             core, new LockSpec(ELECTION, 0, Bytes.of("me"), 0, 0), ttl(), this::heard, time);
+  }
+
+  private void sent(Request request) {
+    if (!hasStarted) {
+      request.serve();
+    } else if (Thread.currentThread().equals(simulation)) {
+      faults.accept(request);
+    } else {
+      time.execute(() -> faults.accept(request));
+    }
   }
 
   private Duration ttl() {
@@ -157,6 +168,49 @@ final class SimulatedUser {
                             .hasMessage("leasehold: a limit is reached");
                       }
                     }));
+  }
+
+  /**
+   * Calls {@code withLockAsync} with work that lasts a random time, and sometimes cancels the call.
+   */
+  void callAsync() {
+    WaitQueue queue = QUEUES.get(0);
+    if (!busy.add(queue)) {
+      return;
+    }
+    var result =
+        new LockedCall(core, queue.name().text(), LockOptions.defaults().ttl(ttl()))
+            .runAsync(
+                hold -> {
+                  uses.add(new Use(queue, hold, time.nanoTime()));
+                  CompletableFuture<Void> stop = hold.atRisk();
+                  CompletableFuture<Boolean> wasStopped = new CompletableFuture<>();
+                  time.after(someNanos(), () -> wasStopped.complete(stop.isDone()));
+                  return wasStopped;
+                });
+    if (random.nextInt(4) == 0) {
+      time.after(someNanos(), () -> result.cancel(false));
+    }
+    var unused =
+        result.whenComplete(
+            (wasStopped, failure) ->
+                time.execute(
+                    () -> {
+                      busy.remove(queue);
+                      if (failure == null) {
+                        assertThat(wasStopped).as("stopped work reports success").isFalse();
+                      } else {
+                        assertThat(failure)
+                            .isInstanceOfAny(
+                                LeaseLostException.class,
+                                RefusedException.class,
+                                CancellationException.class);
+                      }
+                    }));
+  }
+
+  private long someNanos() {
+    return random.nextLong(Duration.ofSeconds(5).toNanos());
   }
 
   private void hold(WaitQueue queue, HeldKey key) {

@@ -26,6 +26,7 @@ import java.util.concurrent.locks.LockSupport;
  * Runs Java clients that share partitions, campaign with priorities, restart, and are asked to hand
  * over. Every second client knows one member only, so that a fault of that member cuts it off.
  */
+@SuppressWarnings("deprecation") // It records leaderships without any work.
 final class HandOverWorkload implements Workload {
   private static final String ELECTION = RecordedKeyRange.UNRECORDED.key() + "leader";
   private static final String NAME = RecordedKeyRange.UNRECORDED.key() + "orders";

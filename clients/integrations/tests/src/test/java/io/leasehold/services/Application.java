@@ -1,10 +1,8 @@
 package io.leasehold.services;
 
-import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.spring.boot.LeaseLocks;
-import java.time.Duration;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -36,14 +34,9 @@ class Application {
 
   private static Mono<String> nextToken(LeaseClient client) {
     return Mono.fromFuture(
-            () -> client.tryHoldAsync("web", Duration.ofSeconds(5), Duration.ofSeconds(5)))
-        .map(Optional::orElseThrow)
-        .map(Application::useOnce);
-  }
-
-  private static String useOnce(Hold hold) {
-    try (hold) {
-      return Long.toString(hold.requireHeld());
-    }
+            () ->
+                client.withLockAsync(
+                    "web", hold -> CompletableFuture.completedFuture(hold.requireHeld())))
+        .map(String::valueOf);
   }
 }

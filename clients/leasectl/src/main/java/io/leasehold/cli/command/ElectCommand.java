@@ -26,6 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** Implements {@code elect}, which campaigns in an election or reports its leader. */
+@SuppressWarnings("deprecation") // The command prints the events of a campaign.
 final class ElectCommand {
   private ElectCommand() {}
 

@@ -217,6 +217,7 @@ final class LockCommand {
     return lock.remaining();
   }
 
+  @SuppressWarnings("deprecation") // The job is a child process, which has its own guard.
   private int runOnce(Session session, DistributedLock lock, String runName)
       throws InterruptedException {
     try {

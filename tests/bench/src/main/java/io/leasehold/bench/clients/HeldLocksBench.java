@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
  * share of the caches.
  */
 @Command(name = "client-holds", description = "measure a member's heap for each lock of a client")
+@SuppressWarnings("deprecation") // It keeps locks without any work.
 public final class HeldLocksBench implements Runnable {
   private static final Duration TTL = Duration.ofMinutes(10);
   private static final int IN_FLIGHT = 256;

@@ -89,10 +89,11 @@ record FenceListener(AbstractPlatformTransactionManager manager)
   /** Runs after the application's synchronizations, which may still write. */
   @Override
   public void beforeCommit(TransactionExecution status) {
+    ifTracked(status, (scope, transaction) -> transaction.requireCommittable());
+    RunningJob.requireNoInterrupt();
     ifTracked(
         status,
         (scope, transaction) -> {
-          transaction.requireCommittable();
           if (transaction.canWrite() && !status.getTransactionName().equals(FENCE_ONLY)) {
             scope.report(TransactionOutcomes::commitBegins);
           }

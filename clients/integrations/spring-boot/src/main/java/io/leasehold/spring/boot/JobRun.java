@@ -83,19 +83,19 @@ final class JobRun {
               method.lock(),
               isRetry ? Optional.empty() : method.maxWait(),
               hold -> {
-                hold.runOnce(name, this::callMethod)
+                hold.once(name, this::callMethod)
                     .ifPresent(earlier -> LOG.info(method.lock() + " is skipped: " + earlier));
                 return true;
               });
     }
 
-    private boolean callMethod(Hold hold) throws Exception {
+    private void callMethod(Hold hold) throws Exception {
       if (isRetry && shutdown.hasBegun()) {
-        throw stoppedByShutdown();
+        throw new LeaseLostException("the application shuts down", LossReason.CLOSED);
       }
       hasBegun = true;
       try {
-        boolean unused = work.run(hold);
+        RunningJob.run(shutdown, hold, work);
         hasReturned = true;
       } catch (LeaseLostException e) {
         wasStopped = hold.isHandOverRequested();
@@ -103,10 +103,6 @@ final class JobRun {
       } finally {
         wasStopped |= wasAtRisk(hold);
       }
-      if (shutdown.areJobsInterrupted()) {
-        throw stoppedByShutdown();
-      }
-      return true;
     }
 
     boolean isVetoed(Exception failure) {
@@ -128,10 +124,5 @@ final class JobRun {
     } catch (LeaseLostException e) {
       return e.reason() != LossReason.CLOSED;
     }
-  }
-
-  private LeaseLostException stoppedByShutdown() {
-    return new LeaseLostException(
-        "the shutdown interrupted run " + name + ", so it is not recorded", LossReason.CLOSED);
   }
 }

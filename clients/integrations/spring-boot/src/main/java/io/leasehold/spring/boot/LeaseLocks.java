@@ -9,9 +9,7 @@ import io.leasehold.client.Session;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Runs work under distributed locks. The thread is interrupted when its lock is at risk, a third of
@@ -29,11 +27,6 @@ public final class LeaseLocks implements AutoCloseable {
   private final Session session;
   private final String prefix;
   private final ObservationRegistry observations;
-
-  /** The holds of the work in progress. */
-  private final Map<Holder, Hold> holds = new ConcurrentHashMap<>();
-
-  private record Holder(Thread thread, String lock) {}
 
   /**
    * Creates an instance without waiting for the cluster.
@@ -61,7 +54,7 @@ public final class LeaseLocks implements AutoCloseable {
           while (!isTaken(lock, ENDLESS, observation)) {
             // A lifetime is over.
           }
-          return runAndRelease(name, lock, work);
+          return runAndRelease(lock, work);
         });
   }
 
@@ -79,7 +72,7 @@ public final class LeaseLocks implements AutoCloseable {
           DistributedLock lock = session.lock(prefix + name);
           boolean isTaken = isTaken(lock, wait, observation);
           if (isTaken) {
-            Object unused = runAndRelease(name, lock, work);
+            Object unused = runAndRelease(lock, work);
           }
           return isTaken;
         });
@@ -104,29 +97,17 @@ public final class LeaseLocks implements AutoCloseable {
     return isTaken;
   }
 
-  private <T> T runAndRelease(String name, DistributedLock lock, HeldWork<T> work)
-      throws Exception {
+  private static <T> T runAndRelease(DistributedLock lock, HeldWork<T> work) throws Exception {
     try {
-      return lock.runWhileHeld(hold -> runWith(name, hold, work));
+      return lock.runWhileHeld(work);
     } finally {
       // If losing the lock affected the work, an exception was already thrown.
       boolean unused = lock.release();
     }
   }
 
-  private <T> T runWith(String name, Hold hold, HeldWork<T> work) throws Exception {
-    Holder holder = new Holder(Thread.currentThread(), name);
-    holds.putIfAbsent(holder, hold);
-    try {
-      return work.run(hold);
-    } finally {
-      // After a re-entry, the outer call's hold remains.
-      holds.remove(holder, hold);
-    }
-  }
-
   boolean isHeldHere(String name) {
-    return holds.containsKey(new Holder(Thread.currentThread(), name));
+    return session.lock(prefix + name).currentHold().isPresent();
   }
 
   /**
@@ -135,11 +116,11 @@ public final class LeaseLocks implements AutoCloseable {
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
   public Hold hold(String name) {
-    Hold hold = holds.get(new Holder(Thread.currentThread(), name));
-    if (hold == null) {
-      throw new IllegalMonitorStateException("this thread does not have the lock " + name);
-    }
-    return hold;
+    return session
+        .lock(prefix + name)
+        .currentHold()
+        .orElseThrow(
+            () -> new IllegalMonitorStateException("this thread does not have the lock " + name));
   }
 
   /**
@@ -168,7 +149,10 @@ public final class LeaseLocks implements AutoCloseable {
     return session.lock(prefix + name).fencingToken();
   }
 
-  /** Interrupts running work, and releases all locks once it has ended. */
+  /**
+   * Interrupts running work, and releases each lock when its work has ended. Renewals go on for up
+   * to 60 seconds.
+   */
   @Override
   public void close() {
     session.close();

@@ -21,6 +21,11 @@ public final class LockedAutoConfiguration {
   }
 
   @Bean
+  static SchedulerPools leaseholdSchedulerPools() {
+    return new SchedulerPools();
+  }
+
+  @Bean
   static PartitionedMethods partitionedMethods(ConfigurableListableBeanFactory beans) {
     return new PartitionedMethods(beans);
   }
@@ -33,6 +38,11 @@ public final class LockedAutoConfiguration {
     @Bean
     static TransactionFences leaseholdTransactionFences(ConfigurableListableBeanFactory beans) {
       return new TransactionFences(beans);
+    }
+
+    @Bean
+    static TransactionalInterrupts leaseholdTransactionalInterrupts() {
+      return new TransactionalInterrupts();
     }
 
     @Bean

@@ -8,14 +8,13 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.task.TaskExecutor;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.util.ReflectionUtils;
@@ -25,7 +24,7 @@ import org.springframework.util.ReflectionUtils;
  * transactions, and inside their asynchronous execution.
  */
 final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
-    implements DestructionAwareBeanPostProcessor, ApplicationListener<ContextClosedEvent> {
+    implements ApplicationListener<ContextClosedEvent> {
   @Serial private static final long serialVersionUID = 1;
 
   /**
@@ -57,7 +56,10 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
   /** Keeps the locks open at shutdown until their users, and executors that drain, have ended. */
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
-    if (bean instanceof ExecutorConfigurationSupport || isEligible(AopUtils.getTargetClass(bean))) {
+    if (bean instanceof ExecutorConfigurationSupport
+        || bean instanceof TaskExecutor
+        || bean instanceof TaskScheduler
+        || isEligible(AopUtils.getTargetClass(bean))) {
       Stream.of(ReflectionUtils.getUniqueDeclaredMethods(AopUtils.getTargetClass(bean)))
           .forEach(method -> check(beanName, method));
       for (String locks : beans.getBeanNamesForType(LeaseLocks.class, false, false)) {
@@ -88,22 +90,6 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     if (event.getApplicationContext() instanceof ConfigurableApplicationContext context
         && context.getBeanFactory().equals(beans)) {
       shutdown.begin();
-    }
-  }
-
-  @Override
-  public boolean requiresDestruction(Object bean) {
-    return bean instanceof TaskScheduler;
-  }
-
-  /** A scheduler interrupts its jobs when it is destroyed, unless it is set to wait for them. */
-  @Override
-  public void postProcessBeforeDestruction(Object bean, String beanName) {
-    // The setting has no getter.
-    if (!(bean instanceof ExecutorConfigurationSupport
-        && Boolean.TRUE.equals(
-            new DirectFieldAccessor(bean).getPropertyValue("waitForTasksToCompleteOnShutdown")))) {
-      shutdown.interruptJobs();
     }
   }
 }

@@ -23,6 +23,7 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
  * <p>The election's listener thread begins and ends each leadership. Each has its own thread for
  * {@link Candidate#onGranted}, which may do the leader's work.
  */
+@SuppressWarnings("deprecation") // Spring Integration needs the events of a campaign.
 final class Candidacy implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
 

@@ -204,7 +204,7 @@ public final class LeaseLock implements Lock {
   <T, E extends Throwable> T runAndUnlock(CheckedCallable<T, E> work)
       throws E, InterruptedException {
     try {
-      return lock.runWhileHeld(() -> call(work));
+      return lock.runWhileHeld(hold -> call(work));
     } catch (Exception e) {
       throw Rethrown.<E>as(e);
     } finally {

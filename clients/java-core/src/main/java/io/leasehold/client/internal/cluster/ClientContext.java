@@ -77,6 +77,7 @@ public final class ClientContext implements AutoCloseable {
   private final KeptLeases kept;
   private final GrpcLeases leases;
   private final GrpcKeyValue keys;
+  private final GrpcKeyValue holderKeys;
   private final GrpcWatch watches;
   private final HoldChecker holdChecker = new HoldChecker(this);
   private final LockExchange locks;
@@ -144,7 +145,8 @@ public final class ClientContext implements AutoCloseable {
     incarnations.addListener(engine::incarnationChanged);
     incarnations.addListener(revokedLeases::incarnationChanged);
     leases = new GrpcLeases(calls, callbacks, settings.rule(), kept, this::revoked);
-    keys = new GrpcKeyValue(calls, namespace, callbacks);
+    keys = new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.FAIL);
+    holderKeys = new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.CONTINUE);
     watches = new GrpcWatch(transport, namespace, callbacks);
     locks = new LockExchange(transport, namespace, settings.rule(), leaseIds);
     cluster = new GrpcCluster(calls, endpoints, clock, callbacks);
@@ -285,6 +287,11 @@ public final class ClientContext implements AutoCloseable {
     return keys;
   }
 
+  /** Returns the keys for records and releases, which go on while a closed client's work stops. */
+  public GrpcKeyValue holderKeys() {
+    return holderKeys;
+  }
+
   public GrpcWatch watches() {
     return watches;
   }
@@ -390,15 +397,16 @@ public final class ClientContext implements AutoCloseable {
 
   private void end() {
     isClosed = true;
-    calls.refuseAllButRevokes();
+    calls.beginClose();
     CompletableFuture<Void> sessionsEnded = sessions.endAll();
     watches.close();
-    owner.execute(engine::close);
+
     if (sessionsEnded.isDone()) {
       disconnect();
     } else {
-      // Guarded work is still stopping, and its lease is revoked afterwards.
-      calls.endAllButRevokes();
+      // Guarded work is still stopping, so its lease is renewed until then.
+      kept.closeAllButExtensions();
+      calls.endOrdinaryCalls();
       var unused = sessionsEnded.thenRunAsync(this::disconnect, ClientContext::runInBackground);
     }
   }
@@ -410,6 +418,7 @@ public final class ClientContext implements AutoCloseable {
   }
 
   private void disconnect() {
+    owner.execute(engine::close);
     locks.close();
     transport.close();
     lockResults.close();

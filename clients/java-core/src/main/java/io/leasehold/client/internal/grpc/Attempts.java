@@ -51,6 +51,7 @@ final class Attempts<Q, A> {
   private final @Nullable A whenGone;
 
   private final Function<CallFailure, RuntimeException> exception;
+  private Calls.OnClose onClose = Calls.OnClose.FAIL;
   private long deadlineNanos;
   private int failures;
   private volatile boolean mayHaveTakenEffect;
@@ -83,8 +84,9 @@ final class Attempts<Q, A> {
     this.whenGone = whenGone;
   }
 
-  CompletableFuture<Answered<A>> start() {
-    calls.endWithClient(result, isRevoke(), this::endAsClosed);
+  CompletableFuture<Answered<A>> start(Calls.OnClose onClose) {
+    this.onClose = onClose;
+    calls.endWithClient(result, onClose, this::endAsClosed);
     var unused = result.whenComplete((answer, failure) -> open.forEach(Answer::cancel));
     platform
         .network()
@@ -105,7 +107,7 @@ final class Attempts<Q, A> {
     if (result.isDone()) {
       return;
     }
-    if (calls.refuses(isRevoke())) {
+    if (calls.refuses(onClose)) {
       endAsClosed();
       return;
     }
@@ -146,10 +148,6 @@ final class Attempts<Q, A> {
     return settings.isCommand()
         && endpoints.size() == 1
         && settings.requestTimeout().compareTo(USUAL_TIMEOUT_MAX) > 0;
-  }
-
-  private boolean isRevoke() {
-    return method.getFullMethodName().equals(LeaseGrpc.getLeaseRevokeMethod().getFullMethodName());
   }
 
   private boolean isUnary() {

@@ -29,6 +29,12 @@ public final class Calls {
     NEVER
   }
 
+  /** What happens to a request while a closed client still waits for its work and its revokes. */
+  public enum OnClose {
+    FAIL,
+    CONTINUE
+  }
+
   /** Holds a response and the time its request was sent. */
   record Answered<A>(A answer, long sentNanos) {}
 
@@ -41,8 +47,8 @@ public final class Calls {
   private volatile boolean isClosing;
   private volatile boolean isClosed;
 
-  /** Aborts each pending request, and says whether it is a revoke. */
-  private final Map<Runnable, Boolean> unanswered = new ConcurrentHashMap<>();
+  /** Aborts each pending request, and says what a close does to it. */
+  private final Map<Runnable, OnClose> unanswered = new ConcurrentHashMap<>();
 
   Calls(
       Platform platform,
@@ -69,13 +75,13 @@ public final class Calls {
       Repeat repeat,
       Function<CallFailure, RuntimeException> exception) {
     return new Attempts<>(this, method, request, repeat, null, exception)
-        .start()
+        .start(OnClose.FAIL)
         .thenApply(Answered::answer);
   }
 
   <Q, A> CompletableFuture<Answered<A>> call(
       MethodDescriptor<Q, A> method, Q request, Repeat repeat) {
-    return call(method, request, repeat, null);
+    return call(method, request, repeat, OnClose.FAIL, null);
   }
 
   /**
@@ -83,8 +89,13 @@ public final class Calls {
    * result is {@code whenGone}.
    */
   <Q, A> CompletableFuture<Answered<A>> call(
-      MethodDescriptor<Q, A> method, Q request, Repeat repeat, @Nullable A whenGone) {
-    return new Attempts<>(this, method, request, repeat, whenGone, Failures::exception).start();
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Repeat repeat,
+      OnClose onClose,
+      @Nullable A whenGone) {
+    return new Attempts<>(this, method, request, repeat, whenGone, Failures::exception)
+        .start(onClose);
   }
 
   void countWriteInDoubt() {
@@ -95,12 +106,12 @@ public final class Calls {
     return isClosed;
   }
 
-  boolean refuses(boolean isRevoke) {
-    return isClosed || (isClosing && !isRevoke);
+  boolean refuses(OnClose onClose) {
+    return isClosed || (isClosing && onClose == OnClose.FAIL);
   }
 
-  void endWithClient(CompletableFuture<?> result, boolean isRevoke, Runnable end) {
-    unanswered.put(end, isRevoke);
+  void endWithClient(CompletableFuture<?> result, OnClose onClose, Runnable end) {
+    unanswered.put(end, onClose);
     var unused = result.whenComplete((answer, failure) -> unanswered.remove(end));
   }
 
@@ -122,7 +133,7 @@ public final class Calls {
       boolean unused = result.completeExceptionally(closed());
       return result;
     }
-    endWithClient(result, false, () -> result.completeExceptionally(closed()));
+    endWithClient(result, OnClose.FAIL, () -> result.completeExceptionally(closed()));
     platform
         .network()
         .begin(
@@ -168,8 +179,8 @@ public final class Calls {
     return new UnavailableException("the client is closed", null);
   }
 
-  /** Fails all further calls except lease revokes. */
-  public void refuseAllButRevokes() {
+  /** Fails all further calls except those with {@link OnClose#CONTINUE}. */
+  public void beginClose() {
     isClosing = true;
   }
 
@@ -186,11 +197,11 @@ public final class Calls {
     unanswered.keySet().forEach(Runnable::run);
   }
 
-  /** Fails pending requests except lease revokes. */
-  public void endAllButRevokes() {
+  /** Fails pending requests except those with {@link OnClose#CONTINUE}. */
+  public void endOrdinaryCalls() {
     unanswered.forEach(
-        (end, isRevoke) -> {
-          if (!isRevoke) {
+        (end, onClose) -> {
+          if (onClose == OnClose.FAIL) {
             end.run();
           }
         });

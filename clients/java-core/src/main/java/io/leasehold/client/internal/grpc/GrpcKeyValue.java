@@ -23,8 +23,10 @@ public final class GrpcKeyValue implements KeyValue {
   private final Calls calls;
   private final Namespace namespace;
   private final Executor callbacks;
+  private final Calls.OnClose onClose;
 
-  public GrpcKeyValue(Calls calls, Namespace namespace, Executor callbacks) {
+  public GrpcKeyValue(Calls calls, Namespace namespace, Executor callbacks, Calls.OnClose onClose) {
+    this.onClose = onClose;
     this.namespace = namespace;
     this.calls = calls;
     this.callbacks = callbacks;
@@ -33,7 +35,12 @@ public final class GrpcKeyValue implements KeyValue {
   /** Returns a direct future. */
   public CompletableFuture<Found> found(Read read) {
     return calls
-        .call(KVGrpc.getRangeMethod(), ClientMessages.range(namespace.inside(read)), Repeat.READ)
+        .call(
+            KVGrpc.getRangeMethod(),
+            ClientMessages.range(namespace.inside(read)),
+            Repeat.READ,
+            onClose,
+            null)
         .thenApply(a -> ClientMessages.found(a.answer(), a.answer().getHeader().getRevision()))
         .thenApply(namespace::outside);
   }
@@ -45,14 +52,19 @@ public final class GrpcKeyValue implements KeyValue {
   private CompletableFuture<Long> written(Bytes key, Bytes value, long leaseId) {
     Put put = new Put(namespace.inside(key), value, leaseId);
     return calls
-        .call(KVGrpc.getPutMethod(), ClientMessages.put(put), Repeat.NEVER)
+        .call(KVGrpc.getPutMethod(), ClientMessages.put(put), Repeat.NEVER, onClose, null)
         .thenApply(a -> a.answer().getHeader().getRevision());
   }
 
   private CompletableFuture<Long> deleted(KeyRange range) {
     Delete delete = new Delete(namespace.inside(range));
     return calls
-        .call(KVGrpc.getDeleteRangeMethod(), ClientMessages.delete(delete), Repeat.NEVER)
+        .call(
+            KVGrpc.getDeleteRangeMethod(),
+            ClientMessages.delete(delete),
+            Repeat.NEVER,
+            onClose,
+            null)
         .thenApply(a -> a.answer().getDeleted());
   }
 
@@ -62,7 +74,9 @@ public final class GrpcKeyValue implements KeyValue {
         .call(
             KVGrpc.getTxnMethod(),
             ClientMessages.txn(namespace.inside(txn)),
-            txn.isRepeatable() ? Repeat.SAFE : Repeat.NEVER)
+            txn.isRepeatable() ? Repeat.SAFE : Repeat.NEVER,
+            onClose,
+            null)
         .thenApply(a -> namespace.outside(ClientMessages.result(a.answer())));
   }
 

@@ -105,6 +105,7 @@ public final class GrpcLeases implements Leases {
             LeaseGrpc.getLeaseRevokeMethod(),
             request,
             Repeat.SAFE,
+            Calls.OnClose.CONTINUE,
             LeaseRevokeResponse.getDefaultInstance())
         .thenAccept(answer -> revoked.accept(id));
   }

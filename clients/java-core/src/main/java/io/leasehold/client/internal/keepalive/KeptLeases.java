@@ -10,7 +10,9 @@ import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -74,16 +76,56 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
         kept = fresh;
         leases.put(kept.id(), kept);
       }
-      subscription = new Subscription(kept, this, listener, clock, executor);
-      Subscription[] before = kept.subscriptions();
-      Subscription[] all = Arrays.copyOf(before, before.length + 1);
-      all[before.length] = subscription;
-      kept.subscriptions(all);
+      subscription = addSubscription(kept, listener, executor);
       if (isNew) {
         start.accept(kept);
       }
     }
     return subscription;
+  }
+
+  /**
+   * Keeps a lease alive beyond the close of its subscription and of the client; empty if it is
+   * lost.
+   *
+   * @param onEnd runs when the result is lost or closed, and must not block
+   */
+  public synchronized Optional<KeptLease> extend(KeptLease lease, Runnable onEnd) {
+    KeepAliveState kept = ((Subscription) lease).kept();
+    if (lease.lossReason().isPresent() || !kept.equals(leases.get(kept.id()))) {
+      return Optional.empty();
+    }
+    LeaseListener listener =
+        event -> {
+          if (event instanceof Lost) {
+            onEnd.run();
+          }
+        };
+    Subscription extension = addSubscription(kept, listener, Runnable::run);
+    extension.outlastsClient = true;
+    return Optional.of(extension);
+  }
+
+  /** Closes all subscriptions except those of {@link #extend}. */
+  public void closeAllButExtensions() {
+    List<Subscription> all;
+    synchronized (this) {
+      all =
+          leases.values().stream()
+              .flatMap(kept -> Arrays.stream(kept.subscriptions()))
+              .filter(one -> !one.outlastsClient)
+              .toList();
+    }
+    all.forEach(Subscription::close);
+  }
+
+  private Subscription addSubscription(
+      KeepAliveState kept, LeaseListener listener, Executor executor) {
+    Subscription[] before = kept.subscriptions();
+    Subscription[] all = Arrays.copyOf(before, before.length + 1);
+    all[before.length] = new Subscription(kept, this, listener, clock, executor);
+    kept.subscriptions(all);
+    return all[before.length];
   }
 
   /** Times the renewals of a lease so that it ends at an instant, which a later call may move. */

@@ -42,6 +42,9 @@ final class Subscription implements KeptLease {
   private boolean isOver;
   private volatile boolean isClosed;
 
+  /** Guarded by {@link #leases}. */
+  boolean outlastsClient;
+
   Subscription(
       KeepAliveState kept,
       KeptLeases leases,

@@ -97,6 +97,18 @@ public final class Acquisition implements OpenSessions.Open {
         acquisition::whyNot);
   }
 
+  /**
+   * As {@link #start}, for a caller that will block its thread, and so must not wait for its own
+   * work.
+   */
+  public static PendingLock startBlocking(
+      ClientContext core, LockSpec lock, LeaseSource leases, WaitTimeout timeout) {
+    if (timeout.isUnlimited()) {
+      EnclosingWork.ofThisThread().requireNotBlocking(core, lock.queue());
+    }
+    return start(core, lock, leases, timeout);
+  }
+
   private LeaseholdException whyNot() {
     String problem = core.locks().problem();
     Throwable cause = lastFailure;

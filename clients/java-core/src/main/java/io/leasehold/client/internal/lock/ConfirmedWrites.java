@@ -45,11 +45,11 @@ public final class ConfirmedWrites {
     try {
       Result result = Result.KEY_CHANGED;
       while (result == Result.KEY_CHANGED) {
-        if (!held.isHeld()) {
+        if (!held.mayWrite()) {
           throw held.notSafe(key + " may not be written");
         }
         try {
-          result = replace(key, held.core().keys().get(key), value);
+          result = replace(key, held.core().holderKeys().get(key), value);
         } catch (UnavailableException | OutcomeUnknownException e) {
           // The client logs the outage, and the loop ends with the lease.
         }
@@ -84,7 +84,7 @@ public final class ConfirmedWrites {
   public Result replace(Bytes key, Optional<KeyEntry> read, Bytes value) {
     TxnResult result =
         held.core()
-            .keys()
+            .holderKeys()
             .commit(
                 Txn.when(
                         Condition.createdAt(held.key(), held.fencingToken()),

@@ -1,148 +1,252 @@
 package io.leasehold.client.internal.lock;
 
+import io.leasehold.client.CallInterruptedException;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
-import io.leasehold.client.internal.cluster.ClientContext;
-import java.time.Duration;
+import io.leasehold.client.LossReason;
+import io.leasehold.client.internal.CallFutures;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a task while a lock, permit or leadership is held, and interrupts it when the lease is at
- * risk or the key is lost.
+ * Tracks one piece of work under a lock, permit or leadership, and remembers the first stop that
+ * reaches it. Any thread may stop it.
  */
 public final class GuardedWork {
-  private GuardedWork() {}
+  /** Lists how work relates to its hold. */
+  public enum Kind {
+    /** The hold may outlast the work, and is usable again when its lease recovers. */
+    BORROWS_HOLD,
+    /** The hold was acquired for this work alone. */
+    OWNS_HOLD,
+    /** The work is a job, whose run is recorded unless a stop can have reached it. */
+    RUN
+  }
+
+  final HeldKey held;
+  private final Kind kind;
+
+  /** The work under other holds within which this began. */
+  private final EnclosingWork enclosing;
+
+  /** Null for asynchronous work, which has no thread to interrupt. */
+  private final @Nullable WorkScope scope;
+
+  private final long riskMark;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /** Passes a stop on to the waits and the work inside this. */
+  final Set<Runnable> stopListeners = ConcurrentHashMap.newKeySet();
+
+  private volatile @Nullable Stop stop;
+  private volatile boolean hasEndedItsHold;
+  private volatile boolean wasInterruptedFromOutside;
+
+  private GuardedWork(HeldKey held, Kind kind, EnclosingWork enclosing, @Nullable WorkScope scope) {
+    this.held = held;
+    this.kind = kind;
+    this.enclosing = enclosing.except(held);
+    this.scope = scope;
+    riskMark = held.stops().riskMark();
+  }
 
   /**
-   * Runs work on this thread, unless the key is at risk already.
+   * Runs work on this thread, unless it would have to stop already.
    *
-   * @throws LeaseLostException if the key was at risk or lost before the work was done. Then only
-   *     the work itself can know how far it got, whatever it returned or threw
+   * @throws LeaseLostException if the work was told to stop. Then only the work itself can know how
+   *     far it got, whatever it returned or threw
    */
-  public static <T> T run(HeldKey held, Callable<T> work) throws Exception {
-    // Nested work shares the interrupt. A second one would hit its clean-up.
-    Interrupter enclosing = Interrupter.ofThisThread(held);
-    Interrupter interrupter =
-        enclosing == null ? new Interrupter(held.core(), Thread.currentThread()) : enclosing;
-    Predicate<Boolean> finish =
-        enclosing == null ? interrupter::stop : isNoticed -> interrupter.hasInterrupted();
-    held.addAlarm(interrupter);
-    CompletableFuture<Void> end = new CompletableFuture<>();
-    held.addWork(end, Thread.currentThread()::equals);
-    T result;
+  @SuppressWarnings("NullAway") // Without a failure, the result is the task's.
+  public static <T> T run(HeldKey held, Kind kind, Callable<T> task) throws Exception {
+    WorkScope scope = WorkScope.open();
+    GuardedWork work = new GuardedWork(held, kind, EnclosingWork.ofThisThread(), scope);
+    scope.enter(work);
+    boolean hasBegun = false;
+    T result = null;
+    Exception failure = null;
     try {
-      if (held.state() != LeaseState.ALIVE) {
-        throw held.notSafe("the work did not begin");
-      }
-      result = work.call();
+      work.begin();
+      hasBegun = true;
+      result = task.call();
+      work.requireRecordable();
     } catch (Exception e) {
-      boolean wasInterrupted = finish.test(e instanceof InterruptedException);
-      if (e instanceof LeaseLostException || !(wasInterrupted || held.isLost())) {
-        throw e;
+      failure = e;
+    } finally {
+      scope.leave(failure);
+      // Nested work under one hold shares one interrupt, since a second would hit its clean-up.
+      if (!hasBegun || work.enclosing.isStopped()) {
+        WorkScope.interruptAgain(failure);
       }
-      if (e instanceof InterruptedException && !wasInterrupted) {
-        // An external interrupt, which the caller would otherwise miss.
+      work.end();
+      held.lease().awaitRevoke();
+    }
+    LeaseLostException loss = work.lossInsteadOf(failure);
+    if (loss != null) {
+      if (failure instanceof InterruptedException && !work.isStopped()) {
+        // An outside interrupt, which the caller would otherwise miss.
         Thread.currentThread().interrupt();
       }
-      LeaseLostException lost = held.notSafe("the work was interrupted");
-      lost.addSuppressed(e);
-      throw lost;
-    } finally {
-      boolean unused = finish.test(false);
-      if (enclosing == null) {
-        held.removeAlarm(interrupter);
-      }
-      held.endWork(end);
-    }
-    if (finish.test(false)) {
-      throw held.notSafe("the work was interrupted");
-    }
-    if (held.isLost()) {
-      throw held.lost();
+      throw loss;
+    } else if (failure != null) {
+      throw failure;
     }
     return result;
   }
 
-  /**
-   * Interrupts a thread at most once, and not after it was stopped. Clears its own interrupt if the
-   * work has not noticed it, and preserves external interrupts.
-   */
-  private static final class Interrupter implements Runnable {
-    /** Interval for polling whether the work has noticed the interrupt. */
-    private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
+  /** Starts work that ends with its stage, and returns its outcome as {@link #run} does. */
+  public static <T> CompletableFuture<T> start(
+      HeldKey held, EnclosingWork enclosing, Supplier<? extends CompletionStage<T>> task) {
+    GuardedWork work = new GuardedWork(held, Kind.OWNS_HOLD, enclosing, null);
+    return CompletableFuture.runAsync(work::begin, Runnable::run)
+        .<T>thenCompose(
+            begun ->
+                Objects.requireNonNull(task.get(), "the work returned null instead of a stage"))
+        .handle(
+            (result, wrapped) -> {
+              Throwable failure = wrapped == null ? null : CallFutures.unwrapped(wrapped);
+              LeaseLostException loss = work.lossInsteadOf(failure);
+              work.end();
+              if (loss != null || failure != null) {
+                throw new CompletionException(loss == null ? failure : loss);
+              }
+              return result;
+            });
+  }
 
-    private final ClientContext core;
-    private final Thread thread;
-    private boolean isStopped;
-    private boolean hasInterrupted;
-
-    /** Whether the thread's interrupt flag, if set, comes from an external interrupt. */
-    private boolean isMarkOfAnother;
-
-    Interrupter(ClientContext core, Thread thread) {
-      this.core = core;
-      this.thread = thread;
+  /** Returns what work has thrown, apart from the signs of its stop; null for nothing. */
+  public static @Nullable Throwable ownFailure(@Nullable Throwable failure) {
+    if (!(failure instanceof LeaseLostException)) {
+      return failure;
     }
+    return Stream.of(failure.getSuppressed())
+        .filter(
+            own ->
+                !(own instanceof InterruptedException || own instanceof CallInterruptedException))
+        .findFirst()
+        .orElse(null);
+  }
 
-    /** Returns the one that is still to interrupt this thread for a key; null if there is none. */
-    static @Nullable Interrupter ofThisThread(HeldKey held) {
-      for (Runnable alarm : held.alarms()) {
-        if (alarm instanceof Interrupter other
-            && other.thread.equals(Thread.currentThread())
-            && !other.hasInterrupted()) {
-          return other;
-        }
-      }
+  private void begin() {
+    held.stops().add(this);
+    held.addWork(ended, thread -> scope != null && scope.thread.equals(thread));
+    if (kind == Kind.OWNS_HOLD) {
+      enclosing.onStop(ended, held.stops()::completeSignals);
+    }
+    if (held.lease().isClosed()) {
+      throw held.lease().lost(LossReason.CLOSED);
+    } else if (held.state() != LeaseState.ALIVE) {
+      throw held.notSafe("the work did not begin");
+    }
+    enclosing.requireNoStop();
+    if (kind != Kind.BORROWS_HOLD) {
+      held.stops().requireSafe();
+    }
+  }
+
+  private void end() {
+    held.stops().remove(this);
+    ended.complete(null);
+  }
+
+  void stop(Stop reason) {
+    if (scope == null) {
+      // Asynchronous work learns of the stop from its hold.
+      return;
+    }
+    if (isOnThisThread() && reason != Stop.LEADERSHIP_CLOSED) {
+      // Work that releases its own key, or finds the risk itself, needs no interrupt.
+      hasEndedItsHold = reason == Stop.ENDED;
+    } else {
+      scope.stop(held, reason);
+      stopListeners.forEach(Runnable::run);
+    }
+  }
+
+  void markStopped(Stop reason) {
+    stop = reason;
+  }
+
+  boolean isStopped() {
+    return stop != null;
+  }
+
+  /** As {@link #isStopped}; also true after a risk or loss that the work's own thread has found. */
+  boolean mustStop() {
+    return isStopped() || (hasEndedItsHold ? held.reason() != LossReason.CLOSED : remembersRisk());
+  }
+
+  private boolean isOnThisThread() {
+    return scope != null && scope.thread.equals(Thread.currentThread());
+  }
+
+  boolean remembersRisk() {
+    return kind != Kind.BORROWS_HOLD && wasAtRisk();
+  }
+
+  private boolean wasAtRisk() {
+    return riskMark < held.stops().riskMark();
+  }
+
+  /** Returns whether a stop of the enclosing work applies to all users of this work's hold. */
+  boolean stopsItsHold() {
+    return kind == Kind.OWNS_HOLD && enclosing.isStopped();
+  }
+
+  void requireNoEnclosingStop() {
+    if (isOnThisThread() || stopsItsHold()) {
+      enclosing.requireNoStop();
+    }
+  }
+
+  /**
+   * Throws if this is a run that a stop can have reached. Both commit and record make this test.
+   */
+  void requireRecordable() {
+    if (kind != Kind.RUN) {
+      return;
+    }
+    requireUnaware();
+    enclosing.works().forEach(GuardedWork::requireUnaware);
+    if (wasInterruptedFromOutside || (scope != null && scope.hasOutsideInterrupt())) {
+      wasInterruptedFromOutside = true;
+      throw new CallInterruptedException(
+          "the job's thread was interrupted", new InterruptedException());
+    }
+  }
+
+  private void requireUnaware() {
+    String consequence = "the run is not recorded";
+    if (isStopped() || wasAtRisk() || held.stops().requested() != null) {
+      throw stopped(consequence);
+    } else if (held.handOvers().isKnownToHolder()) {
+      throw held.stopped(Stop.HAND_OVER, consequence);
+    }
+  }
+
+  LeaseLostException stopped(String consequence) {
+    Stop reason = stop;
+    return reason == null ? held.notSafe(consequence) : held.stopped(reason, consequence);
+  }
+
+  /** Returns the exception that replaces the work's own result or failure; null if none does. */
+  private @Nullable LeaseLostException lossInsteadOf(@Nullable Throwable failure) {
+    boolean hasClosedItsClient = kind == Kind.RUN && hasEndedItsHold && held.mayWrite();
+    boolean isLost = held.isLost() && !hasClosedItsClient;
+    if (failure instanceof LeaseLostException || !(isStopped() || isLost || remembersRisk())) {
       return null;
     }
-
-    synchronized boolean hasInterrupted() {
-      return hasInterrupted;
+    LeaseLostException loss = stopped("the work was told to stop");
+    if (failure != null) {
+      loss.addSuppressed(failure);
     }
-
-    @Override
-    public synchronized void run() {
-      // Work that releases its own key continues.
-      if (!isStopped && !hasInterrupted && !Thread.currentThread().equals(thread)) {
-        hasInterrupted = true;
-        isMarkOfAnother = thread.isInterrupted();
-        thread.interrupt();
-        lookLater();
-      }
-    }
-
-    private void lookLater() {
-      var unused = core.after(LOOK_NANOS, this::look);
-    }
-
-    private synchronized void look() {
-      if (isStopped || isMarkOfAnother) {
-        return;
-      }
-      if (thread.isInterrupted()) {
-        lookLater();
-      } else {
-        // The work has noticed. Any later interrupt, as by shutdownNow, is external.
-        isMarkOfAnother = true;
-      }
-    }
-
-    /**
-     * Stops the interrupter, on the work's thread; returns whether it has interrupted.
-     *
-     * @param isNoticed whether the work has certainly noticed the interrupt
-     */
-    synchronized boolean stop(boolean isNoticed) {
-      if (!isStopped) {
-        isStopped = true;
-        if (hasInterrupted && !isNoticed && !isMarkOfAnother) {
-          boolean unused = Thread.interrupted();
-        }
-      }
-      return hasInterrupted;
-    }
+    return loss;
   }
 }

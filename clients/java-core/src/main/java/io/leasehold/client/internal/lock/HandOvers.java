@@ -15,6 +15,9 @@ public final class HandOvers {
   private volatile @Nullable HandOverRequest latest;
   private volatile boolean isHeeded;
 
+  /** Whether the holder has seen a request, or has a future that shows it. */
+  private volatile boolean isObserved;
+
   HandOvers(HeldKey held) {
     this.held = held;
   }
@@ -67,7 +70,19 @@ public final class HandOvers {
   /** As {@link #request}, for the holder's code, which from now on decides when to release. */
   public CompletableFuture<HandOverRequest> heed() {
     isHeeded = true;
+    isObserved = true;
     return request();
+  }
+
+  /** As {@link #heed}, but only returns whether there is a request now. */
+  public boolean poll() {
+    isHeeded = true;
+    return request().isDone() && heed().isDone();
+  }
+
+  /** Returns whether the holder's code can have stopped because of a request. */
+  boolean isKnownToHolder() {
+    return isObserved && request().isDone();
   }
 
   public boolean isHeeded() {

@@ -20,9 +20,7 @@ import io.leasehold.client.internal.protocol.WaitQueue.Mode;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,19 +48,13 @@ public final class HeldKey {
   private final long sinceNanos;
   private final LeaseListener leaseListener = this::heardOfLease;
 
-  /** One for each piece of work that runs under this key now. */
-  private final Set<Runnable> alarms = ConcurrentHashMap.newKeySet();
-
   /** The work running under this key. The key is deleted after that work stops. */
   private final RunningWork works = new RunningWork();
 
   private final CompletableFuture<LossReason> ended = new CompletableFuture<>();
   private final HandOvers handOvers = new HandOvers(this);
 
-  private final Risks risks = new Risks(this);
-
-  /** Why the work must stop although the key is still held; null if it need not. */
-  private volatile @Nullable String stopReason;
+  private final Stops stops = new Stops(this);
 
   /** The names of the runs in progress, the innermost last. */
   private final CopyOnWriteArrayList<String> runs = new CopyOnWriteArrayList<>();
@@ -105,8 +97,7 @@ public final class HeldKey {
   private void heardOfLease(LeaseEvent event) {
 
     if (event instanceof LeaseEvent.AtRisk) {
-      risks.add();
-      alarms.forEach(Runnable::run);
+      stops.deliver(Stop.RISK);
     } else if (event instanceof LeaseEvent.Lost lost) {
       end(lost.reason());
     }
@@ -120,7 +111,7 @@ public final class HeldKey {
       return;
     }
     lease.removeListener(leaseListener);
-    alarms.forEach(Runnable::run);
+    stops.deliver(Stop.ENDED);
     monitor.close();
     if (lock.queue().mode() != Mode.CANDIDATE) {
       core.lockTimes().held(core.clock().nanoTime() - sinceNanos);
@@ -130,7 +121,9 @@ public final class HeldKey {
     } else if (monitor.isUnreadable) {
       LOG.warn("{} is lost: the cluster refuses to follow it and to read it", entry.key);
     }
-    if (reason != LossReason.CLOSED || lease.isLost()) {
+    if (mayWrite()) {
+      removeAfterExtension();
+    } else if (reason != LossReason.CLOSED || lease.isLost()) {
       // The holder may never release what it has lost.
       var unused = remove();
     }
@@ -138,6 +131,18 @@ public final class HeldKey {
       if (limitTimer != null) {
         boolean unused = limitTimer.cancel(false);
       }
+    }
+  }
+
+  /**
+   * Leaves the key of a closed lease to its holder's release, but no longer than its limit allows.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private void removeAfterExtension() {
+    lease.onEnd(entry.removed, entry::abandon);
+    Long limit = limitNanos;
+    if (limit != null) {
+      core.owner().executeAt(limit + core.kept().ttl(lease.kept()).toNanos(), entry::remove);
     }
   }
 
@@ -179,6 +184,11 @@ public final class HeldKey {
 
   public boolean isHeld() {
     return state() != LeaseState.LOST;
+  }
+
+  /** Returns whether this is held, or is closed but still renewed for its work. */
+  public boolean mayWrite() {
+    return isHeld() || (lease.isExtended() && reason() == LossReason.CLOSED && !isReleased.get());
   }
 
   /** Returns whether this was lost, other than by being released. */
@@ -279,16 +289,23 @@ public final class HeldKey {
 
   /** Returns what to throw when this is lost, or at risk. */
   public LeaseLostException notSafe(String consequence) {
+    return stopped(Objects.requireNonNullElse(stops.requested(), Stop.RISK), consequence);
+  }
+
+  /**
+   * Returns what to throw after a stop. A loss or a present risk takes precedence as the reason.
+   */
+  LeaseLostException stopped(Stop stop, String consequence) {
     if (isLost()) {
       return lost();
     }
     if (ended.isDone()) {
       return new LeaseLostException("the lock was released: " + consequence, reason());
     }
-    if (stopReason != null && state() == LeaseState.ALIVE) {
-      return new LeaseLostException(stopReason + ": " + consequence, LossReason.CLOSED);
+    if (stop != Stop.RISK && state() == LeaseState.ALIVE) {
+      return new LeaseLostException(stop.text + ": " + consequence, LossReason.CLOSED);
     }
-    return new LeaseLostException("the lock is at risk: " + consequence, reason());
+    return new LeaseLostException(Stop.RISK.text + ": " + consequence, reason());
   }
 
   /** Registers work, which a release or a revoke waits for, until a future completes. */
@@ -297,70 +314,8 @@ public final class HeldKey {
     works.add(end, isWorker);
   }
 
-  /** Ends work that {@link #addWork} has registered. */
-  public void endWork(CompletableFuture<Void> work) {
-    if (work.complete(null)) {
-      lease.workEnded();
-    }
-  }
-
-  /** Adds a callback that runs when this is at risk, lost or released. It must not block. */
-  void addAlarm(Runnable alarm) {
-    alarms.add(alarm);
-  }
-
-  Iterable<Runnable> alarms() {
-    return alarms;
-  }
-
-  void removeAlarm(Runnable alarm) {
-    boolean unused = alarms.remove(alarm);
-  }
-
-  /** Completes when this is at risk, lost or released; on a thread that must not be blocked. */
-  public CompletableFuture<Void> atRisk() {
-    CompletableFuture<Void> risk = new CompletableFuture<>();
-    Runnable alarm = () -> risk.complete(null);
-    var unused = risk.thenRun(() -> removeAlarm(alarm));
-    addAlarm(alarm);
-    if (state() != LeaseState.ALIVE || stopReason != null) {
-      alarm.run();
-    }
-    return risk;
-  }
-
-  /** Tells the work to stop. The key stays held. */
-  public void stopWork(String reason) {
-    stopReason = reason;
-    alarms.forEach(Runnable::run);
-  }
-
-  /** Throws {@link LeaseLostException} if work must not begin another step. */
-  public void requireSafe() {
-    risks.requireNoneSince(risks.mark());
-    if (stopReason != null) {
-      throw notSafe("nothing must begin now");
-    }
-  }
-
-  /**
-   * Throws {@link LeaseLostException} if a run is in progress whose work knows that it is asked to
-   * stop.
-   */
-  public void requireRunsRecordable() {
-    boolean isAsked = stopReason != null || (handOvers.isHeeded() && handOvers.request().isDone());
-    if (isAsked && !runs.isEmpty()) {
-      throw new LeaseLostException(
-          Objects.requireNonNullElse(stopReason, "the holder was asked to hand over")
-              + ", so run "
-              + String.join(", ", runs)
-              + " is not recorded",
-          LossReason.CLOSED);
-    }
-  }
-
-  public Risks risks() {
-    return risks;
+  public Stops stops() {
+    return stops;
   }
 
   public CopyOnWriteArrayList<String> runs() {
@@ -394,18 +349,29 @@ public final class HeldKey {
    *     and the retry was inconclusive
    */
   public boolean release(boolean isToWarn) {
+    return WorkScope.shield(releaseAsync(isToWarn)::join);
+  }
+
+  /** As {@link #release}, as a direct future. */
+  public CompletableFuture<Boolean> releaseAsync(boolean isToWarn) {
     boolean isHeldHere = isHeld();
     giveUp();
     if (!isReleased.compareAndSet(false, true)) {
-      return false;
+      return CompletableFuture.completedFuture(false);
     }
-    boolean isGoneThere = !remove().join();
-    // A caller that closed the session before knows that it ended the lock.
-    boolean isLost = isHeldHere ? isGoneThere : ended.join() != LossReason.CLOSED;
-    if (isToWarn && isLost) {
-      warnOfLoss();
+    CompletableFuture<Boolean> removal = remove();
+    if (!isHeldHere && lease.isExtended()) {
+      removal = core.within(OpenSessions.CLOSE_MAX.toNanos(), removal);
     }
-    return isHeldHere && !isGoneThere;
+    return removal.thenApply(
+        wasThere -> {
+          // A caller that closed the session before knows that it ended the lock.
+          boolean isLost = isHeldHere ? !wasThere : ended.join() != LossReason.CLOSED;
+          if (isToWarn && isLost) {
+            warnOfLoss();
+          }
+          return isHeldHere && wasThere;
+        });
   }
 
   /** As {@link #release}, without a wait. */
@@ -420,9 +386,9 @@ public final class HeldKey {
   public CompletableFuture<Boolean> remove() {
     CompletableFuture<Boolean> wasThere = new CompletableFuture<>();
     // The cluster's lease ends a little later, which leaves the work that much time to stop.
-    lease.onLoss(
+    lease.onEnd(
         wasThere,
-        reason -> {
+        () -> {
           entry.abandon();
           wasThere.complete(!entry.wasGone);
         });
@@ -441,6 +407,9 @@ public final class HeldKey {
 
   /** Completes when guarded work of other threads has ended, or its time to stop is over. */
   private CompletableFuture<?> whenStopped() {
+    if (lease.isExtended() && reason() == LossReason.CLOSED) {
+      return works.whenIdle();
+    }
     long leftNanos = leftToStopNanos();
     return leftNanos == 0
         ? CompletableFuture.completedFuture(null)
@@ -464,18 +433,34 @@ public final class HeldKey {
   public boolean releaseAfter(long restNanos, boolean isToWarn) {
     giveUp();
     // Most work ends at once on its interrupt, and then needs no longer lease.
-    boolean unusedStop = OpenSessions.await(whenStopped());
-    CompletableFuture<TxnResult> moved =
-        core.leases()
-            .granted(Duration.ofNanos(Math.max(restNanos, leftToStopNanos())))
-            .thenCompose(
-                last ->
-                    core.keys()
-                        .committed(
-                            Txn.when(Condition.createdAt(entry.key, token))
-                                .then(new Put(entry.key, lock.value(), last.id()))
-                                .repeatable()));
-    if (!OpenSessions.await(moved) || moved.isCompletedExceptionally()) {
+    boolean unused = OpenSessions.await(whenStopped());
+    CompletableFuture<TxnResult> moved = moveToOwnLease(restNanos);
+    unused = OpenSessions.await(moved);
+    return endMove(moved, restNanos, isToWarn);
+  }
+
+  /** As {@link #releaseAfter}, as a direct future. */
+  public CompletableFuture<Boolean> releaseAfterAsync(long restNanos) {
+    giveUp();
+    CompletableFuture<TxnResult> moved = moveToOwnLease(restNanos);
+    return core.within(OpenSessions.CLOSE_MAX.toNanos(), moved)
+        .thenApply(isInTime -> endMove(moved, restNanos, true));
+  }
+
+  private CompletableFuture<TxnResult> moveToOwnLease(long restNanos) {
+    return core.leases()
+        .granted(Duration.ofNanos(Math.max(restNanos, leftToStopNanos())))
+        .thenCompose(
+            last ->
+                core.keys()
+                    .committed(
+                        Txn.when(Condition.createdAt(entry.key, token))
+                            .then(new Put(entry.key, lock.value(), last.id()))
+                            .repeatable()));
+  }
+
+  private boolean endMove(CompletableFuture<TxnResult> moved, long restNanos, boolean isToWarn) {
+    if (!moved.isDone() || moved.isCompletedExceptionally()) {
       // The cluster did not respond, so the key is deleted once the time has passed.
       var unused = core.after(restNanos, this::releaseInBackground);
       return true;

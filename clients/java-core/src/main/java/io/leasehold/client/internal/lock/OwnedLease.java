@@ -11,10 +11,12 @@ import io.leasehold.client.LossReason;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,6 +33,9 @@ public final class OwnedLease implements OpenSessions.Open {
   /** Users know the lease by its session, and configure that logger. */
   private static final Logger LOG = LoggerFactory.getLogger("io.leasehold.client.Session");
 
+  /** How long a closed lease is still renewed for work that has not ended. */
+  private static final Duration EXTENSION_MAX = Duration.ofSeconds(60);
+
   private final ClientContext core;
   private final KeptLease kept;
   private final RunningWork work = new RunningWork();
@@ -45,6 +50,9 @@ public final class OwnedLease implements OpenSessions.Open {
 
   /** Completes when this is closed and the lease is revoked, or cannot be. */
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /** Incomplete only while this is closed, but still renewed for its work. */
+  private volatile CompletableFuture<Void> extension = CompletableFuture.completedFuture(null);
 
   /** Whether a release ends the lease, which a renewal may notice first. */
   private volatile boolean isEndExpected;
@@ -162,46 +170,103 @@ public final class OwnedLease implements OpenSessions.Open {
     kept.lossReason().ifPresent(action);
   }
 
+  /** As {@link #onLoss}, but a closed lease counts only once its renewals have stopped. */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  void onEnd(CompletableFuture<?> until, Runnable action) {
+    onLoss(
+        until,
+        reason ->
+            extension.thenRun(
+                () -> {
+                  if (!until.isDone()) {
+                    action.run();
+                  }
+                }));
+  }
+
+  boolean isClosed() {
+    return isClosed.get();
+  }
+
+  /** Returns whether this is closed, but still renewed for its work. */
+  public boolean isExtended() {
+    return !extension.isDone();
+  }
+
   void expectEnd() {
     isEndExpected = true;
   }
 
   @Override
   public boolean isWorking() {
-    return !work.isIdle();
+    return !work.isEmpty();
   }
 
+  /**
+   * Reports the lease as closed, which stops its work. The renewals go on until that work has
+   * ended.
+   */
   @Override
   public CompletableFuture<Void> end() {
-    return end(false);
-  }
-
-  /** Stops the renewals, and revokes the lease unless the release of its lock has ended it. */
-  CompletableFuture<Void> end(boolean hasEnded) {
     if (isClosed.getAndSet(true)) {
       return ended;
     }
-    // A client that is closing renews no new lease, but still revokes it.
-    boolean needsRevoke =
-        !hasEnded && kept.lossReason().orElse(LossReason.CLOSED) == LossReason.CLOSED;
-    long leftNanos = WaitTimeout.nanos(kept.remaining());
-    kept.close();
-    if (hasEnded) {
-      core.revokedLeases().remember(id());
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    Optional<KeptLease> renewals =
+        isWorking() ? core.kept().extend(kept, () -> over.complete(null)) : Optional.empty();
+    if (renewals.isEmpty()) {
+      revokeAfter(kept, work.whenEnded());
+      return ended;
     }
-    if (needsRevoke) {
-      var unused =
-          core.within(leftNanos, work.whenIdle())
-              .thenCompose(
-                  isIdle ->
-                      isIdle
-                          ? core.revokedLeases().revoke(id())
-                          : CompletableFuture.completedFuture(null))
-              .whenComplete((done, failure) -> revoked(failure));
-    } else {
+    extension = over;
+    kept.close();
+    var unused =
+        core.within(EXTENSION_MAX.toNanos(), CompletableFuture.anyOf(work.whenEnded(), over))
+            .thenAccept(
+                isInTime -> {
+                  if (!isInTime) {
+                    LOG.warn(
+                        "work still runs {} s after its client or session was closed; lease {} is no longer renewed",
+                        EXTENSION_MAX.toSeconds(),
+                        Long.toHexString(id()));
+                  }
+                  revokeAfter(renewals.get(), work.whenEnded());
+                });
+    return ended;
+  }
+
+  /**
+   * Stops the renewals after the removal of its one lock, and revokes the lease unless that has
+   * ended it.
+   */
+  CompletableFuture<Void> endAfterRemoval(boolean hasEnded) {
+    if (isClosed.getAndSet(true)) {
+      return ended;
+    }
+    if (hasEnded) {
+      kept.close();
+      core.revokedLeases().remember(id());
       ended.complete(null);
+    } else {
+      revokeAfter(kept, work.whenIdle());
     }
     return ended;
+  }
+
+  /** Stops the renewals, and revokes the lease if its work ends before it expires. */
+  private void revokeAfter(KeptLease renewals, CompletableFuture<Void> workEnded) {
+    // A client that is closing renews no new lease, but still revokes it.
+    boolean needsRevoke = renewals.lossReason().orElse(LossReason.CLOSED) == LossReason.CLOSED;
+    long leftNanos = WaitTimeout.nanos(renewals.remaining());
+    renewals.close();
+    var unused =
+        core.within(leftNanos, workEnded)
+            .thenCompose(
+                isIdle ->
+                    isIdle && needsRevoke
+                        ? core.revokedLeases().revoke(id())
+                        : CompletableFuture.completedFuture(null))
+            .whenComplete((done, failure) -> revoked(failure));
   }
 
   private void revoked(@Nullable Throwable failure) {
@@ -217,9 +282,18 @@ public final class OwnedLease implements OpenSessions.Open {
    * Lets the last work wait for the revoke, since the process may exit as soon as that work
    * returns.
    */
-  void workEnded() {
-    if (isClosed.get() && !isWorking()) {
-      boolean unused = OpenSessions.await(ended);
+  public void awaitRevoke() {
+    if (isRevoking()) {
+      boolean unused = WorkScope.shield(() -> OpenSessions.await(ended));
     }
+  }
+
+  /** As {@link #awaitRevoke}, as a direct future. */
+  public CompletableFuture<Boolean> whenRevoked() {
+    return core.within(isRevoking() ? OpenSessions.CLOSE_MAX.toNanos() : 0, ended);
+  }
+
+  private boolean isRevoking() {
+    return isClosed() && !isWorking();
   }
 }

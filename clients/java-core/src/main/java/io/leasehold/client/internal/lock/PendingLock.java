@@ -79,6 +79,33 @@ public final class PendingLock {
 
   /** Blocks until the lock is held or the wait has ended. */
   public Optional<HeldKey> await() throws InterruptedException {
+    return awaitOrAbandon(() -> waits() ? WorkScope.await(this::block) : block());
+  }
+
+  /** As {@link #await}, but an outside interrupt does not end the wait, and stays set. */
+  public Optional<HeldKey> awaitUninterruptibly() {
+    return awaitOrAbandon(
+        () -> waits() ? WorkScope.awaitUntilStop(this::block) : WorkScope.shield(this::join));
+  }
+
+  private boolean waits() {
+    return timeout.kind != WaitTimeout.Kind.NONE;
+  }
+
+  private <X extends Exception> Optional<HeldKey> awaitOrAbandon(
+      WorkScope.Step<Optional<HeldKey>, X> wait) throws X {
+    try {
+      return wait.run();
+    } catch (Exception e) {
+      stop();
+      var unused = result.thenAccept(held -> held.ifPresent(HeldKey::releaseInBackground));
+      throw e;
+    } finally {
+      boolean unused = undone.isDone() || WorkScope.shield(() -> Waits.await(undone, removalMax));
+    }
+  }
+
+  private Optional<HeldKey> block() throws InterruptedException {
     try {
       return timeout.kind == WaitTimeout.Kind.TIMED
           ? result.get(timeout.leftNanos(), TimeUnit.NANOSECONDS)
@@ -86,21 +113,6 @@ public final class PendingLock {
     } catch (TimeoutException | ExecutionException e) {
       timeOut(firstResponse.await());
       return join();
-    } catch (InterruptedException e) {
-      stop();
-      var unused = result.thenAccept(held -> held.ifPresent(HeldKey::releaseInBackground));
-      throw e;
-    } finally {
-      awaitRemoval();
-    }
-  }
-
-  /** As {@link #await}, for a wait that is not timed. Preserves the interrupt flag. */
-  public Optional<HeldKey> awaitUninterruptibly() {
-    try {
-      return join();
-    } finally {
-      awaitRemoval();
     }
   }
 
@@ -117,9 +129,5 @@ public final class PendingLock {
     } catch (CompletionException e) {
       throw CallFutures.forCaller(e);
     }
-  }
-
-  private void awaitRemoval() {
-    boolean unused = Waits.await(undone, removalMax);
   }
 }

@@ -109,7 +109,7 @@ final class QueueEntry {
 
   private void removeFrom(OwnedLease shared, CompletableFuture<Boolean> result) {
     // A lost lease needs no response, and an unresponsive cluster sends none.
-    shared.onLoss(result, reason -> finish(shared, result, true));
+    shared.onEnd(result, () -> finish(shared, result, true));
     if (!result.isDone()) {
       var unused =
           release()
@@ -186,7 +186,7 @@ final class QueueEntry {
     OwnedLease own = lease;
     boolean hasEnded = bringsLease && removal == Removal.RELEASED;
     if (own != null) {
-      return own.end(hasEnded);
+      return own.endAfterRemoval(hasEnded);
     }
     return hasEnded || removal == Removal.NOT_NEEDED
         ? completedFuture(null)
@@ -220,7 +220,7 @@ final class QueueEntry {
    * Deletes the key whatever its token is. It is read first, so a late deletion hits no later key.
    */
   CompletableFuture<Boolean> deleteStray() {
-    return core.keys()
+    return core.holderKeys()
         .found(Read.of(KeyRange.of(key)))
         .thenCompose(
             found -> {
@@ -240,6 +240,6 @@ final class QueueEntry {
 
   private CompletableFuture<Boolean> delete(long token) {
     Txn txn = Txn.when(Condition.createdAt(key, token)).then(new Delete(KeyRange.of(key)));
-    return core.keys().committed(txn.repeatable()).thenApply(TxnResult::succeeded);
+    return core.holderKeys().committed(txn.repeatable()).thenApply(TxnResult::succeeded);
   }
 }

@@ -43,6 +43,16 @@ public final class RunningWork {
         .forEach(work -> work.end.complete(null));
   }
 
+  synchronized boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  /** Completes when all current work has ended. */
+  CompletableFuture<Void> whenEnded() {
+    return CompletableFuture.allOf(
+        list().stream().map(Work::end).toArray(CompletableFuture<?>[]::new));
+  }
+
   /** Returns whether no other thread works. */
   synchronized boolean isIdle() {
     return all.isEmpty() || all.stream().noneMatch(Work::isOfAnotherThread);

@@ -42,6 +42,10 @@ public final class WaitTimeout {
     return (duration.compareTo(MAX) < 0 ? duration : MAX).toNanos();
   }
 
+  boolean isUnlimited() {
+    return mostNanos == MAX.toNanos();
+  }
+
   long elapsedNanos() {
     return clock.nanoTime() - beginNanos;
   }

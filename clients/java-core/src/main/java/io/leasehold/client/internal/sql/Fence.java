@@ -47,7 +47,7 @@ public final class Fence {
     Duration idle = maxIdle == null ? ttl : maxIdle;
     require(idle.compareTo(Duration.ZERO) > 0, "an idle time above 0");
     idleSeconds = Math.min(idle.minusNanos(1).toSeconds(), IDLE_SECONDS_MAX) + 1;
-    riskMark = held.risks().mark();
+    riskMark = held.stops().riskMark();
   }
 
   static void require(boolean isMet, String need) {
@@ -66,7 +66,7 @@ public final class Fence {
     dialect = database;
     session.requireTransaction(database);
     String name = database.literal(HexFormat.of().formatHex(lock.toArray()));
-    held.requireSafe();
+    held.stops().requireSafe();
     long token = held.fencingToken();
     database.mark();
     long patienceSeconds = 2 * Math.min(ttl.toSeconds(), IDLE_SECONDS_MAX);
@@ -119,9 +119,7 @@ public final class Fence {
   }
 
   void requireNoRisk() {
-    held.risks().requireNoneSince(riskMark);
-    // A run that will be repeated must not commit.
-    held.requireRunsRecordable();
+    held.stops().requireCommittable(riskMark);
   }
 
   /** See {@link SqlFence#requireCommittable}. */

@@ -1,6 +1,7 @@
 package io.leasehold.client.internal.sql;
 
 import io.leasehold.client.TransactionWork;
+import io.leasehold.client.internal.lock.WorkScope;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -35,7 +36,7 @@ public final class JdbcTransaction {
       transaction.begin();
       return transaction.complete(work);
     } finally {
-      transaction.returnConnection();
+      WorkScope.runShielded(transaction::returnConnection);
     }
   }
 
@@ -74,10 +75,13 @@ public final class JdbcTransaction {
       fence.requireNoRisk();
       R result = WorkConnection.run(connection, work);
       fence.requireCommittable();
-      connection.commit();
-      return result;
+      return WorkScope.shield(
+          () -> {
+            connection.commit();
+            return result;
+          });
     } catch (Throwable failure) {
-      rollBack(failure);
+      WorkScope.runShielded(() -> rollBack(failure));
       throw failure;
     }
   }

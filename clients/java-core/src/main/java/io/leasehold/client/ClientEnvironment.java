@@ -1,0 +1,53 @@
+package io.leasehold.client;
+
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the settings of a client from environment variables. */
+final class ClientEnvironment {
+  private static final String ENDPOINTS = "LEASE_CLIENT_ENDPOINTS";
+
+  private ClientEnvironment() {}
+
+  static LeaseClient.Builder read(Map<String, String> environment) {
+    String endpoints = environment.getOrDefault(ENDPOINTS, "");
+    if (endpoints.isBlank()) {
+      endpoints = environment.getOrDefault("LEASEHOLD_ENDPOINTS", "");
+    }
+    if (endpoints.isBlank()) {
+      throw new IllegalArgumentException(
+          ENDPOINTS + " is not set in the environment, nor is LEASEHOLD_ENDPOINTS");
+    }
+    LeaseClient.Builder builder =
+        LeaseClient.builder(endpoints)
+            .name(environment.getOrDefault("LEASE_CLIENT_NAME", ""))
+            .namespace(environment.getOrDefault("LEASE_CLIENT_NAMESPACE", ""))
+            .allowUnfencedDatabases(isTrue(environment, "LEASE_CLIENT_ALLOW_UNFENCED_DATABASES"));
+    String user = environment.getOrDefault("LEASE_CLIENT_USER", "");
+    if (!user.isEmpty()) {
+      builder = builder.user(user, environment.getOrDefault("LEASE_CLIENT_PASSWORD", ""));
+    }
+    Path trustedCa = file(environment, "LEASE_CLIENT_CACERT");
+    Path certificate = file(environment, "LEASE_CLIENT_CERT");
+    Path key = file(environment, "LEASE_CLIENT_KEY");
+    return trustedCa == null && certificate == null && key == null
+        ? builder
+        : builder.tlsFiles(trustedCa, certificate, key);
+  }
+
+  private static boolean isTrue(Map<String, String> environment, String name) {
+    String value = environment.getOrDefault(name, "");
+    return switch (value.strip().toLowerCase(Locale.ROOT)) {
+      case "true", "1" -> true;
+      case "false", "0", "" -> false;
+      default -> throw new IllegalArgumentException(name + " must be true or false: " + value);
+    };
+  }
+
+  private static @Nullable Path file(Map<String, String> environment, String name) {
+    String value = environment.getOrDefault(name, "");
+    return value.isBlank() ? null : Path.of(value);
+  }
+}
