@@ -1,10 +1,8 @@
 package nightly;
 
-import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.micronaut.context.ApplicationContext;
 import jakarta.inject.Singleton;
-import java.time.Duration;
 
 /** Runs a Micronaut job on one instance at a time across the cluster. */
 @Singleton
@@ -16,10 +14,7 @@ class Nightly {
   }
 
   void run() throws InterruptedException {
-    Duration wait = Duration.ofMinutes(1);
-    try (Hold hold = client.tryHold("nightly", wait, Duration.ofSeconds(10)).orElseThrow()) {
-      System.out.println("lock, token " + hold.requireHeld());
-    }
+    client.withLock("nightly", hold -> System.out.println("lock, token " + hold.requireHeld()));
   }
 
   public static void main(String[] arguments) throws InterruptedException {

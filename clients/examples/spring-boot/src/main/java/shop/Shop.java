@@ -2,7 +2,6 @@ package shop;
 
 import io.leasehold.client.*;
 import io.leasehold.spring.boot.LeaseLocks;
-import java.time.Duration;
 import org.springframework.boot.*;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
@@ -15,8 +14,13 @@ public class Shop {
   }
 
   @Bean
-  LeaderElection leadership(LeaseClient client) {
-    return client.campaign("shop", "me", Duration.ofSeconds(10), System.out::println);
+  Leadership leadership(LeaseClient client) {
+    return client.lead(
+        "shop",
+        hold -> {
+          System.out.println("leading with token " + hold.requireHeld());
+          Thread.sleep(Long.MAX_VALUE); // Your work goes here.
+        });
   }
 
   @Bean

@@ -64,7 +64,7 @@ final class BesideAnotherGrpcIT {
       KeptLease kept = client.leases().keepAlive(client.leases().grant(TTL), event -> {});
       DistributedLock lock = session.lock("beside");
 
-      String greeting = lock.runWhileHeld(() -> greet(channel, "token " + lock.fencingToken()));
+      String greeting = lock.runWhileHeld(own -> greet(channel, "token " + lock.fencingToken()));
 
       assertThat(greeting).startsWith("hello token ");
       client.keys().put(Bytes.of("beside"), Bytes.of(greeting), kept.id());

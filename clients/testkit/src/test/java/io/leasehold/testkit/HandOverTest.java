@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(90)
 @Tag("cluster")
+@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class HandOverTest {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(3);
 

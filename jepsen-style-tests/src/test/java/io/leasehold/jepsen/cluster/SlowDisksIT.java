@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests members with default settings whose disks are slow or pause together. */
 @Timeout(240)
 @Tag("tools")
+@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class SlowDisksIT {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration SOON = Duration.ofSeconds(60);

@@ -121,6 +121,29 @@ final class ExamplesIT {
   }
 
   @Test
+  void aWorkerGoesOnAfterAnInterruptThatJoinHasKept() {
+    with(
+        "RetryingWorker.java",
+        example -> {
+          ChildProcess worker = example.start();
+          worker.awaitOutput("sending");
+          Conditions.await(
+              "a lost lock",
+              SOON,
+              () -> {
+                example.client.breakLock("outbox");
+                return worker.output().contains("lost the lock");
+              });
+          Conditions.await(
+              "the next batch",
+              SOON,
+              () -> worker.output().matches("(?s).*lost the lock.*sending.*"));
+          stop(worker);
+          example.assertShown(worker);
+        });
+  }
+
+  @Test
   void aLostRunIsRepeatedAndAFinishedRunIsSkipped() {
     RunSchedule nights = RunSchedule.every("day").from("23:30").zone(ZoneId.of("Europe/Berlin"));
     withEach(

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests a rolling upgrade from each earlier release, and a rollback, under load. */
 @Tag("tools")
 @Timeout(600)
+@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class UpgradeIT {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration SOON = Duration.ofSeconds(60);

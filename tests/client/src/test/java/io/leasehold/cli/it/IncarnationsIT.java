@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Tag("tools")
+@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class IncarnationsIT {
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final Duration TTL = Duration.ofMinutes(3);

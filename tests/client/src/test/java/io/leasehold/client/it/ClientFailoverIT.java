@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a client's leases and locks during member failures. */
 @Tag("tools")
+@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class ClientFailoverIT extends WithClient {
   private static final int LEASES = 10_000;
   private static final int GRANTS_AT_ONCE = 250;
@@ -149,7 +150,7 @@ final class ClientFailoverIT extends WithClient {
                   assertThatThrownBy(
                           () ->
                               lock.runWhileHeld(
-                                  () -> {
+                                  own -> {
                                     started.countDown();
                                     try {
                                       new CountDownLatch(1).await();

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Tests locks through the client. */
 @SuppressWarnings("LockNotBeforeTry") // the sessions end with the test, and their locks with them
 @Tag("tools")
+@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class ClientLocksIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
 
@@ -73,7 +74,7 @@ final class ClientLocksIT extends WithClient {
         new FutureTask<>(
             () ->
                 hold.runWhileHeld(
-                    () -> {
+                    own -> {
                       begun.complete(null);
                       return mayEnd.join();
                     }));
@@ -188,7 +189,7 @@ final class ClientLocksIT extends WithClient {
                             session
                                 .lock("l/work")
                                 .runWhileHeld(
-                                    () -> {
+                                    own -> {
                                       started.countDown();
                                       new CountDownLatch(1).await();
                                       return null;
@@ -209,12 +210,12 @@ final class ClientLocksIT extends WithClient {
   void workUnderALockReturnsItsResultAndReleasesTheLock() throws Exception {
     try (Session session = client.openSession(TTL)) {
       DistributedLock lock = session.lock("l/result");
-      assertThat(lock.<String>runWhileHeld(() -> "done")).isEqualTo("done");
+      assertThat(lock.<String>runWhileHeld(own -> "done")).isEqualTo("done");
       assertThat(lock.isHeld()).isFalse();
       assertThatThrownBy(
               () ->
                   lock.runWhileHeld(
-                      () -> {
+                      own -> {
                         throw new IllegalStateException("of its own");
                       }))
           .hasMessage("of its own");

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @SuppressWarnings("NullAway.Init")
 @Tag("tools")
+@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class ClientRecoveryIT {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration SHORT_TTL = Duration.ofSeconds(3);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the shaded jar in an application that is a module, or that a server loads and unloads. */
 @Tag("tools")
+@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class DeployedClientIT extends WithClient {
   private static final String MAIN =
       """

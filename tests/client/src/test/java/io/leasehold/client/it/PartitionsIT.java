@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests instances that share partitions, each with its own client. */
 @Tag("tools")
+@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class PartitionsIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration GRACE = Duration.ofSeconds(5);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests sessions, elections and the service registry through the client. */
 @Tag("tools")
+@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class RecipesIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
 
