@@ -1,7 +1,6 @@
 """Works whenever this process is the leader."""
 
 import signal
-import sys
 
 import leasehold
 
@@ -15,10 +14,9 @@ def schedule(hold: leasehold.Hold) -> None:
         print("stopped leading")
 
 
-for number in (signal.SIGINT, signal.SIGTERM):
-    signal.signal(number, lambda *_: sys.exit())
-
 with leasehold.connect() as client:
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, lambda *_: client.close(timeout=20))  # Waits up to 20 seconds for the work to stop.
     print("campaigning")
     leadership = client.lead("scheduler", schedule)
     leadership.wait()

@@ -4,14 +4,19 @@ import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
+from typing import TYPE_CHECKING
 
 from ._attempts import SILENCE_SECONDS
 from ._cluster import Cluster, encode
 from ._errors import LockLost
 from ._http import Json
 from ._leases import Lease, State
+from ._scopes import Scope, Stop, open_scopes
 from ._tasks import spawn
 from ._threads import Result
+
+if TYPE_CHECKING:
+    from ._runs import NamedRun
 
 
 class BaseClaim(ABC):
@@ -20,13 +25,24 @@ class BaseClaim(ABC):
     def __init__(self, cluster: Cluster, subject: str) -> None:
         # Names it in messages, such as "lock nightly".
         self.subject = subject
-        # Has an item for each with statement that guards work with it; a list needs no lock.
-        self.uses: list[None] = []
+        # The work that it guards; a list needs no lock.
+        self.scopes: list[Scope] = []
+        # The work within which it was taken.
+        self.enclosing: list[Scope] = []
+        # The runs that its stop can reach: its own, and those of holds within its work.
+        self.reachable_runs: set[NamedRun] = set()
         self.is_released = False
+        # Whether it belongs to lead.
+        self.is_term = False
+        # Whether its client was closed under work that the close does not wait for.
+        self.is_abandoned = False
+        # Why the work was asked to stop, although the lease goes on.
+        self.stop_request = ""
         # Completes when the work must first stop: see is_safe.
         self.risk: Result[None] = Result()
         self._cluster = cluster
         self._lease: Lease | None = None
+        self._is_request_reported = False
         self._marks: list[int] = []
         self._putting = asyncio.Lock()
         self._release: asyncio.Task[None] | None = None
@@ -44,9 +60,70 @@ class BaseClaim(ABC):
         return self._lease.ttl if self._lease else 0
 
     @property
+    def uses(self) -> list[Scope]:
+        """The with blocks and the term, the last of which releases it."""
+        return [scope for scope in list(self.scopes) if not scope.run]
+
+    @property
+    def guards_work(self) -> bool:
+        return not self.is_released and any(scope.is_open for scope in self.scopes + self.enclosing)
+
+    @property
     def is_safe(self) -> bool:
         """Whether work may go on."""
-        return not self.has_risk_since(self.mark())
+        return not self._stop()
+
+    def own_stop(self) -> Stop | None:
+        if self.has_risk_since(self.mark()):
+            is_final = self.state == "lost" or bool(self._marks or self.stop_request)
+            return Stop(self, str(self.risk_error()), is_final)
+        return Stop(self, self.stop_request) if self.stop_request else None
+
+    def _stop(self) -> Stop | None:
+        return self.own_stop() or self._inherited_stop()
+
+    def _inherited_stop(self) -> Stop | None:
+        # Work that outlasts the stopped work around it must still stop. A hold without work can be used again.
+        inherited = (scope.stop or (scope.stop_at_close if self.scopes else None) for scope in self.enclosing)
+        return next(filter(None, inherited), None)
+
+    def stop_reason(self) -> str:
+        stop = self._stop()
+        return stop.reason if stop else str(self.risk_error())
+
+    def stop(self, reason: str) -> None:
+        """Ask the work to stop, but keep the lease."""
+        self.stop_request = self.stop_request or f"the work under {self.subject} must stop: {reason}"
+        self._notify()
+
+    def stop_for_close(self) -> None:
+        self.is_abandoned = not self.is_term and not any(scope.claim.is_term for scope in self.enclosing)
+        self.stop("the client is closed")
+
+    def inherit_stops(self) -> None:
+        """Let the stops of the caller's work reach this claim too."""
+        self.enclosing = open_scopes()
+        for scope in self.enclosing:
+            scope.listeners.add(self._wake)
+
+    def report(self, reason: str = "") -> LockLost:
+        """Return the error for work that learns of its stop. That work may end early, so its runs are not recorded."""
+        reason = reason or self.stop_reason()
+        self.mark_runs(reason)
+        for scope in self.enclosing + open_scopes():
+            if stop := scope.stop:
+                stop.claim.mark_runs(stop.reason)
+        return LockLost(reason)
+
+    def mark_runs(self, reason: str) -> None:
+        self._is_request_reported = bool(self.stop_request)
+        for run in list(self.reachable_runs):
+            run.reported_stop = run.reported_stop or reason
+
+    @property
+    def has_failed_work(self) -> bool:
+        """Whether the end of a block raises LockLost: after a loss, or a close for which it may have ended early."""
+        return not self.is_released and (self.state == "lost" or (self.is_abandoned and self._is_request_reported))
 
     def mark(self) -> int:
         return self._lease.risks if self._lease else 0
@@ -64,10 +141,6 @@ class BaseClaim(ABC):
         finally:
             self._marks.remove(mark)
 
-    def loss(self) -> LockLost:
-        """Return why the work must stop."""
-        return self.risk_error()
-
     def risk_error(self) -> LockLost:
         if self.state == "alive":
             return LockLost(f"{self.subject} was at risk during this work; take it again")
@@ -81,14 +154,20 @@ class BaseClaim(ABC):
     async def _guard(self, lease: Lease) -> None:
         try:
             while lease.state != "lost":
-                self._notify(is_over=False)
+                self._notify()
                 await lease.wait()
         finally:
-            self._notify(is_over=True)
+            self._notify()
 
-    def _notify(self, is_over: bool) -> None:
-        if is_over or not self.is_safe:
-            self.risk.finish(lambda: None)
+    def _notify(self) -> None:
+        """Deliver its own stop, if it has one."""
+        if stop := self.own_stop():
+            for scope in list(self.scopes):
+                scope.deliver(stop)
+            self._wake(stop)
+
+    def _wake(self, stop: Stop) -> None:
+        self.risk.finish(lambda: None)
 
     async def put(self, key: str, value: str) -> None:
         """Write a key, after all earlier puts. Retry through outages until the lease is lost."""
@@ -117,13 +196,13 @@ class BaseClaim(ABC):
         if self.is_released:
             raise LockLost(f"{self.subject} is lost: it was released")
         if not lease or self.state == "lost":
-            raise self.risk_error()
+            raise self.report()
         task = asyncio.ensure_future(work())
         task.add_done_callback(lambda _: lease.changed.notify())
         try:
             while not task.done():
                 if lease.state == "lost":
-                    raise self.risk_error()
+                    raise self.report()
                 await lease.wait()
             task.result()
         finally:
@@ -132,6 +211,9 @@ class BaseClaim(ABC):
     async def release(self) -> None:
         """End the lease. Wait for that only briefly; it goes on in the background."""
         self.is_released = True
+        for scope in self.enclosing:
+            scope.listeners.discard(self._wake)
+        self.enclosing = []
         self._release = self._release or spawn(self._leave())
         await asyncio.wait([self._release], timeout=SILENCE_SECONDS)
 

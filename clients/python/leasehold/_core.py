@@ -15,8 +15,9 @@ from ._errors import Error
 from ._http import Json
 from ._leases import Leases
 from ._locks import Locks
+from ._scopes import leave_scopes
 from ._settings import Duration, Options, Settings
-from ._tasks import spawn
+from ._tasks import clock, spawn
 from ._threads import Inbox, Loop, Result, is_last_thread, start_thread
 from ._views import Observer, Registrar, service_prefix
 
@@ -27,6 +28,9 @@ T = TypeVar("T")
 
 # Outlasts each release and close. A finalizer may hold a lock that the client's thread needs, such as that of a log.
 END_SECONDS = SILENCE_SECONDS + 1
+
+# How long a close waits for with blocks.
+_BLOCKS_SECONDS = 1
 
 # Also keeps those of a parent process, whose finalizers would act on its connections.
 _cores: set["Core"] = set()
@@ -48,9 +52,11 @@ class Core:
         self.cluster = Cluster(settings)
         self.locks = Locks(self.cluster, Leases(self.cluster))
         self.is_lazy = is_lazy
+        self.is_closing = False
         self.is_stopped = False
         self.leaderships: set[BaseLeadership] = set()
         self._resources: set[Resource] = set()
+        self._closed: Result[None] | None = None
         self._process = os.getpid()
         self._inbox = Inbox(Loop())
         _cores.add(self)
@@ -86,6 +92,8 @@ class Core:
         tasks: list[asyncio.Task[T]] = []
 
         def start() -> None:
+            # The inbox runs in the context of any one of its callers.
+            leave_scopes()
             tasks.append(spawn(work()))
             tasks[0].add_done_callback(finish)
 
@@ -117,8 +125,10 @@ class Core:
         return self._end(claim.release)
 
     @contextmanager
-    def releasing_on_failure(self, claim: BaseClaim) -> Iterator[None]:
+    def taking(self, claim: BaseClaim) -> Iterator[None]:
+        """Make a claim part of the caller's work, and release it if the wait for it fails."""
         try:
+            claim.inherit_stops()
             yield
         except BaseException:
             self.release(claim)
@@ -129,6 +139,8 @@ class Core:
 
         async def open_() -> None:
             try:
+                if self.locks.is_closed:
+                    _closed()
                 await self.cluster.connect()
                 await resource.open()
             except BaseException:
@@ -145,7 +157,16 @@ class Core:
         self._resources.discard(resource)
         return self._end(resource.close)
 
-    def end_views(self) -> None:
+    def stop_work(self) -> None:
+        """Begin the close: ask all work to stop, and end all views and all waits for locks."""
+
+        async def stop() -> None:
+            self.locks.stop_work()
+
+        self.is_closing = True
+        for leadership in list(self.leaderships):
+            leadership._stop()
+        self._end(stop)
         for resource in list(self._resources):
             if isinstance(resource, Observer):
                 self.end(resource)
@@ -163,13 +184,25 @@ class Core:
         return self._end(release)
 
     def close(self) -> Result[None]:
+        """End everything that guards no work. The client's thread goes on for the remaining work."""
+
         async def close() -> None:
-            await asyncio.gather(self.locks.close(), *(resource.close() for resource in list(self._resources)))
+            deadline = clock() + _BLOCKS_SECONDS
+            self.locks.is_closed = True
+            resources = asyncio.gather(*(resource.close() for resource in list(self._resources)))
+            busy = await self.locks.close()
+            await resources
+            await asyncio.wait([spawn(stop_after(busy))], timeout=deadline - clock())
+
+        async def stop_after(busy: set[BaseClaim]) -> None:
+            await self.locks.outlast(busy)
             if not self.is_stopped:
                 self.is_stopped = True
                 self._inbox.loop.stop()
 
-        return self._end(close)
+        # A second close must not stop the thread while the first is still releasing.
+        self._closed = self._closed or self._end(close)
+        return self._closed
 
 
 def running_cores() -> list[Core]:
@@ -210,17 +243,11 @@ class Cores:
                 new.close()
         return core
 
-    def leaderships(self) -> list["BaseLeadership"]:
-        core = self._current
-        return list(core.leaderships) if core and not core.is_inherited else []
-
-    def close(self) -> Result[None]:
+    def close(self) -> Core | None:
+        """Create no further core, and return the one that this process must close."""
         self._is_closed = True
-        if self._current:
-            return self._current.close()
-        nothing: Result[None] = Result()
-        nothing.finish(lambda: None)
-        return nothing
+        core = self._current
+        return core if core and not core.is_inherited else None
 
 
 class BaseView(Generic[T]):

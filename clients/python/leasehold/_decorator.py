@@ -41,7 +41,9 @@ def _finished(result: object) -> object:
     if inspect.iscoroutine(result):
         result.close()
     if inspect.isawaitable(result):
-        raise TypeError("the awaitable would run without the lock; put @client.locked right above async def")
+        raise TypeError(
+            "the coroutine or awaitable would run without the lock; put @client.locked right above async def"
+        )
     if (
         inspect.isgenerator(result)
         or inspect.isasyncgen(result)

@@ -11,6 +11,7 @@ from ._core import Core
 from ._errors import Error, LockLost, Refused, StaleSnapshot
 from ._locks import Claim
 from ._members import log
+from ._runs import require_committable
 from ._settings import Duration, whole_seconds
 from ._sql import (
     Connection,
@@ -64,7 +65,7 @@ class FenceSteps:
         if len(self._lock) > _NAME_BYTES_MAX:
             raise ValueError(f"the fence needs a name of at most {_NAME_BYTES_MAX} bytes")
         if not claim.is_safe:
-            raise claim.loss()
+            raise claim.report()
         self._mark = claim.mark()
 
     async def raise_fence(self, restore_later: Callable[[str], None]) -> None:
@@ -183,10 +184,8 @@ class FenceSteps:
 
     def require_no_risk(self, cause: Exception | None = None) -> None:
         if self._claim.has_risk_since(self._mark):
-            raise self._claim.risk_error() from cause
-        # A run that will be repeated must not commit.
-        for run in list(self._claim.runs):
-            self._claim.require_recordable(run)
+            raise self._claim.report(str(self._claim.risk_error())) from cause
+        require_committable(self._claim)
 
 
 class Fence:

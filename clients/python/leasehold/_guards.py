@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import warnings
-from collections.abc import Callable
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from ._claims import BaseClaim
 from ._core import END_SECONDS, Core
 from ._errors import LockLost
 from ._leases import State
+from ._scopes import Scope, TaskScope, caller, stopped_task_scopes
 from ._settings import Duration, seconds_of
 from ._threads import Result
 
@@ -46,26 +45,27 @@ class Guard:
 
     def _require_safe(self) -> None:
         if not self._claim.is_safe:
-            raise self._claim.loss()
+            raise self._claim.report()
 
-    def _begin_work(self) -> None:
-        self._claim.uses.append(None)
-        if self._claim.is_released:
-            self._claim.uses.pop()
-            raise LockLost(f"{self._claim.subject} is lost: it was released")
-        if self.state != "alive":
-            loss = self._claim.loss()
-            self._end_work()
+    def _begin_work(self, scope: Scope) -> None:
+        claim = self._claim
+        if claim.is_released:
+            scope.close()
+            raise LockLost(f"{claim.subject} is lost: it was released")
+        if self.state != "alive" or claim.is_abandoned:
+            loss = claim.report()
+            self._end_work(scope)
             raise loss
 
-    def _end_work(self) -> Result[None] | None:
-        """Release the lock if no other with statement uses it."""
-        self._claim.uses.pop()
-        return None if self._claim.uses else self._core.release(self._claim)
+    def _ending_scope(self) -> Scope:
+        # A generator's block may be ended by another thread or task, or by the collector.
+        uses = self._claim.uses
+        return next((it for it in reversed(uses) if it.owner == caller()), uses[-1])
 
-    @property
-    def _is_lost(self) -> bool:
-        return not self._claim.is_released and self.state == "lost"
+    def _end_work(self, scope: Scope) -> Result[None] | None:
+        """Release the lock if no other with statement uses it."""
+        scope.close()
+        return None if self._claim.uses else self._core.release(self._claim)
 
     def __del__(self) -> None:
         # The work may go on without this object, so the lock stays.
@@ -85,40 +85,32 @@ class BlockingGuard(Guard):
 
     def wait_for_risk(self, timeout: Duration | None = None) -> bool:
         """Wait until the work must stop, and return True. Return False after ``timeout`` seconds."""
-        return not self._claim.is_safe or self._claim.risk.wait(None if timeout is None else seconds_of(timeout))
+        if self._claim.is_safe and not self._claim.risk.wait(None if timeout is None else seconds_of(timeout)):
+            return False
+        self._claim.report()
+        return True
 
     def release(self) -> None:
         self._core.release(self._claim).wait(END_SECONDS)
 
     def __enter__(self) -> Self:
-        self._begin_work()
+        self._begin_work(Scope(self._claim))
         return self
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        loss = self._claim.loss() if not kind and self._is_lost else None
-        if release := self._end_work():
+        loss = self._claim.report() if not kind and self._claim.has_failed_work else None
+        if release := self._end_work(self._ending_scope()):
             release.wait(END_SECONDS)
         if loss:
             raise loss
 
 
-@dataclass(eq=False)
-class _Block:
-    """Describes one ``async with`` of a hold."""
-
-    task: asyncio.Task[object] | None
-    has_cancelled: bool = False
-
-
 class AsyncGuard(Guard):
-    def __init__(self, core: Core, claim: BaseClaim) -> None:
-        super().__init__(core, claim)
-        self._blocks: dict[_Block, Callable[[], None]] = {}
-
     async def wait_for_risk(self) -> None:
         """Wait until the work must stop, which is when ``require()`` starts to raise LockLost."""
         if self._claim.is_safe:
             await self._claim.risk
+        self._claim.report()
 
     async def put(self, key: str, value: str) -> None:
         """Write a key, or raise LockLost if the lock or lease is lost.
@@ -132,26 +124,20 @@ class AsyncGuard(Guard):
         await self._core.release(self._claim)
 
     async def __aenter__(self) -> Self:
-        self._begin_work()
-        block = _Block(asyncio.current_task())
-        self._blocks[block] = self._claim.risk.notify_loop(lambda: self._cancel(block))
+        self._begin_work(TaskScope(self._claim))
         return self
 
-    def _cancel(self, block: _Block) -> None:
-        if block.task and block in self._blocks and not self._claim.is_released:
-            block.has_cancelled = block.task.cancel()
-
     async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        # A generator's block may be ended by another task, or by the collector without any.
-        task = asyncio.current_task() if asyncio._get_running_loop() else None
-        blocks = list(self._blocks)
-        block = next((it for it in reversed(blocks) if it.task is task), blocks[-1])
-        self._blocks.pop(block)()
-        # From Python 3.11 on, a task counts its cancellations, and one from elsewhere must get through.
-        is_interrupted = block.has_cancelled and not getattr(block.task, "uncancel", int)()
-        loss = self._claim.loss() if block.has_cancelled or self._is_lost else None
-        release = self._end_work()
-        if release and (kind is not GeneratorExit or (task and task is block.task)):
+        scope = cast("TaskScope", self._ending_scope())
+        is_own_cancellation = scope.uncancel()
+        loss = self._claim.report() if scope.cancellations or self._claim.has_failed_work else None
+        release = self._end_work(scope)
+        if release and (kind is not GeneratorExit or scope.owner == caller()):
             await release
-        if loss and (not kind or (is_interrupted and kind is asyncio.CancelledError)):
+        cancelled_outer = [it for it in stopped_task_scopes() if it.cancellations and it.owner == scope.owner]
+        if kind is not asyncio.CancelledError:
+            # The block has swallowed their cancellation, or replaced it with an error.
+            for outer in cancelled_outer:
+                outer.cancel_again()
+        if loss and (not kind or (kind is asyncio.CancelledError and is_own_cancellation and not cancelled_outer)):
             raise loss from None

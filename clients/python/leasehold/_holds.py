@@ -2,29 +2,23 @@
 
 from __future__ import annotations
 
-import asyncio
-import inspect
 from collections.abc import Awaitable, Callable
 from typing import Any, TypeVar, overload
 
 from ._core import Core
-from ._errors import LockLost
 from ._fence import Fence
 from ._guards import AsyncGuard, BlockingGuard, Guard
 from ._locks import Claim, HandOver
 from ._runs import NamedRun, RecordedRun, current_run
+from ._scopes import postponing_cancellation, unless_stopped, unless_stopped_async
 from ._settings import Duration, seconds_of
 from ._sql import Connection
 from ._stacks import TransactionAdapter
 from ._transactions import Engine, Pool, Session, Transaction
+from ._work import require_awaitable, require_finished
 
 T = TypeVar("T")
 C = TypeVar("C", bound=Connection | Session)
-
-
-def _cancellations() -> int:
-    """Return how often the current task was cancelled. Python 3.10 does not count that."""
-    return int(getattr(asyncio.current_task(), "cancelling", int)())
 
 
 class BaseHold(Guard):
@@ -49,8 +43,9 @@ class BaseHold(Guard):
     @property
     def hand_over(self) -> HandOver | None:
         """The latest request to release the lock, if any. Finish the current step then, and release."""
-        self._claim.heeds_hand_over = True
-        return self._claim.hand_over
+        if request := self._claim.hand_over:
+            self._claim.report(self._claim.hand_over_reason)
+        return request
 
     def require(self) -> int:
         """Return the fencing token, or raise LockLost if the work must stop. Call it before each step."""
@@ -95,16 +90,17 @@ class BaseHold(Guard):
         """Call ``work()`` unless the named run is already recorded as done, and record the run when it returns.
 
         Return None if the work ran, or the earlier run's record if it was skipped. If the lock was at risk during the
-        work, raise LockLost and record nothing. The work can also run again if the process dies just before the run is
-        recorded.
+        work, or the work has learned that it must stop, raise LockLost and record nothing. The work can also run again
+        if the process dies just before the run is recorded.
         """
         with NamedRun(self._core.cluster, self._claim, run).in_progress() as named:
             if earlier := self._core.submit(named.earlier).get():
                 return earlier
             self.require()
-            if inspect.isawaitable(result := work()) or inspect.isgenerator(result) or inspect.isasyncgen(result):
-                raise TypeError("the work has not run yet; for a coroutine, await run_once_async")
-            self._core.submit(named.record).get()
+            with named.warning_on_failure():
+                require_finished(work(), "await run_once_async instead")
+                named.require_recordable()
+                self._core.submit(named.record).get()
         return None
 
     async def run_once_async(self, run: str, work: Callable[[], Awaitable[object]]) -> RecordedRun | None:
@@ -113,11 +109,11 @@ class BaseHold(Guard):
             if earlier := await self._core.submit(named.earlier):
                 return earlier
             self.require()
-            cancellations = _cancellations()
-            await work()
-            if _cancellations() > cancellations:
-                raise LockLost(f"run {run} was cancelled, and is not recorded")
-            await self._core.submit(named.record)
+            with named.warning_on_failure():
+                await require_awaitable(work(), "use async def, or call run_once")
+                named.require_recordable()
+                with postponing_cancellation():
+                    await self._core.submit(named.record)
         return None
 
     def __repr__(self) -> str:
@@ -132,9 +128,9 @@ class Hold(BaseHold, BlockingGuard):
     """
 
     def wait_for_hand_over(self, timeout: Duration | None = None) -> HandOver | None:
-        """Wait for a hand-over request. Return None after ``timeout`` seconds, or once the lock is lost."""
-        if self.state != "lost":
-            self._claim.notice.wait(None if timeout is None else seconds_of(timeout))
+        """Wait for a hand-over request. Return None after ``timeout`` seconds, or once the work must stop for good."""
+        if self.state == "lost" or self._claim.notice.wait(None if timeout is None else seconds_of(timeout)):
+            self._claim.report(self._claim.hand_over_reason)
         return self.hand_over
 
 
@@ -146,19 +142,22 @@ class AsyncHold(BaseHold, AsyncGuard):
     """
 
     async def wait_for_hand_over(self) -> HandOver | None:
-        """Wait for a request to release the lock. Return None once it is lost or released."""
+        """Wait for a request to release the lock. Return None once the work must stop for good."""
         if self.state != "lost":
             await self._claim.notice
+        self._claim.report(self._claim.hand_over_reason)
         return self.hand_over
 
 
 def acquire(core: Core, claim: Claim, wait: Duration | None) -> Hold:
-    with core.releasing_on_failure(claim):
-        core.submit(lambda: claim.acquire(wait)).get()
+    claim.refuse_deadlock(wait)
+    with core.taking(claim):
+        unless_stopped(core.submit(lambda: claim.acquire(wait)))
     return Hold(core, claim)
 
 
 async def acquire_async(core: Core, claim: Claim, wait: Duration | None) -> AsyncHold:
-    with core.releasing_on_failure(claim):
-        await core.submit(lambda: claim.acquire(wait))
+    claim.refuse_deadlock(wait)
+    with core.taking(claim):
+        await unless_stopped_async(core.submit(lambda: claim.acquire(wait)))
     return AsyncHold(core, claim)

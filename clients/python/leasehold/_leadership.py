@@ -4,28 +4,39 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
+import gc
 import inspect
+import math
 import os
 import socket
+import sys
 import threading
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Coroutine, Generator
-from contextlib import suppress
+from contextlib import closing, suppress
 from typing import TYPE_CHECKING, Any
 
-from ._core import Core, Cores
+from ._core import END_SECONDS, Core, Cores
 from ._errors import Error, LockLost
 from ._holds import AsyncHold, Hold
 from ._locks import Claim
 from ._members import log
+from ._scopes import Scope, TaskScope, leave_scopes
 from ._settings import Duration, seconds_of
-from ._tasks import clock, run_blocking, spawn
+from ._tasks import clock, run_blocking, spawn, within
 from ._threads import Result
+from ._work import require_awaitable, require_finished
 
 if TYPE_CHECKING:
     from typing_extensions import Self
 
 _BACKOFF_SECONDS_MIN, _BACKOFF_SECONDS_MAX = 1, 10
+
+# A close that has used up its timeout still waits this long for the release of what guards no work.
+_RELEASE_SECONDS_MIN = 0.25
+
+# Waits for a result for some seconds, in the way of a thread or a task.
+Wait = Callable[[Result[None], float], Awaitable[None]]
 
 # The term whose work is the caller.
 _term: contextvars.ContextVar[Claim] = contextvars.ContextVar("leasehold.term")
@@ -45,27 +56,49 @@ def candidate(
     return lambda: Claim(core.locks, "CANDIDATE", name, ttl, text).with_priority(priority, priority_after)
 
 
+async def wait_in_thread(result: Result[None], seconds: float) -> None:
+    result.wait(seconds)
+
+
+async def wait_in_task(result: Result[None], seconds: float) -> None:
+    with suppress(TimeoutError):
+        await (result if seconds == math.inf or result.done() else within(seconds, result))
+
+
+def _deadline_of(timeout: Duration | None) -> float:
+    seconds = math.inf if timeout is None else seconds_of(timeout)
+    if not seconds >= 0:
+        raise ValueError(f"timeout must be 0 or more seconds, or None: {timeout}")
+    return clock() + seconds
+
+
 class BaseLeadership(ABC):
     """Campaigns in a loop, on a thread or in a task of the program. Any thread may stop it."""
 
     def __init__(self, core: Core, new_claim: Callable[[], Claim], work: object) -> None:
         if not callable(work) or inspect.isgeneratorfunction(work) or inspect.isasyncgenfunction(work):
             raise TypeError("the work must be a function that takes the hold, and no generator")
+        if core.is_closing:
+            raise Error("the client is closed")
         self._core = core
         self._new_claim = new_claim
         self._claim = new_claim()
         self._is_closed = False
         self._pending: Result[None] = Result()
         self._ended: Result[None] = Result()
-        # The client that the work has closed. It must renew until the work has ended.
-        self._client_to_close: Cores | None = None
+        # Ends the waits without a limit, so that a process can exit after a close that has timed out.
+        self._ended_or_timed_out: Result[None] = Result()
+        self._has_closed_client = False
         core.leaderships.add(self)
 
     @property
     def is_leader(self) -> bool:
         """Whether the work runs, and has not been asked to stop."""
         claim = self._claim
-        return bool(claim.uses) and claim.is_safe
+        is_leader = bool(claim.uses) and claim.is_safe
+        if not is_leader and self._is_called_by_work:
+            claim.report()
+        return is_leader
 
     @property
     def _is_open(self) -> bool:
@@ -81,7 +114,18 @@ class BaseLeadership(ABC):
             self._claim.stop("its leadership is closed")
             self._pending.cancel()
 
+    async def _close(self, deadline: float, wait: Wait) -> None:
+        self._stop()
+        if self._is_called_by_work or self._core.is_inherited:
+            return
+        await wait(self._ended_or_timed_out if deadline == math.inf else self._ended, deadline - clock())
+        if not self._ended_or_timed_out.done() and deadline < math.inf:
+            if self._claim.uses:
+                log.warning("the close has timed out, and the work for %s still runs as the leader", self._claim.name)
+            self._ended_or_timed_out.finish(lambda: None)
+
     async def _run(self) -> None:
+        leave_scopes()
         backoff = _BACKOFF_SECONDS_MIN
         try:
             while self._is_open:
@@ -91,14 +135,15 @@ class BaseLeadership(ABC):
                 if not was_stopped:
                     await self._pause(backoff)
                     backoff = min(2 * backoff, _BACKOFF_SECONDS_MAX)
-            if self._client_to_close:
-                await self._wait(self._client_to_close.close())
+            if self._has_closed_client:
+                await self._wait(self._core.close())
         finally:
             self._finish()
 
     def _finish(self) -> None:
         self._core.leaderships.discard(self)
         self._ended.finish(lambda: None)
+        self._ended_or_timed_out.finish(lambda: None)
 
     async def _pause(self, seconds: float) -> None:
         with suppress(Error):
@@ -113,6 +158,7 @@ class BaseLeadership(ABC):
     async def _campaign(self) -> tuple[bool, float]:
         """Win, work and resign. Return whether the work was asked to stop, and how many seconds the term lasted."""
         claim = self._claim = self._new_claim()
+        claim.is_term = True
         try:
             await self._unless_closed(lambda: claim.acquire(None))
             begun = clock()
@@ -130,14 +176,12 @@ class BaseLeadership(ABC):
             if not self._is_open or not claim.is_safe or claim.risk.done():
                 return True
             _term.set(claim)
-            claim.uses.append(None)
             warning = self._core.submit(lambda: _warn_about_slow_stop(claim))
             try:
                 failure = await self._work_once(claim)
             finally:
                 warning.cancel()
-                claim.uses.pop()
-            was_stopped = not claim.is_safe and not claim.is_released
+            was_stopped = self._is_closed or (not claim.is_safe and not claim.is_released)
         if not was_stopped:
             how = "failed" if failure else "returned"
             log.warning("the work for %s has %s; resigning, to campaign again", claim.name, how, exc_info=failure)
@@ -160,52 +204,90 @@ async def _warn_about_slow_stop(claim: Claim) -> None:
     log.warning("the work for %s was asked to stop %d s ago, and still runs; call require()", claim.name, claim.ttl)
 
 
-def stop_leaderships(cores: Cores) -> tuple[list[Result[None]], bool]:
-    """Stop a client's leaderships. Return the ends to await, and whether the caller must then close the client."""
-    leaderships = cores.leaderships()
-    for leadership in leaderships:
-        leadership._stop()
-    if leaderships:
-        # Work that waits for a view would never notice the stop.
-        leaderships[0]._core.end_views()
-    own = next((it for it in leaderships if it._is_called_by_work), None)
-    if own:
-        own._client_to_close = cores
+async def close_client(cores: Cores, timeout: Duration | None, wait: Wait) -> None:
+    """Stop all work of a client, wait for its leaderships, and close it."""
+    deadline = _deadline_of(timeout)
+    if not (core := cores.close()):
+        return
+    leaderships = list(core.leaderships)
+    if own := next((it for it in leaderships if it._is_called_by_work), None):
+        own._has_closed_client = True
         # Two leaders that close the client must not wait for each other.
-        leaderships = [it for it in leaderships if not it._client_to_close]
-    return [it._ended for it in leaderships], not own
+        leaderships = [it for it in leaderships if not it._has_closed_client]
+    core.stop_work()
+    try:
+        for leadership in leaderships:
+            await leadership._close(deadline, wait)
+    finally:
+        closed = core.close()
+    if not own:
+        await wait(closed, min(END_SECONDS, max(deadline - clock(), _RELEASE_SECONDS_MIN)))
+
+
+def _close_django_connections() -> None:
+    """Close the connections of this thread, as Django does after a request."""
+    if (db := sys.modules.get("django.db")) and sys.modules["django.conf"].settings.configured:
+        db.connections.close_all()
 
 
 class Leadership(BaseLeadership):
-    """Runs work on a daemon thread whenever this candidate leads, until it is closed."""
+    """Runs work on a new daemon thread whenever this candidate leads, until it is closed."""
 
     def __init__(self, core: Core, new_claim: Callable[[], Claim], work: Callable[[Hold], object]) -> None:
         if inspect.iscoroutinefunction(work):
             raise TypeError("a coroutine function needs a client of leasehold.aio")
         super().__init__(core, new_claim, work)
         self._work = work
-        name = f"leasehold-lead-{self._claim.name}"
-        threading.Thread(target=lambda: run_blocking(self._run()), name=name, daemon=True).start()
+        self._start_thread("campaign", lambda: run_blocking(self._run()))
+
+    def _start_thread(self, role: str, run: Callable[[], None]) -> threading.Thread:
+        name = f"leasehold-{role}-{self._claim.name}"
+        thread = threading.Thread(target=contextvars.copy_context().run, args=[run], name=name, daemon=True)
+        thread.start()
+        return thread
+
+    async def _campaign(self) -> tuple[bool, float]:
+        outcome = await super()._campaign()
+        if self._claim.token and self._is_open and gc.isenabled():
+            # A connection in a thread-local of the ended thread may be part of a reference cycle.
+            gc.collect()
+        return outcome
 
     async def _wait(self, result: Result[None]) -> None:
         result.get()
 
     async def _work_once(self, claim: Claim) -> BaseException | None:
-        try:
-            self._work(Hold(self._core, claim))
-        except BaseException as failure:
-            return failure
-        return None
+        failures: list[BaseException] = []
+
+        def work() -> None:
+            try:
+                with closing(Scope(claim)):
+                    if claim.is_safe:
+                        require_finished(self._work(Hold(self._core, claim)), "use a client of leasehold.aio")
+            except BaseException as failure:
+                failures.append(failure)
+            _close_django_connections()
+
+        self._start_thread("lead", work).join()
+        return failures.pop() if failures else None
 
     def wait(self, timeout: Duration | None = None) -> bool:
-        """Wait until this or its client is closed, and the work has ended. Return False after the timeout."""
-        return self._core.is_inherited or self._ended.wait(None if timeout is None else seconds_of(timeout))
+        """Wait until this or its client is closed, and the work has ended. Return False after the timeout.
 
-    def close(self) -> None:
-        """Ask the work to stop, and resign when it has ended. Wait for that, unless the work is the caller."""
-        self._stop()
-        if not self._is_called_by_work:
-            self.wait()
+        Without a timeout, return False once a close has timed out.
+        """
+        if self._core.is_inherited:
+            return True
+        if timeout is None:
+            self._ended_or_timed_out.wait()
+        return self._ended.wait(seconds_of(timeout or 0))
+
+    def close(self, timeout: Duration | None = None) -> None:
+        """Ask the work to stop, and resign when it has ended. Wait for that, unless the work is the caller.
+
+        After ``timeout`` seconds, return without resigning. The work stays the leader until it or the process ends.
+        """
+        run_blocking(self._close(_deadline_of(timeout), wait_in_thread))
 
     def __enter__(self) -> Self:
         return self
@@ -217,7 +299,8 @@ class Leadership(BaseLeadership):
 class AsyncLeadership(BaseLeadership):
     """Runs work in a task whenever this candidate leads.
 
-    Await this object to wait until it is closed and the work has ended. Cancelling that wait closes the leadership.
+    Await this object to wait until it is closed and the work has ended, or until a close has timed out. Cancelling that
+    wait closes the leadership.
     """
 
     def __init__(
@@ -234,29 +317,31 @@ class AsyncLeadership(BaseLeadership):
         await result
 
     async def _work_once(self, claim: Claim) -> BaseException | None:
+        scope: TaskScope | None = None
+
         async def work() -> None:
-            await self._work(AsyncHold(self._core, claim))
+            nonlocal scope
+            with closing(scope := TaskScope(claim)):
+                if claim.is_safe:
+                    result = self._work(AsyncHold(self._core, claim))
+                    await require_awaitable(result, "use async def, or the blocking client")
 
-        def cancel() -> None:
-            if not is_cancelled and not claim.is_released:
-                task.cancel()
-
-        task, is_cancelled = spawn(work()), False
-        withdraw = claim.risk.notify_loop(cancel)
+        task = spawn(work())
         while not task.done():
             try:
                 await asyncio.wait([task])
             except asyncio.CancelledError:
                 # The program cancels all its tasks. A second cancellation would interrupt the work's clean-up.
-                is_cancelled = True
+                if scope:
+                    scope.cancellations += 1
+                    claim.mark_runs("its task was cancelled")
                 self._stop()
-        withdraw()
         return None if task.cancelled() else task.exception()
 
     async def _join(self) -> None:
         try:
             if not self._core.is_inherited:
-                await self._ended
+                await self._ended_or_timed_out
         except asyncio.CancelledError:
             await self.close()
             raise
@@ -264,11 +349,12 @@ class AsyncLeadership(BaseLeadership):
     def __await__(self) -> Generator[Any, None, None]:
         return self._join().__await__()
 
-    async def close(self) -> None:
-        """Cancel the work, and resign when it has ended. Wait for that, unless the work is the caller."""
-        self._stop()
-        if not self._is_called_by_work and not self._core.is_inherited:
-            await self._ended
+    async def close(self, timeout: Duration | None = None) -> None:
+        """Cancel the work, and resign when it has ended. Wait for that, unless the work is the caller.
+
+        After ``timeout`` seconds, return without resigning. The work stays the leader until it or the process ends.
+        """
+        await self._close(_deadline_of(timeout), wait_in_task)
 
     async def __aenter__(self) -> Self:
         return self

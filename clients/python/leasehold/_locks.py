@@ -13,10 +13,11 @@ from ._attempts import SILENCE_SECONDS
 from ._batches import Batches
 from ._claims import BaseClaim
 from ._cluster import NO_STREAM, Cluster, Origin, encode
-from ._errors import Error, LockLost, NotAcquired, Refused, Unavailable
+from ._errors import Error, NotAcquired, Refused, Unavailable
 from ._http import Json
 from ._leases import MAX_HOLD_ENDED, Lease, Leases
 from ._members import log
+from ._scopes import Stop, caller, open_scopes
 from ._settings import Duration, millis, seconds_of, ttl_seconds
 from ._tasks import Latch, Signal, clock, spawn, within
 from ._threads import Result
@@ -33,6 +34,12 @@ _BURST_SECONDS_EACH = 0.01
 
 # A stream stays for this long after an acquire has reached it, whatever happens to other acquires.
 _UNREACHED_SECONDS = 1
+
+# After the close, work keeps its renewals for this long.
+_GRACE_SECONDS = 60
+
+# How often a closed client checks for the end of work that releases nothing, such as a run outside a with block.
+_GRACE_CHECK_SECONDS = 0.1
 
 
 @dataclass(frozen=True)
@@ -225,8 +232,6 @@ class Claim(BaseClaim):
             raise ValueError("a lock needs a name")
         super().__init__(locks.cluster, f"lock {name}")
         self.name = name
-        # Whether the work has looked for a request to hand over, and so may have ended early for it.
-        self.heeds_hand_over = False
         self.runs: dict[str, object] = {}
         # The callers and databases of the open fenced transactions.
         self.transactions: set[tuple[object, int]] = set()
@@ -242,9 +247,9 @@ class Claim(BaseClaim):
             "permits": str(permits),
         }
         self._locks = locks
+        self._permits = permits
         self._entry: _Entry | None = None
         self._max_hold = math.inf
-        self._stop_reason = ""
 
     @property
     def token(self) -> int:
@@ -255,15 +260,33 @@ class Claim(BaseClaim):
         return self._entry.hand_over if self._entry else None
 
     @property
-    def is_safe(self) -> bool:
-        """Whether work may go on. A leader stops when it is asked to, so that priorities need no further code."""
-        is_asked = self._stop_reason or (self.hand_over and self._request["mode"] == "CANDIDATE")
-        return super().is_safe and not is_asked
+    def hand_over_reason(self) -> str:
+        return f"lock {self.name} is to be handed over: {self.hand_over.reason}".rstrip(": ") if self.hand_over else ""
 
-    def stop(self, reason: str) -> None:
-        """Ask the work to stop, but keep the lock."""
-        self._stop_reason = reason
-        self._notify(is_over=True)
+    def own_stop(self) -> Stop | None:
+        # A leader stops when it is asked to, so that priorities need no further code.
+        is_asked = self.hand_over and self._request["mode"] == "CANDIDATE"
+        return super().own_stop() or (Stop(self, self.hand_over_reason) if is_asked else None)
+
+    def refuse_deadlock(self, wait: Duration | None) -> None:
+        """Fail if the calling thread or task would wait without a limit for the end of its own work."""
+        if wait is not None and seconds_of(wait) != math.inf:
+            return
+        own = {scope.claim for scope in open_scopes() if scope.owner == caller()}
+        blockers = [it for it in own if isinstance(it, Claim) and self._waits_for(it)]
+        if len(blockers) >= max(1, self._permits):
+            raise RuntimeError(
+                f"lock {self.name} is not reentrant, and this thread or task already holds it, so it would wait for "
+                "itself; pass the hold on instead"
+            )
+
+    def _waits_for(self, other: "Claim") -> bool:
+        return (
+            self._cluster.key(self.name) == other._cluster.key(other.name)
+            and set(self._cluster.settings.endpoints) == set(other._cluster.settings.endpoints)
+            and not self._request["mode"] == other._request["mode"] == "READ"
+            and other.state != "lost"
+        )
 
     def exclusive_name(self) -> bytes:
         """Return the name with its namespace, unless others may hold it at the same time."""
@@ -291,7 +314,7 @@ class Claim(BaseClaim):
         if await self.if_held([], []):
             return False
         self.lose("its key is gone")
-        raise self.risk_error()
+        raise self.report()
 
     def with_max_hold(self, max_hold: Duration | None) -> "Claim":
         self._max_hold = math.inf if max_hold is None else millis(max_hold) / 1000
@@ -301,22 +324,13 @@ class Claim(BaseClaim):
         self._request.update(priority=str(priority), priority_after_millis=0 if after is None else millis(after))
         return self
 
-    def require_recordable(self, run: str) -> None:
-        if self.risk.done() or not self.is_safe or (self.hand_over and self.heeds_hand_over):
-            raise LockLost(f"run {run} was told to stop, and is not recorded: {self.loss()}")
-
-    def loss(self) -> LockLost:
-        if self.state == "alive" and self.hand_over:
-            return LockLost(f"lock {self.name} is to be handed over: {self.hand_over.reason}".rstrip(": "))
-        if self.state == "alive" and self._stop_reason:
-            return LockLost(f"the work under lock {self.name} must stop: {self._stop_reason}")
-        return self.risk_error()
-
     async def acquire(self, wait_for: Duration | None) -> None:
         """Wait for the lock. If this fails or is cancelled, the caller must release."""
         wait = None if wait_for is None else seconds_of(wait_for)
         if wait is not None and not wait >= 0:
             raise ValueError(f"wait must be 0 or more seconds, or None: {wait}")
+        if stop := self._inherited_stop():
+            raise self.report(stop.reason)
         cluster, begun = self._locks.cluster, clock()
         limit = math.inf if wait is None else wait
         if not cluster.is_connected:
@@ -378,9 +392,14 @@ class Claim(BaseClaim):
             if self._entry and not self.is_released:
                 await self._entry.leave()
 
-    def _notify(self, is_over: bool) -> None:
-        super()._notify(is_over)
-        if is_over or self.hand_over:
+    def _notify(self) -> None:
+        super()._notify()
+        if self.hand_over:
+            self.notice.finish(lambda: None)
+
+    def _wake(self, stop: Stop) -> None:
+        super()._wake(stop)
+        if stop.is_final:
             self.notice.finish(lambda: None)
 
     async def _leave(self) -> None:
@@ -430,12 +449,32 @@ class Locks:
             raise stream.refusal
         return stream
 
-    async def close(self) -> None:
-        """Release all locks. One that still guards work is left to expire, so that no successor starts beside it."""
+    def stop_work(self) -> None:
+        """Ask all work to stop, and end all waits for locks."""
         self.is_closed = True
         for claim in self.claims:
+            if claim.guards_work:
+                claim.stop_for_close()
+        for entry in [*self.unanswered, *self.attempts.values()]:
+            entry.lease.changed.notify()
+
+    async def close(self) -> set[BaseClaim]:
+        """Release the claims without work, and return the others."""
+        for claim in self.claims:
+            claim.stop_for_close()
+        return await self._release_idle(self.claims)
+
+    async def outlast(self, claims: set[BaseClaim]) -> None:
+        """Release each claim when its work has ended. A claim whose work takes too long is left to expire."""
+        deadline = clock() + _GRACE_SECONDS
+        while (claims := await self._release_idle(claims)) and clock() < deadline:
+            await self.released.wait(_GRACE_CHECK_SECONDS)
+        for claim in claims:
             claim.lose("the client is closed")
-        deadline = clock() + 1
-        await asyncio.gather(*(claim.release() for claim in self.claims if not claim.uses))
-        while self.claims and clock() < deadline:
-            await self.released.wait(deadline - clock())
+
+    async def _release_idle(self, claims: set[BaseClaim]) -> set[BaseClaim]:
+        busy = {claim for claim in claims if claim.guards_work}
+        for claim in claims - busy:
+            claim.lose("the client is closed")
+        await asyncio.gather(*(claim.release() for claim in claims - busy))
+        return busy

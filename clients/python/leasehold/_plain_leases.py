@@ -45,7 +45,7 @@ class LeaseClaim(BaseClaim):
             if "lease not found" not in str(e):
                 raise
             self.lose("it has ended")
-            raise self.risk_error() from None
+            raise self.report() from None
 
     async def _leave(self) -> None:
         if self._lease:

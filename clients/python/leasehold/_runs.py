@@ -5,22 +5,21 @@ import os
 import re
 import socket
 from collections.abc import Iterator
-from contextlib import contextmanager
-from contextvars import ContextVar
+from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import datetime, timezone
 
 from ._cluster import Cluster, decode, encode
 from ._errors import LockLost, Refused, Unavailable
 from ._locks import Claim
+from ._members import log
+from ._scopes import Scope, caller, open_scopes
 from ._tasks import clock
 
 _RUNS_MAX = 64
 _RETRY_SECONDS = 0.25
 _CONTROL = re.compile(r"[\x00-\x1f\x7f]")
 _TIME = "%Y-%m-%dT%H:%M:%SZ"
-
-_current: ContextVar["NamedRun"] = ContextVar("leasehold.run")
 
 
 @dataclass(frozen=True)
@@ -37,8 +36,17 @@ class RecordedRun:
 
 def current_run(claim: Claim) -> str | None:
     """Return the name of the caller's run. A thread that the work has started gets that of the hold's latest run."""
-    runs, own = dict(claim.runs), _current.get(None)
-    return next((name for name, run in runs.items() if run is own), next(reversed(runs), None))
+    runs = [it.run for it in claim.scopes + open_scopes() if it.run and it.claim is claim]
+    return runs[-1].name if runs else None
+
+
+def require_committable(claim: Claim) -> None:
+    """Fail within a run that will be repeated. Outside a run, fail if the close has abandoned the work."""
+    runs = [scope.run for scope in claim.scopes + open_scopes() if scope.run]
+    for run in runs:
+        run.require_recordable()
+    if claim.is_abandoned and not runs:
+        raise claim.report()
 
 
 def _parse(line: str) -> RecordedRun:
@@ -55,20 +63,48 @@ class NamedRun:
             raise ValueError("the name of a run needs 1 to 200 characters, and no control character")
         self._cluster = cluster
         self._claim = claim
-        self._name = name
+        self.name = name
         self._key = claim.exclusive_name() + b".once/runs"
+        # The reason of a stop that the work has learned of.
+        self.reported_stop = ""
+        # Only tasks count their cancellations, from Python 3.11 on.
+        self._cancellations = getattr(caller(), "cancelling", int)
+        self._earlier_cancellations = self._cancellations()
 
     @contextmanager
     def in_progress(self) -> Iterator["NamedRun"]:
-        if self._claim.runs.setdefault(self._name, self) is not self:
-            raise RuntimeError(f"run {self._name} is already in progress on this hold")
-        outer = _current.set(self)
+        if self._claim.runs.setdefault(self.name, self) is not self:
+            raise RuntimeError(f"run {self.name} is already in progress on this hold")
+        claims = {self._claim, *(scope.claim for scope in self._claim.enclosing + open_scopes())}
         try:
-            with self._claim.remembering_risks():
+            for claim in claims:
+                claim.reachable_runs.add(self)
+            with self._claim.remembering_risks(), closing(Scope(self._claim, self)):
                 yield self
         finally:
-            del self._claim.runs[self._name]
-            _current.reset(outer)
+            del self._claim.runs[self.name]
+            for claim in claims:
+                claim.reachable_runs.discard(self)
+
+    def _interruption(self) -> str:
+        if self._claim.has_risk_since(self._claim.mark()):
+            return str(self._claim.risk_error())
+        is_cancelled = self._cancellations() > self._earlier_cancellations
+        return self.reported_stop or ("its task was cancelled" if is_cancelled else "")
+
+    def require_recordable(self) -> None:
+        """Fail if a stop can have reached the work. This decides both its commits and its record."""
+        if reason := self._interruption():
+            raise LockLost(f"run {self.name} was told to stop, and is not recorded: {reason}")
+
+    @contextmanager
+    def warning_on_failure(self) -> Iterator[None]:
+        try:
+            yield
+        except BaseException as failure:
+            reason = self._interruption() or repr(failure)
+            log.warning("run %s of lock %s is not recorded: %s", self.name, self._claim.name, reason)
+            raise
 
     async def earlier(self) -> RecordedRun | None:
         """Return the run if it is on record. Otherwise prove that it can be recorded, by a write without a change."""
@@ -78,10 +114,9 @@ class NamedRun:
         return earlier
 
     async def record(self) -> None:
-        self._claim.require_recordable(self._name)
         runner = self._cluster.settings.name or f"process {os.getpid()}"
         by = _CONTROL.sub(" ", f"{runner} on {socket.gethostname()}")
-        line = f"{self._name}\t{datetime.now(timezone.utc):{_TIME}}\t{by}"
+        line = f"{self.name}\t{datetime.now(timezone.utc):{_TIME}}\t{by}"
         if await self._add_despite_refusals(line) not in (None, _parse(line)):
             raise self._lost()
 
@@ -92,7 +127,7 @@ class NamedRun:
                 return await self._add_unless_recorded([line])
             except Refused as e:
                 if self._claim.state == "lost" or clock() >= end:
-                    raise Refused(f"run {self._name} has succeeded, but may run again: {e}") from None
+                    raise Refused(f"run {self.name} has succeeded, but may run again: {e}") from None
             await asyncio.sleep(_RETRY_SECONDS)
 
     async def _add_unless_recorded(self, lines: list[str]) -> RecordedRun | None:
@@ -103,14 +138,14 @@ class NamedRun:
                 raise Refused(f"cannot keep the record {self._key.decode()}: {e}") from None
             except Unavailable:
                 if self._claim.state == "lost":
-                    raise self._claim.loss() from None
+                    raise self._claim.risk_error() from None
 
     async def _add(self, lines: list[str]) -> RecordedRun | None:
         key, is_held = {"key": encode(self._key)}, True
         while True:
             stored = (await self._cluster.call("/v3/kv/range", key)).get("kvs", [{}])[0]
             runs = [line for line in decode(stored.get("value", "")).split("\n") if line]
-            if found := next((run for run in map(_parse, runs) if run.name == self._name), None):
+            if found := next((run for run in map(_parse, runs) if run.name == self.name), None):
                 return found
             if not is_held:
                 raise self._lost()
@@ -122,4 +157,4 @@ class NamedRun:
             is_held = await self._claim.if_held([], [])
 
     def _lost(self) -> LockLost:
-        return LockLost(f"lock {self._claim.name} is lost, so run {self._name} is not recorded")
+        return LockLost(f"lock {self._claim.name} is lost, so run {self.name} is not recorded")

@@ -103,7 +103,7 @@ class Inbox:
 _latest_inbox: Inbox | None = None
 
 
-def _inbox_of(loop: asyncio.AbstractEventLoop) -> Inbox:
+def inbox_of(loop: asyncio.AbstractEventLoop) -> Inbox:
     global _latest_inbox
     inbox = _latest_inbox
     if not inbox or inbox.loop is not loop:
@@ -163,7 +163,7 @@ class Result(Generic[T]):
 
     def notify_loop(self, function: Callable[[], object]) -> Callable[[], None]:
         """Run a function on the caller's event loop when the work has ended. Return how to withdraw that."""
-        inbox = _inbox_of(asyncio.get_running_loop())
+        inbox = inbox_of(asyncio.get_running_loop())
 
         def wake() -> None:
             inbox.put(function)

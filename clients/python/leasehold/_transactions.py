@@ -13,6 +13,7 @@ from ._errors import LockLost
 from ._fence import FenceSteps
 from ._locks import Claim
 from ._members import log
+from ._scopes import postponing_cancellation
 from ._settings import Duration
 from ._stacks import ENCLOSING, AdapterStack, DjangoStack, Stack, TransactionAdapter
 from ._tasks import run_blocking
@@ -95,12 +96,14 @@ class Transaction(Generic[T_co]):
         except BaseException as failure:
             await self._roll_back(failure)
             raise
-        await self._ends.aclose()
+        with postponing_cancellation():
+            await self._ends.aclose()
 
     async def _roll_back(self, failure: BaseException) -> None:
         try:
             # Even if the library suppresses the failure, the caller must learn that nothing was committed.
-            await self._ends.__aexit__(type(failure), failure, failure.__traceback__)
+            with postponing_cancellation():
+                await self._ends.__aexit__(type(failure), failure, failure.__traceback__)
         except Exception as e:
             log.warning("the rollback failed, which is harmless only if the connection has ended: %r", e)
         # A pause ends both the lock and the connection, and callers handle the former.

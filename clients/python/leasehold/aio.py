@@ -13,10 +13,11 @@ from ._errors import NotAcquired
 from ._holds import AsyncHold as Hold
 from ._holds import acquire_async
 from ._leadership import AsyncLeadership as Leadership
-from ._leadership import candidate, stop_leaderships
+from ._leadership import candidate, close_client, wait_in_task
 from ._locks import Claim, Locks
 from ._plain_leases import AsyncLease as Lease
 from ._plain_leases import LeaseClaim
+from ._scopes import unless_stopped_async
 from ._settings import Duration, Options
 from ._views import (
     Holder,
@@ -130,12 +131,12 @@ class View(BaseView[T], _Closing):
     """Watches a leader, a service or a key prefix. Iteration yields the current value, and then each new value."""
 
     async def _started(self) -> Self:
-        await self._open()
+        await unless_stopped_async(self._open())
         return self
 
     async def __aiter__(self) -> AsyncIterator[T]:
         seen: list[T] = []
-        while seen := await self._other_than(seen):
+        while seen := await unless_stopped_async(self._other_than(seen)):
             yield seen[0]
 
     async def close(self) -> None:
@@ -268,8 +269,8 @@ class Client(_Closing, BaseClient):
         claim = LeaseClaim(core.locks, ttl)
 
         async def grant() -> Lease:
-            with core.releasing_on_failure(claim):
-                await core.submit(claim.grant)
+            with core.taking(claim):
+                await unless_stopped_async(core.submit(claim.grant))
             return Lease(core, claim)
 
         return Opening(grant, "lease")
@@ -300,15 +301,13 @@ class Client(_Closing, BaseClient):
         """Watch the instances of a service. The view maps each instance's name to its value."""
         return Opening(View(self._cores, service_prefix(service), instances_of)._started, f"discover {service}")
 
-    async def close(self) -> None:
-        """Close all views, stop and await the work of :meth:`lead`, and end all locks, leases and registrations.
+    async def close(self, timeout: Duration | None = None) -> None:
+        """Ask all work to stop, and end all locks, leases, leaderships, registrations and views.
 
-        A lock that a with statement or ``@client.locked`` is using stays taken until that work ends or the TTL expires.
-        A hold that you manage yourself is released at once, even if your code is still working. In a shutdown handler,
-        stop such code before you close the client.
+        Wait for the work of :meth:`lead`, and up to a second for other work. ``timeout`` limits these waits. Work that
+        still runs then keeps its lock until it ends, for up to 60 seconds.
+
+        A hold that you manage yourself outside such work is released at once, even if your code still uses it. In a
+        shutdown handler, stop that code before you close the client.
         """
-        ends, closes_client = stop_leaderships(self._cores)
-        for end in ends:
-            await end
-        if closes_client:
-            await self._cores.close()
+        await close_client(self._cores, timeout, wait_in_task)

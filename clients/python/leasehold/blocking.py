@@ -7,12 +7,14 @@ from typing import TYPE_CHECKING, TypeVar
 
 from ._core import END_SECONDS, BaseView, Core, Cores
 from ._decorator import BaseClient
-from ._errors import NotAcquired
+from ._errors import LockLost, NotAcquired
 from ._holds import Hold, acquire
-from ._leadership import Leadership, candidate, stop_leaderships
+from ._leadership import Leadership, candidate, close_client, wait_in_thread
 from ._locks import Claim, Locks
 from ._plain_leases import Lease, LeaseClaim
+from ._scopes import unless_stopped
 from ._settings import Duration, Options
+from ._tasks import run_blocking
 from ._views import (
     Holder,
     Leader,
@@ -78,13 +80,18 @@ class View(BaseView[T], _Closing):
     """Watches a leader, a service or a key prefix. Iteration yields the current value, and then each new value."""
 
     def _started(self) -> Self:
-        self._open().get()
+        unless_stopped(self._open())
         return self
 
     def __iter__(self) -> Iterator[T]:
         seen: list[T] = []
-        while seen := self._other_than(seen).get():
-            yield seen[0]
+        try:
+            while seen := unless_stopped(self._other_than(seen)):
+                yield seen[0]
+        except LockLost:
+            # The loop over a closed view ends without an error.
+            if not self._is_closed and not self._opened[0].is_closing:
+                raise
 
     def close(self) -> None:
         self._close().wait(END_SECONDS)
@@ -157,9 +164,11 @@ class Client(_Closing, BaseClient):
     ) -> Leadership:
         """Run ``work(hold)`` whenever this process leads the election, until the result is closed. Return at once.
 
-        The work runs on a daemon thread, and must call ``hold.require()`` before each step. That call raises LockLost
-        when the leadership is at risk, a hand-over is requested, or the result is closed. If the work ends by itself,
-        the candidate resigns, and campaigns again after 1 to 10 seconds.
+        Each term runs on a new daemon thread, in a copy of the caller's context.
+
+        The work must call ``hold.require()`` before each step. That call raises LockLost when the leadership is at
+        risk, a hand-over is requested, or the result is closed. If the work ends by itself, the candidate resigns, and
+        campaigns again after 1 to 10 seconds.
 
         Observers see ``value``, which defaults to the client's name. See :meth:`campaign` for priorities.
         """
@@ -213,8 +222,8 @@ class Client(_Closing, BaseClient):
         """Grant a lease of ``ttl`` seconds, and renew it until it is released. Its keys are deleted when it ends."""
         core = self._cores.get()
         claim = LeaseClaim(core.locks, ttl)
-        with core.releasing_on_failure(claim):
-            core.submit(claim.grant).get()
+        with core.taking(claim):
+            unless_stopped(core.submit(claim.grant))
         return Lease(core, claim)
 
     def get(self, key: str) -> str | None:
@@ -242,15 +251,13 @@ class Client(_Closing, BaseClient):
         """Watch the instances of a service. The view maps each instance's name to its value."""
         return View(self._cores, service_prefix(service), instances_of)._started()
 
-    def close(self) -> None:
-        """Close all views, stop and await the work of :meth:`lead`, and end all locks, leases and registrations.
+    def close(self, timeout: Duration | None = None) -> None:
+        """Ask all work to stop, and end all locks, leases, leaderships, registrations and views.
 
-        A lock that a with statement or ``@client.locked`` is using stays taken until that work ends or the TTL expires.
-        A hold that you manage yourself is released at once, even if your code is still working. In a shutdown handler,
-        stop such code before you close the client.
+        Wait for the work of :meth:`lead`, and up to a second for other work. ``timeout`` limits these waits. Work that
+        still runs then keeps its lock until it ends, for up to 60 seconds.
+
+        A hold that you manage yourself outside such work is released at once, even if your code still uses it. In a
+        shutdown handler, stop that code before you close the client.
         """
-        ends, closes_client = stop_leaderships(self._cores)
-        for end in ends:
-            end.wait()
-        if closes_client:
-            self._cores.close().wait(END_SECONDS)
+        run_blocking(close_client(self._cores, timeout, wait_in_thread))

@@ -113,4 +113,5 @@ def sandbox(endpoints: str) -> Iterator[Sandbox]:
 def _disconnect_lazy_clients() -> None:
     for core in running_cores():
         if core.is_lazy:
+            core.release_all().wait(END_SECONDS)
             core.close().wait(END_SECONDS)

@@ -105,10 +105,12 @@ class BlockingTest(unittest.TestCase):
             self.assertIsNone(other.holder(holds[-1].name))
 
     def test_the_close_leaves_a_lock_that_still_guards_work(self):
-        with self.assertRaisesRegex(leasehold.LockLost, "closed"), self.client.lock(self.name, ttl=60) as hold:
-            self.client.close()
         with leasehold.connect(timeout=30) as other:
-            self.assertEqual(other.holder(self.name).token, hold.token)
+            with self.assertRaisesRegex(leasehold.LockLost, "closed"), self.client.lock(self.name, ttl=60) as hold:
+                self.client.close()
+                self.assertTrue(hold.wait_for_risk(0))
+                self.assertEqual(other.holder(self.name).token, hold.token)
+            self.assertIsNone(other.holder(self.name))
 
     def test_a_view_yields_each_change_until_it_is_closed(self):
         with self.client.discover(self.name) as view:

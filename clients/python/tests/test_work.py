@@ -31,9 +31,9 @@ def test_max_hold_stops_the_work_and_releases_after_it(client):
     assert not client.holder("job")
 
 
-def test_max_hold_frees_the_lock_of_work_that_hangs(client):
+def test_max_hold_frees_the_lock_of_work_that_hangs(client, until):
     with pytest.raises(leasehold.LockLost, match="max_hold"), client.lock("job", ttl=2, max_hold=0.3):
-        client.lock("job", wait=30).release()
+        until(lambda: not client.holder("job"))
 
 
 @pytest.mark.parametrize("level", ["", None])

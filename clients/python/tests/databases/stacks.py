@@ -106,13 +106,17 @@ def pool_of_psycopg_or_mysqlclient(database):
         yield from _queue_pool(MySQLdb.connect(**database.options))
 
 
-def django_connection(database):
+def django_connections(database):
     if not django.conf.settings.configured:
         django.conf.settings.configure()
         django.setup()
     settings = {name.replace("database", "name").upper(): value for name, value in database.options.items()}
     settings["ENGINE"] = "django.db.backends." + ("postgresql" if database.is_postgres else "mysql")
-    django.db.connections["default"] = django.db.ConnectionHandler({"default": settings})["default"]
+    return django.db.ConnectionHandler({"default": settings})
+
+
+def django_connection(database):
+    django.db.connections["default"] = django_connections(database)["default"]
     with closing(django.db.connection) as connection:
         yield connection, connection
 

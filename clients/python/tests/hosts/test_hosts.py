@@ -223,3 +223,85 @@ def test_under_eventlet_clients_block_only_their_callers(before_the_patch, run):
         kept.release()
     """
     assert run(script).endswith("False False None\nTrue\n")
+
+
+PATCHES = {
+    "threads": "",
+    "gevent": "from gevent import monkey; monkey.patch_all()",
+    "eventlet": "import eventlet; eventlet.monkey_patch()",
+}
+
+LEADER = """
+import os, signal, socket, sys, time, leasehold
+def terminate():
+    os.kill(os.getpid(), signal.SIGTERM)
+def lead(work, handler=sys.exit):
+    signal.signal(signal.SIGTERM, lambda *_: handler())
+    with client:
+        client.lead("job", work, ttl=600).wait()
+client = leasehold.connect(timeout=30)
+"""
+
+
+def test_sigterm_ends_a_leader_that_waits_for_a_lock_during_an_outage(run):
+    script = """
+        silent = socket.create_server(("127.0.0.1", 0))
+        cut_off = leasehold.connect(f"127.0.0.1:{silent.getsockname()[1]}", lazy=True)
+        def work(hold):
+            try:
+                terminate()
+                cut_off.lock("order")
+            except leasehold.LockLost as e:
+                print(e)
+        lead(work)
+        """
+    assert "its leadership is closed" in run(LEADER + textwrap.dedent(script))
+
+
+@pytest.mark.parametrize("patch", PATCHES)
+def test_a_job_that_finishes_after_sigterm_is_recorded(run, client, patch):
+    script = """
+        def job(hold):
+            time.sleep(0)
+            terminate()
+            while hold._claim.is_safe:
+                time.sleep(0.01)
+        lead(lambda hold: hold.run_once("run", lambda: job(hold)), lambda: client.close(timeout=30))
+        """
+    output = run(PATCHES[patch] + LEADER + textwrap.dedent(script))
+    assert client.get("job.once/runs") and not client.holder("job"), output
+    assert "Traceback" not in output
+
+
+@pytest.mark.parametrize("patch", PATCHES)
+def test_the_process_exits_without_resigning_after_a_close_has_timed_out(run, client, patch):
+    script = "lead(lambda _: (time.sleep(0), terminate(), time.sleep(600)), lambda: client.close(timeout=0.1))"
+    assert run(PATCHES[patch] + LEADER + script).endswith("still runs as the leader\n")
+    assert client.holder("job")
+
+
+def test_an_exit_within_a_leaders_task_ends_the_process(start, client):
+    script = """
+        import asyncio, sys, leasehold.aio
+        async def work(hold):
+            sys.exit(7)
+        async def main():
+            async with leasehold.aio.connect(timeout=30) as client:
+                await client.lead("job", work, ttl=600)
+        asyncio.run(main())
+        """
+    assert start("-c", textwrap.dedent(script)).wait(60) == 7
+    assert not client.holder("job")
+
+
+def test_a_child_that_is_forked_within_work_takes_its_own_locks(run):
+    output = run("""
+        import os, leasehold
+        client = leasehold.connect()
+        with client.lock("job"):
+            if not os.fork():
+                print(client.lock("job").require() > 0)
+                os._exit(0)
+        os.wait()
+        """)
+    assert output.endswith("True\n")

@@ -1,0 +1,49 @@
+"""Tests that each term of a leader has its own connection of Django."""
+
+import gc
+from queue import Queue
+
+import django.db
+import pytest
+from stacks import django_connections, run_sql
+
+
+@pytest.fixture
+def terms(database, client, monkeypatch):
+    """Leads, and yields a function that returns the database session of the next term."""
+    monkeypatch.setattr(django.db, "connections", django_connections(database))
+    sessions = Queue()
+
+    def work(hold):
+        query = "SELECT pg_backend_pid()" if database.is_postgres else "SELECT connection_id()"
+        sessions.put(run_sql(django.db.connections["default"], query)[0][0])
+        hold.wait_for_risk()
+
+    # The collector would hide a leak.
+    gc.disable()
+    with client.lead("job", work):
+        yield lambda: sessions.get(timeout=30)
+    gc.enable()
+
+
+def open_sessions(database):
+    table = "pid FROM pg_stat_activity" if database.is_postgres else "id FROM information_schema.processlist"
+    return {row[0] for row in run_sql(database.admin, f"SELECT {table}")}
+
+
+def test_a_term_works_after_the_database_has_ended_the_former_session(database, client, terms, until):
+    first = terms()
+    # A restart does the same to the session, but other suites share this server.
+    run_sql(database.admin, f"SELECT pg_terminate_backend({first})" if database.is_postgres else f"KILL {first}")
+    until(lambda: first not in open_sessions(database))
+    client.hand_over("job")
+    assert terms() != first
+
+
+def test_a_hundred_terms_leak_no_connection(database, client, terms, until):
+    ended = set()
+    for _ in range(100):
+        ended.add(terms())
+        client.hand_over("job")
+    assert len(ended) == 100
+    until(lambda: not ended & open_sessions(database))
