@@ -89,6 +89,14 @@ export interface HandOverOptions {
   token?: bigint | undefined;
 }
 
+export interface CloseOptions {
+  /**
+   * The longest wait for running work, in seconds. The call then resolves without resigning or releasing under that
+   * work, and the process can exit.
+   */
+  timeout?: number | undefined;
+}
+
 export type Work<T> = (hold: Hold) => T | Promise<T>;
 
 /** The last arguments of a call whose options may be left out. */
@@ -152,23 +160,27 @@ export interface Client extends AsyncDisposable {
   /** Watches the instances of a service. The view maps each instance's name to its value. */
   discover(service: string): Promise<View<ReadonlyMap<string, string>>>;
   /**
-   * Ends all locks, leases, registrations and views, and closes all leaderships.
+   * Asks all work to stop, and ends all locks, leases, leaderships, registrations and views.
    *
-   * A lock in `withLock`, `run` or `await using` stays taken until its work ends or its TTL expires. A hold that you
-   * manage yourself is released at once, even if your code is still working. In a signal handler, stop such code before
-   * you close the client.
+   * Waits for the work of `lead`, and up to a second for other work. Work that still runs then keeps its lock until it
+   * ends, for up to 60 seconds. A hold that you manage yourself outside such work is released at once, even if your
+   * code still uses it. In a signal handler, stop that code before you close the client.
    */
+  close(options?: CloseOptions): Promise<void>;
+  /** Lets `close` serve as a callback, whatever arguments that gets. */
   close(): Promise<void>;
 }
 
 /**
  * Controls the campaign that {@link Client.lead} started. Await it to wait until the leadership or its client is closed
- * and the work has ended.
+ * and the work has ended, or until a close has timed out.
  */
 export interface Leadership extends PromiseLike<void>, AsyncDisposable {
   /** Whether the work runs, and has not been asked to stop. */
   readonly isLeader: boolean;
   /** Asks the work to stop, and resigns once it has ended. Waits for that, unless the work itself is the caller. */
+  close(options?: CloseOptions): Promise<void>;
+  /** Lets `close` serve as a callback, whatever arguments that gets. */
   close(): Promise<void>;
 }
 
@@ -206,7 +218,8 @@ export interface Hold extends AsyncDisposable {
   /** The current state, computed from the local clock without a request. */
   readonly state: State;
   /**
-   * Aborts with LockLost when the lock is at risk, lost or released, and when a leader is asked to hand over.
+   * Aborts with LockLost when the lock is at risk, lost or released, when a leader is asked to hand over, at a close,
+   * and when the work within which the lock was taken must stop.
    *
    * A child process that is aborted through this signal may still be running when its promise rejects. Wait for the
    * child's "exit" event before your work returns, or the child can overlap with the next holder.
@@ -247,7 +260,8 @@ export interface Hold extends AsyncDisposable {
   fence(connection: SqlConnection, options?: FenceOptions): Promise<Fence>;
   /**
    * Runs a job unless the named run is already recorded as done, and records the run when the job succeeds. Returns
-   * null if the job ran, or the earlier run's record if it was skipped. Does not release the lock.
+   * null if the job ran, or the earlier run's record if it was skipped. Does not release the lock. If the lock was
+   * at risk, or a stop can have reached the job, throws LockLost and records nothing.
    *
    * If the process dies after the job's last step but before the run is recorded, the job can run again.
    */

@@ -3,7 +3,12 @@ import { setTimeout } from "node:timers/promises";
 import { connect } from "leasehold";
 
 const client = await connect();
-for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => client.close());
+for (const signal of ["SIGINT", "SIGTERM"]) {
+  process.once(signal, async () => {
+    await client.close({ timeout: 20 }); // Waits up to 20 seconds for the work to stop.
+    process.exit();
+  });
+}
 
 console.log("campaigning");
 const leadership = client.lead("scheduler", async (hold) => {

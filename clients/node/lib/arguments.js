@@ -41,4 +41,15 @@ function checkResult(result) {
   return result;
 }
 
-module.exports = { checkOptions, checkName, optionsAndWork, checkResult };
+/**
+ * Returns the timeout of a close. Programs pass `close` as a callback, so any other argument is ignored.
+ * @param {unknown} options
+ */
+function timeoutOf(options) {
+  const { timeout = Infinity } = Object(options);
+  if (typeof timeout !== "number" || !(timeout >= 0))
+    throw new RangeError(`timeout must be 0 or more seconds: ${timeout}`);
+  return timeout;
+}
+
+module.exports = { timeoutOf, checkOptions, checkName, optionsAndWork, checkResult };

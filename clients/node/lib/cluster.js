@@ -7,7 +7,7 @@ const { Members } = require("./members.js");
 const { os } = require("./node.js");
 const { INCARNATION } = require("./probes.js");
 const { parseEndpoint } = require("./settings.js");
-const { clock, Signal, Slots, within } = require("./time.js");
+const { clock, keepProcess, sleep, Slots, within } = require("./time.js");
 
 /**
  * @typedef {import("./http.js").Headers} Headers
@@ -93,7 +93,7 @@ class Cluster {
 
   async connect() {
     const connected = this.members.join().then(() => this.#authorized());
-    await within(this.settings.timeout, connected, () => this.giveUp());
+    await within(this.settings.timeout, connected, () => this.giveUp()).finally(keepProcess());
     if (this.settings.discoversMembers) void this.#learnMembers();
   }
 
@@ -104,8 +104,8 @@ class Cluster {
       const answer = await this.#tryCall("/v3/cluster/member/list", {}, clock() + settings.timeout).catch(() => null);
       const urls = answer?.members?.flatMap(({ isLearner, clientURLs = [] }) => (isLearner ? [] : clientURLs));
       if (urls?.length) members.advertised = urls.flatMap((url) => parseEndpoint(url) ?? []);
-      await members.lostOne.wait(members.spares.length || members.isFailing ? RETURN_SECONDS : LIST_SECONDS, false);
-      await new Signal().wait(1, false);
+      await members.lostOne.wait(members.spares.length || members.isFailing ? RETURN_SECONDS : LIST_SECONDS);
+      await sleep(1);
     }
   }
 
@@ -128,7 +128,7 @@ class Cluster {
       }
       return this.giveUp();
     };
-    return within(seconds, attempts(), () => this.giveUp());
+    return within(seconds, attempts(), () => this.giveUp()).finally(keepProcess());
   }
 
   /**

@@ -2,34 +2,58 @@
 "use strict";
 const { SILENCE_SECONDS } = require("./attempts.js");
 const { LockLost, withoutAbortError } = require("./errors.js");
-const { afterInput, within } = require("./time.js");
+const { openScopes, reportStops, Scope } = require("./scopes.js");
+const { StopSignal } = require("./signals.js");
+const { afterInput, keepProcess, within } = require("./time.js");
 
 /**
  * @typedef {object} Subject
  * @property {string} title names it in errors
+ * @property {import("./queue.js").Request & {cluster: string}} [lock]
  * @property {() => import("./leases.js").Lease} lease
  * @property {() => Promise<void>} leave ends it in the cluster
  * @property {() => void} [changed] runs at each check, and may call `stop`
  */
 
-/** Stops work when its lease is at risk, and releases the lease after the last work. */
+/** Delivers each stop to the work under a lease, and releases the lease after the last work. */
 class Guard {
   /** How many functions and blocks it guards. The last of them releases it. */
   uses = 0;
   /** Grows whenever a check finds the lease at risk. */
   risks = 0;
+  /** @type {Set<Scope>} the work that it guards, except for `await using` blocks */
+  scopes = new Set();
+  /** The work within which it was taken. */
+  enclosing = openScopes();
+  /** @type {Set<import("./runs.js").NamedRun>} its own runs, and those of holds within its work */
+  reachableRuns = new Set();
+  /** Whether it belongs to `lead`. */
+  isTerm = false;
+  /** Whether its client was closed under work that the close does not wait for. */
+  isAbandoned = false;
+  stopped = new StopSignal((reason) => this.report(reason));
+  askedToHandOver = new StopSignal((reason) => this.report(reason));
+  allowExit = keepProcess();
   #openRuns = 0;
   #risksBeforeRuns = 0;
   #subject;
-  #abort = new AbortController();
-  /** @type {LockLost | undefined} */
+  /** @type {Error | undefined} */
   #stopRequest;
+  #isRequestReported = false;
+  /** @param {Error} stop */
+  #inherit = (stop) => this.stopped.abort(stop);
   /** @type {Promise<void> | undefined} */
   #release;
 
   /** @param {Subject} subject */
   constructor(subject) {
     this.#subject = subject;
+    this.lock = subject.lock;
+    for (const scope of this.enclosing) scope.listeners.add(this.#inherit);
+  }
+
+  get guardsWork() {
+    return !this.isReleased && (this.uses > 0 || [...this.scopes, ...this.enclosing].some((scope) => scope.isOpen));
   }
 
   get state() {
@@ -42,8 +66,8 @@ class Guard {
 
   get signal() {
     // A loop that never yields keeps the timers from running.
-    this.#check();
-    return this.#abort.signal;
+    this.currentStop();
+    return this.stopped.obtain();
   }
 
   /** Checks the lease at each change, until it is lost. */
@@ -54,17 +78,59 @@ class Guard {
       this.#check();
     }
     this.#check();
+    this.allowExit();
   }
 
-  /** Returns the error for a lease that is at risk or lost, and aborts the signal with it. */
+  /** Delivers its own stop, if it has one. */
   #check() {
-    const loss = this.state === "alive" ? undefined : this.loss();
-    if (loss) {
-      this.risks++;
-      this.#abort.abort(loss);
-    }
+    if (this.state !== "alive") this.risks++;
     this.#subject.changed?.();
-    return loss;
+    this.#deliver();
+  }
+
+  #deliver() {
+    const stop = this.ownStop();
+    if (!stop) return;
+    this.stopped.abort(stop);
+    if (this.isReleased) return;
+    for (const scope of this.scopes) for (const listener of scope.listeners) listener(stop);
+  }
+
+  /** @returns {Error | undefined} */
+  ownStop() {
+    return this.riskSince(this.risks) ?? this.#stopRequest;
+  }
+
+  /** Returns why the work must stop, if it must: because of this guard, or an enclosing one. */
+  currentStop() {
+    this.#check();
+    // Work that outlasts the stopped work around it must still stop. A hold without work can be used again.
+    const inherited = this.enclosing.map((scope) => scope.stop ?? (this.uses ? scope.stopAtClose : undefined));
+    const stop = this.ownStop() ?? inherited.find(Boolean);
+    if (stop) this.stopped.abort(stop);
+    return stop;
+  }
+
+  /**
+   * Notes that the work learns of its stop. That work may end early, so its runs are not recorded.
+   * @param {Error} stop
+   */
+  report(stop) {
+    this.markRuns(stop);
+    reportStops([...this.enclosing, ...openScopes()]);
+    return stop;
+  }
+
+  /** @param {Error} stop */
+  markRuns(stop) {
+    this.#isRequestReported = this.#stopRequest !== undefined;
+    for (const run of this.reachableRuns) run.reportedStop ??= stop;
+  }
+
+  /** @param {import("./runs.js").NamedRun} run */
+  addRun(run) {
+    if (!this.reachableRuns.size) for (const signal of [this.stopped, this.askedToHandOver]) signal.beginRun();
+    this.reachableRuns.add(run);
   }
 
   loss() {
@@ -74,16 +140,31 @@ class Guard {
 
   /**
    * Asks the work to stop. The lease is still renewed.
-   * @param {LockLost} reason
+   * @param {Error} reason
    */
   stop(reason) {
     this.#stopRequest ??= reason;
-    this.#abort.abort(reason);
+    this.#deliver();
+  }
+
+  stopForClose() {
+    this.isAbandoned = !this.isTerm && !this.enclosing.some((scope) => scope.guard?.isTerm);
+    this.stop(new LockLost(`the work under ${this.#subject.title} must stop: the client is closed`));
+    this.allowExit();
+    // Wakes a wait for the lock.
+    this.#subject.lease().changed.notify();
   }
 
   require() {
-    this.requireNoRiskSince(this.risks);
-    if (this.#stopRequest) throw this.#stopRequest;
+    const stop = this.currentStop();
+    if (stop) throw this.report(stop);
+  }
+
+  /** @param {number} mark a former value of `risks` */
+  riskSince(mark) {
+    if (this.state !== "alive") return this.loss();
+    const wasAtRisk = this.risks > mark || (this.#openRuns && this.risks > this.#risksBeforeRuns);
+    return wasAtRisk ? new LockLost(`${this.#subject.title} was at risk during this work, which must stop`) : undefined;
   }
 
   /**
@@ -92,22 +173,27 @@ class Guard {
    * @param {ErrorOptions} [options]
    */
   requireNoRiskSince(mark, options) {
-    const loss = this.#check();
-    if (loss) throw options ? new LockLost(loss.message, options) : loss;
-    if (this.risks > mark || (this.#openRuns && this.risks > this.#risksBeforeRuns)) {
-      throw new LockLost(`${this.#subject.title} was at risk during this work, which must stop`, options);
-    }
+    this.#check();
+    const risk = this.riskSince(mark);
+    if (risk) throw this.report(new LockLost(risk.message, options));
+  }
+
+  /** Returns the error for the end of a block: after a loss, or a close for which it may have ended early. */
+  #failureOfWork() {
+    const hasFailed = this.state === "lost" || (this.isAbandoned && this.#isRequestReported);
+    return hasFailed && !this.isReleased ? this.ownStop() : undefined;
   }
 
   /**
    * Runs work within which `require` keeps failing after a risk.
    * @template T
+   * @param {object} owner the run or the leadership
    * @param {() => T | PromiseLike<T>} work
    */
-  async asRun(work) {
+  async asRun(owner, work) {
     if (!this.#openRuns++) this.#risksBeforeRuns = this.risks;
     try {
-      return await work();
+      return await new Scope(owner, this).run(work);
     } finally {
       this.#openRuns--;
     }
@@ -122,8 +208,9 @@ class Guard {
     this.uses++;
     try {
       this.require();
-      const result = await work();
-      if (this.state === "lost" && !this.isReleased) throw this.loss();
+      const result = await new Scope(this, this).run(work);
+      const failure = this.#failureOfWork();
+      if (failure) throw this.report(failure);
       return result;
     } catch (error) {
       throw withoutAbortError(error);
@@ -145,7 +232,7 @@ class Guard {
     };
     request.then(wake, wake);
     while (!isSettled) {
-      if (this.state === "lost") throw this.loss();
+      if (this.state === "lost") throw this.report(this.loss());
       await lease.wait();
     }
     await request;
@@ -155,9 +242,9 @@ class Guard {
   beginBlock() {
     this.uses++;
     return async () => {
-      const loss = this.state === "lost" && !this.isReleased && this.loss();
+      const failure = this.#failureOfWork();
       if (!--this.uses) await this.release();
-      if (loss) throw loss;
+      if (failure) throw this.report(failure);
     };
   }
 
@@ -168,8 +255,9 @@ class Guard {
 
   /** Waits for the release only briefly; it goes on in the background. */
   release() {
-    this.#release ??= this.#subject.leave();
-    return within(SILENCE_SECONDS, this.#release, () => {});
+    for (const scope of this.enclosing.splice(0)) scope.listeners.delete(this.#inherit);
+    this.allowExit();
+    return (this.#release ??= within(SILENCE_SECONDS, this.#subject.leave().finally(keepProcess()), () => {}));
   }
 }
 

@@ -1,15 +1,15 @@
 // Waits for a lock, and holds it.
 "use strict";
-const { checkName, checkResult, optionsAndWork } = require("./arguments.js");
+const { checkName, optionsAndWork } = require("./arguments.js");
 const { SILENCE_SECONDS } = require("./attempts.js");
 const { executorOf } = require("./drivers.js");
-const { HandOver, LockLost, NotAcquired, Refused } = require("./errors.js");
+const { HandOver, LockLost, NotAcquired, Refused, warn } = require("./errors.js");
 const { Fence } = require("./fence.js");
 const { Guard } = require("./guard.js");
 const { Writer } = require("./keys.js");
 const { Entry } = require("./queue.js");
-const { NamedRun } = require("./runs.js");
-const { runInScope, scopeOf } = require("./scopes.js");
+const { NamedRun, runsOf } = require("./runs.js");
+const { openScopes } = require("./scopes.js");
 const { clock, timeout } = require("./time.js");
 const { Transaction } = require("./transaction.js");
 
@@ -20,14 +20,11 @@ const BURST_SECONDS_EACH = 0.01;
 
 /** @implements {Api} */
 class Hold {
-  /** Whether the work has looked for a request to hand over, and so may have ended early for it. */
-  #heedsHandOver = false;
   /** @type {Set<string>} */
   #runs = new Set();
   #queues;
   #request;
   #entry;
-  #asked = new AbortController();
   /** @type {Writer | undefined} */
   #writer;
 
@@ -44,6 +41,7 @@ class Hold {
     this.#entry = new Entry(queues, request);
     this.guard = new Guard({
       title: `lock ${name}`,
+      lock: { ...request, cluster: queues.cluster.members.incarnation },
       lease: () => this.#entry.lease,
       leave: () => this.#entry.leave().finally(ended),
       changed: () => this.#announceHandOver(),
@@ -56,6 +54,7 @@ class Hold {
    * @param {AbortSignal} [signal]
    */
   async acquire(wait, signal, maxHold = Infinity) {
+    if (wait === Infinity) this.#warnOfDeadlock();
     const [{ cluster }, begun] = [this.#queues, clock()];
     // A short wait still gets the first answer.
     const waitUnanswered = wait ? Math.max(wait, 1) : cluster.settings.timeout;
@@ -79,7 +78,7 @@ class Hold {
           entry === first && !entry.state ? turn + Math.min(burst * BURST_SECONDS_EACH, SILENCE_SECONDS) : 0;
         const remaining = Math.max(begun + (entry.state === "QUEUED" ? wait : waitUnanswered), busyUntil) - clock();
         signal?.throwIfAborted();
-        if (this.guard.isReleased) throw new Refused("the client is closed");
+        if (this.guard.isReleased || this.guard.isAbandoned) throw new Refused("the client is closed");
         if (entry.refusal) throw entry.refusal;
         if (entry.state === "NOT_ACQUIRED" || (remaining <= 0 && entry.state === "QUEUED")) {
           const problems = cluster.members.problems();
@@ -101,12 +100,27 @@ class Hold {
     void this.guard.monitor();
   }
 
+  /** Only warns, because the enclosing work need not await this call. */
+  #warnOfDeadlock() {
+    const { name, mode, permits } = this.#request;
+    const held = new Set(
+      this.guard.enclosing.flatMap(({ guard }) => (guard?.lock && !guard.isReleased ? guard.lock : [])),
+    );
+    const blockers = [...held]
+      .filter((it) => it.name === name && it.cluster === this.guard.lock?.cluster)
+      .filter((it) => it.mode !== "READ" || mode !== "READ");
+    if (blockers.length < Math.max(1, permits)) return;
+    warn(
+      `lock ${this.name} is not reentrant, and this work already holds it. If it awaits this call, it waits for itself`,
+    );
+  }
+
   #announceHandOver() {
-    if (!this.#entry.handOver) return;
-    const { signal } = this.#asked;
-    if (!signal.aborted) this.#asked.abort(new HandOver(this.name, this.#entry.handOver));
+    if (!this.#entry.handOver || this.guard.askedToHandOver.reason) return;
+    const request = new HandOver(this.name, this.#entry.handOver);
+    this.guard.askedToHandOver.abort(request);
     // A leader stops when it is asked to, so that priorities need no further code.
-    if (this.#request.mode === "CANDIDATE") this.guard.stop(signal.reason);
+    if (this.#request.mode === "CANDIDATE") this.guard.stop(request);
   }
 
   get token() {
@@ -122,14 +136,13 @@ class Hold {
   }
 
   get handOver() {
-    this.#heedsHandOver = true;
-    return this.#asked.signal;
+    return this.guard.askedToHandOver.obtain();
   }
 
   get runName() {
     // The callbacks of some libraries lose their scope, which matters only among concurrent runs.
     const [only = null] = this.#runs.size === 1 ? this.#runs : [];
-    return scopeOf(this)?.name ?? only;
+    return runsOf(openScopes().filter((scope) => scope.guard === this.guard))[0]?.name ?? only;
   }
 
   require() {
@@ -185,29 +198,20 @@ class Hold {
 
   /** @type {Api["runOnce"]} */
   async runOnce(run, work) {
-    const named = new NamedRun(this.#queues.cluster, this.#entry, run);
+    const named = new NamedRun(this.#queues.cluster, this.#entry, this.guard, run);
     if (this.#runs.has(run)) throw new TypeError(`run ${run} is already in progress on this hold`);
     this.#runs.add(run);
     try {
       const earlier = await named.earlier();
       if (earlier) return earlier;
       this.require();
-      if (this.signal.aborted)
+      if (this.guard.stopped.reason)
         throw new LockLost(`lock ${this.name} was at risk, which tells its work to stop; take it again`);
-      checkResult(await this.guard.asRun(() => runInScope(this, () => work(this), run)));
-      this.requireRunsRecordable();
-      await named.record();
+      await named.perform(() => work(this));
       return null;
     } finally {
       this.#runs.delete(run);
     }
-  }
-
-  /** Throws if a run is in progress whose work was told to stop. */
-  requireRunsRecordable() {
-    if (!this.#runs.size) return;
-    this.signal.throwIfAborted();
-    if (this.#heedsHandOver) this.handOver.throwIfAborted();
   }
 
   release() {

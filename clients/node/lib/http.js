@@ -57,6 +57,7 @@ class Pool {
       path,
       headers: { ...headers, host: endpoint.text, "content-type": "application/json" },
     });
+    request.on("socket", (socket) => socket.unref());
     let [count, isSilent, isReusable] = [0, false, false];
     const giveUp = () => {
       isSilent = true;

@@ -1,6 +1,6 @@
 // Implements the API that index.d.ts describes.
 "use strict";
-const { checkName, checkOptions, optionsAndWork } = require("./arguments.js");
+const { checkName, checkOptions, optionsAndWork, timeoutOf } = require("./arguments.js");
 const { Cluster, decode, encode } = require("./cluster.js");
 const { HandOver, LeaseholdError, LockLost, NotAcquired, Refused, StaleSnapshot, Unavailable } = require("./errors.js");
 const { Hold } = require("./hold.js");
@@ -10,15 +10,27 @@ const { Lease, Leases, millis, wholeSeconds } = require("./leases.js");
 const { os } = require("./node.js");
 const { Queues } = require("./queue.js");
 const { runName } = require("./schedule.js");
-const { scopeOf } = require("./scopes.js");
+const { reportStops, requireNoStop, scopeOf, unlessStopped } = require("./scopes.js");
 const { Settings } = require("./settings.js");
-const { clock, requireRealTimers, Signal } = require("./time.js");
+const { clock, keepProcess, requireRealTimers, Signal, within } = require("./time.js");
 const { findHolder, valuesOf, leaderOf, Registration, View } = require("./views.js");
 
 /**
  * @typedef {import("../index.js").Client} Api
  * @typedef {import("./guard.js").Guard} Guard
  */
+
+// How long a close waits for work other than that of lead.
+const WORK_SECONDS = 1;
+
+// A close that has used up its timeout still waits this long for the release of what guards no work.
+const RELEASE_SECONDS_MIN = 0.25;
+
+// After the close, work keeps its renewals for this long.
+const GRACE_SECONDS = 60;
+
+// How often a closed client checks for the end of work that releases nothing, such as a run outside withLock.
+const GRACE_CHECK_SECONDS = 0.1;
 
 /** @type {typeof import("../index.js").connect} */
 async function connect(endpoints, options = {}) {
@@ -48,7 +60,7 @@ function candidateFields(value, priority = 0, priorityAfter) {
 class Client {
   #cluster;
   #queues;
-  /** @type {Set<Guard>} of all holds and plain leases, except those of leaderships */
+  /** @type {Set<Guard>} of all holds and plain leases */
   #guards = new Set();
   /** @type {Set<Leadership>} */
   #leaderships = new Set();
@@ -84,10 +96,10 @@ class Client {
     checkName(value, "the value of a candidate");
     const fields = candidateFields(value, options.priority, options.priorityAfter);
     const request = { ...this.#request("CANDIDATE", name, options.ttl, Infinity), ...fields };
-    const newHold = () => new Hold(this.#queues, name, request);
+    const newHold = () => this.#newHold(name, request);
     const leadership = new Leadership(this.#cluster.members, { name, ttl: request.ttl, newHold, work });
     this.#leaderships.add(leadership);
-    void leadership.then(() => this.#leaderships.delete(leadership));
+    void leadership.ended.then(() => this.#leaderships.delete(leadership));
     return leadership;
   };
 
@@ -96,15 +108,16 @@ class Client {
     this.#requireOpen();
     /** @type {PlainLease} */
     const lease = new PlainLease(this.#queues, wholeSeconds(ttl), () => this.#forget(lease.guard));
-    await this.#track(lease.guard, lease.grant());
+    this.#guards.add(lease.guard);
+    await this.#take(lease.guard, () => lease.grant());
     return lease;
   };
 
   /** @type {Api["get"]} */
   get = async (key) => {
     checkName(key, "a key");
-    // The work of a leader may read and save its state while the close waits for it.
-    if (!this.#leaderships.size) this.#requireOpen();
+    // Work may read and save its state after the close.
+    if (this.#closing && ![...this.#guards].some((guard) => guard.guardsWork)) this.#requireOpen();
     const request = { key: encode(this.#cluster.settings.namespace + key) };
     const stored = (await this.#cluster.call("/v3/kv/range", request)).kvs?.[0];
     return stored ? decode(stored.value) : null;
@@ -178,28 +191,61 @@ class Client {
     return this.#open(new Registration(this.#cluster, () => new Lease(ttl).start(this.#queues.leases), key, value));
   };
 
-  close = async () => {
-    this.#closing ??= this.#close();
+  close = async (options = {}) => {
+    const timeout = timeoutOf(options);
+    const leaderships = [...this.#leaderships];
+    for (const leadership of leaderships) void leadership.close({ timeout });
     // A leader's work cannot wait for its own end.
-    if (![...this.#leaderships].some(scopeOf)) await this.#closing;
+    const others = leaderships.filter((leadership) => !scopeOf(leadership));
+    this.#closing ??= this.#close(others);
+    if (others.length < leaderships.length) return;
+    const closed = Promise.all([this.#closing, ...leaderships]).then(() => {});
+    const limit = Math.max(timeout, RELEASE_SECONDS_MIN);
+    await (limit < Infinity ? within(limit, closed, () => {}) : closed).finally(keepProcess());
   };
 
   [Symbol.asyncDispose] = this.close;
 
-  /** Releases all locks. One that still guards work is left to expire, so that no successor starts beside it. */
-  async #close() {
-    const deadline = clock() + 1;
-    for (const leadership of this.#leaderships) void leadership.close();
-    for (const guard of this.#guards) guard.lose("the client is closed");
-    const released = [...this.#guards].filter((guard) => !guard.uses).map((guard) => guard.release());
-    await Promise.all([...released, ...this.#leaderships, ...Array.from(this.#opened, (opened) => opened.close())]);
-    while (this.#guards.size && clock() < deadline) await this.#released.wait(deadline - clock());
+  /**
+   * Stops all work, and ends everything that guards none. The renewals go on for the remaining work.
+   * @param {Leadership[]} awaited
+   */
+  async #close(awaited) {
+    const deadline = clock() + WORK_SECONDS;
+    const guards = new Set(this.#guards);
+    for (const guard of guards) guard.stopForClose();
+    const ended = Promise.all(Array.from(this.#opened, (opened) => opened.close()));
+    await Promise.all([this.#releaseIdle(guards), ended, ...awaited]);
+    await within(deadline - clock(), this.#outlast(guards), () => {});
+  }
+
+  /**
+   * Releases each guard when its work has ended, and then disconnects. One whose work takes too long is left to expire.
+   * @param {Set<Guard>} guards
+   */
+  async #outlast(guards) {
+    const deadline = clock() + GRACE_SECONDS;
+    await this.#releaseIdle(guards);
+    while (guards.size && clock() < deadline) {
+      await this.#released.wait(GRACE_CHECK_SECONDS);
+      await this.#releaseIdle(guards);
+    }
     this.#queues.leases.close();
     this.#cluster.close();
   }
 
+  /** @param {Set<Guard>} guards keeps those that still guard work */
+  async #releaseIdle(guards) {
+    const idle = [...guards].filter((guard) => !guard.guardsWork);
+    for (const guard of idle) {
+      guards.delete(guard);
+      guard.lose("the client is closed");
+    }
+    await Promise.all(idle.map((guard) => guard.release()));
+  }
+
   #requireOpen() {
-    if (this.#closing) throw new Refused("the client is closed");
+    if (this.#closing) throw reportStops() ?? new Refused("the client is closed");
   }
 
   /** @param {string} name */
@@ -228,10 +274,21 @@ class Client {
     if (typeof maxHold !== "number" || !(maxHold > 0))
       throw new RangeError(`maxHold must be more than 0 seconds: ${maxHold}`);
     signal?.throwIfAborted();
-    const request = { ...this.#request(mode, name, ttl, wait), ...fields };
+    // Stopped work gets its LockLost before a request is sent, and in place of the error of a closed client.
+    await requireNoStop();
+    const hold = this.#newHold(name, { ...this.#request(mode, name, ttl, wait), ...fields });
+    await this.#take(hold.guard, () => hold.acquire(wait, signal, maxHold));
+    return hold;
+  }
+
+  /**
+   * @param {string} name
+   * @param {import("./queue.js").Request} request
+   */
+  #newHold(name, request) {
     /** @type {Hold} */
     const hold = new Hold(this.#queues, name, request, () => this.#forget(hold.guard));
-    await this.#track(hold.guard, hold.acquire(wait, signal, maxHold));
+    this.#guards.add(hold.guard);
     return hold;
   }
 
@@ -248,14 +305,13 @@ class Client {
   }
 
   /**
-   * Remembers a guard for the close, and releases it if its lock or lease is not granted.
+   * Waits for a lock or lease, and releases its guard if that fails.
    * @param {Guard} guard
-   * @param {Promise<void>} granted
+   * @param {() => Promise<void>} wait
    */
-  async #track(guard, granted) {
-    this.#guards.add(guard);
+  async #take(guard, wait) {
     try {
-      await granted;
+      await unlessStopped(wait);
     } catch (error) {
       void guard.release();
       throw error;
@@ -276,7 +332,7 @@ class Client {
     this.#opened.add(opened);
     opened.ended = () => void this.#opened.delete(opened);
     try {
-      await opened.open();
+      await (opened instanceof View ? unlessStopped(() => opened.open()) : opened.open());
     } catch (error) {
       void opened.close();
       throw error;

@@ -59,7 +59,7 @@ class Writer {
         if (!isLost()) expectUnavailable(error);
       }
     }
-    throw this.#guard.loss();
+    throw this.#guard.report(this.#guard.loss());
   }
 }
 

@@ -1,8 +1,9 @@
 // Campaigns again and again, and runs work whenever this candidate leads.
 "use strict";
+const { timeoutOf } = require("./arguments.js");
 const { isError, LockLost, textOf, warn, withoutAbortError } = require("./errors.js");
-const { runInScope, scopeOf } = require("./scopes.js");
-const { clock, Signal, timeout } = require("./time.js");
+const { outsideScopes, scopeOf } = require("./scopes.js");
+const { clock, keepProcess, Signal, timeout, within } = require("./time.js");
 
 /**
  * @typedef {import("../index.js").Leadership} Api
@@ -24,7 +25,9 @@ class Leadership {
   #backoff = BACKOFF_SECONDS_MIN;
   /** @type {Hold | undefined} set while the work runs */
   #hold;
-  #ended;
+  #timeOut = () => {};
+  /** @type {Promise<void>} ends the waits without a limit, so that a process can exit after a close has timed out */
+  #endedOrTimedOut;
 
   /**
    * @param {import("./members.js").Members} members
@@ -33,23 +36,36 @@ class Leadership {
   constructor(members, candidate) {
     this.#members = members;
     this.#candidate = candidate;
-    this.#ended = this.#repeat();
+    this.ended = outsideScopes(() => this.#repeat());
+    /** @type {Promise<void>} */
+    const timedOut = new Promise((resolve) => (this.#timeOut = resolve));
+    this.#endedOrTimedOut = Promise.race([this.ended, timedOut]).finally(keepProcess());
   }
 
   get isLeader() {
-    return this.#hold !== undefined && !this.#hold.signal.aborted;
+    const stop = this.#hold?.guard.currentStop();
+    if (stop && scopeOf(this)) this.#hold?.guard.report(stop);
+    return this.#hold !== undefined && !stop;
   }
 
   /** @type {Api["then"]} */
-  then = (onEnded, onFailed) => this.#ended.then(onEnded, onFailed);
+  then = (onEnded, onFailed) => this.#endedOrTimedOut.then(onEnded, onFailed);
 
-  close = async () => {
+  close = async (options = {}) => {
+    const seconds = timeoutOf(options);
     this.#closed.abort();
     this.#changed.notify();
     this.#hold?.guard.stop(new LockLost(`the leadership of ${this.#candidate.name} is closed`));
     // The work cannot wait for its own end.
-    if (!scopeOf(this)) await this.#ended;
+    if (scopeOf(this)) return;
+    if (seconds === Infinity) await this.#endedOrTimedOut;
+    else await within(seconds, this.ended, () => this.#giveUp()).finally(keepProcess());
   };
+
+  #giveUp() {
+    if (this.#hold) this.#warn("the close has timed out, and the work still runs as the leader");
+    this.#timeOut();
+  }
 
   [Symbol.asyncDispose] = this.close;
 
@@ -62,6 +78,9 @@ class Leadership {
       const hold = this.#candidate.newHold();
       // With this, no block within the work releases the hold.
       hold.guard.uses++;
+      hold.guard.isTerm = true;
+      // The leadership decides for how long the process stays alive.
+      hold.guard.allowExit();
       const problem = await this.#campaign(hold).then(
         () => this.#lead(hold),
         (error) => (this.#isClosed ? "" : `the campaign has failed: ${textOf(error)}`),
@@ -97,13 +116,17 @@ class Leadership {
    * @param {Hold} hold
    */
   async #lead(hold) {
-    if (this.#isClosed || hold.signal.aborted) return "";
+    if (this.#isClosed || hold.guard.currentStop()) return "";
     const begun = clock();
-    const wasStopped = () => hold.signal.aborted && (this.#isClosed || !hold.guard.isReleased);
-    const cancelWarning = this.#warnOfSlowStop(hold.signal);
+    const wasStopped = () =>
+      (hold.guard.currentStop() ?? hold.guard.stopped.reason) && (this.#isClosed || !hold.guard.isReleased);
+    let cancelWarning = () => {};
     this.#hold = hold;
     try {
-      await hold.guard.asRun(() => runInScope(this, () => this.#candidate.work(hold)));
+      await hold.guard.asRun(this, () => {
+        cancelWarning = this.#warnOfSlowStop();
+        return this.#candidate.work(hold);
+      });
       return wasStopped() ? "" : "the work has returned";
     } catch (error) {
       if (!wasStopped()) return `the work has failed: ${traceOf(error)}`;
@@ -116,20 +139,18 @@ class Leadership {
     }
   }
 
-  /**
-   * Warns one TTL after the signal has aborted. Returns how to cancel that.
-   * @param {AbortSignal} signal
-   */
-  #warnOfSlowStop(signal) {
+  /** Warns one TTL after the calling work was asked to stop. Returns how to cancel that. */
+  #warnOfSlowStop() {
     const { ttl } = this.#candidate;
-    let cancel = () => signal.removeEventListener("abort", start);
+    /** @type {(() => void) | undefined} */
+    let cancel;
     const start = () => {
-      cancel = timeout(ttl, () =>
+      cancel ??= timeout(ttl, () =>
         this.#warn(`the work still runs ${ttl} s after it was asked to stop; use hold.require() and hold.signal in it`),
       );
     };
-    signal.addEventListener("abort", start);
-    return () => cancel();
+    scopeOf(this)?.listeners.add(start);
+    return () => cancel?.();
   }
 
   /** @param {string} text */

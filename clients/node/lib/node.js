@@ -5,6 +5,7 @@ module.exports = {
   asyncHooks: process.getBuiltinModule?.("node:async_hooks") ?? require("node:async_hooks"),
   crypto: process.getBuiltinModule?.("node:crypto") ?? require("node:crypto"),
   dns: process.getBuiltinModule?.("node:dns/promises") ?? require("node:dns/promises"),
+  events: process.getBuiltinModule?.("node:events") ?? require("node:events"),
   fs: process.getBuiltinModule?.("node:fs") ?? require("node:fs"),
   http: process.getBuiltinModule?.("node:http") ?? require("node:http"),
   net: process.getBuiltinModule?.("node:net") ?? require("node:net"),

@@ -81,7 +81,7 @@ class Probes {
     }
   }
 
-  /** Ends the open probes, which would keep the process alive. */
+  /** Ends the open probes. One that is still connecting would keep the process alive. */
   cancel() {
     for (const pool of this.#open.keys()) pool.close();
     this.#open.clear();

@@ -1,9 +1,11 @@
 // Checks and records the runs of a job under its lock; docs/reference/lock-protocol.md has the format.
 "use strict";
+const { checkResult } = require("./arguments.js");
 const { decode, encode, expectUnavailable } = require("./cluster.js");
-const { LockLost, Refused } = require("./errors.js");
+const { LockLost, Refused, textOf, warn } = require("./errors.js");
 const { os } = require("./node.js");
-const { clock, sleep } = require("./time.js");
+const { openScopes } = require("./scopes.js");
+const { clock, keepProcess, sleep } = require("./time.js");
 
 const RUNS_MAX = 64;
 const RETRY_SECONDS = 0.25;
@@ -16,23 +18,27 @@ function parse(line) {
 }
 
 class NamedRun {
+  /** @type {Error | undefined} a stop that the work has learned of */
+  reportedStop;
   #cluster;
   #entry;
-  #name;
+  #guard;
   #key;
 
   /**
    * @param {import("./cluster.js").Cluster} cluster
    * @param {import("./queue.js").Entry} entry
+   * @param {import("./guard.js").Guard} guard
    * @param {string} name
    */
-  constructor(cluster, entry, name) {
+  constructor(cluster, entry, guard, name) {
     if (typeof name !== "string" || !/^\P{Cc}{1,200}$/u.test(name)) {
       throw new TypeError("the name of a run needs 1 to 200 characters, and no control character");
     }
     this.#cluster = cluster;
     this.#entry = entry;
-    this.#name = name;
+    this.#guard = guard;
+    this.name = name;
     this.#key = `${entry.exclusiveName()}.once/runs`;
   }
 
@@ -42,9 +48,37 @@ class NamedRun {
     return found ? parse(found) : null;
   }
 
-  async record() {
+  /**
+   * Runs the work, and records the run unless a stop can have reached the work.
+   * @param {() => unknown} work
+   */
+  async perform(work) {
+    const guards = [this.#guard, ...[...this.#guard.enclosing, ...openScopes()].flatMap((scope) => scope.guard ?? [])];
+    for (const guard of guards) guard.addRun(this);
+    try {
+      await this.#guard.asRun(this, async () => {
+        checkResult(await work());
+        this.requireRecordable();
+        await this.#record().finally(keepProcess());
+      });
+    } catch (error) {
+      const reason = textOf(this.reportedStop ?? error);
+      warn(`run ${this.name} of lock ${this.#entry.exclusiveName()} is not recorded: ${reason}`);
+      throw error;
+    } finally {
+      for (const guard of guards) guard.reachableRuns.delete(this);
+    }
+  }
+
+  /** Throws if a stop can have reached the work. This decides both its commits and its record. */
+  requireRecordable() {
+    this.#guard.requireNoRiskSince(this.#guard.risks);
+    if (this.reportedStop) throw this.reportedStop;
+  }
+
+  async #record() {
     const by = `${this.#cluster.settings.name || `process ${process.pid}`} on ${os.hostname()}`;
-    const line = `${this.#name}\t${new Date().toISOString().slice(0, 19)}Z\t${by.replace(/\p{Cc}/gu, " ")}`;
+    const line = `${this.name}\t${new Date().toISOString().slice(0, 19)}Z\t${by.replace(/\p{Cc}/gu, " ")}`;
     if (((await this.#addDespiteRefusals(line)) ?? line) !== line) throw this.#lost();
   }
 
@@ -56,7 +90,7 @@ class NamedRun {
       } catch (error) {
         if (!(error instanceof Refused)) throw error;
         if (this.#entry.lease.state() === "lost" || clock() >= end)
-          throw new Refused(`run ${this.#name} has succeeded, but may run again: ${error.message}`);
+          throw new Refused(`run ${this.name} has succeeded, but may run again: ${error.message}`);
       }
     }
   }
@@ -68,7 +102,7 @@ class NamedRun {
       try {
         const stored = (await this.#cluster.call("/v3/kv/range", { key })).kvs?.[0];
         const runs = decode(stored?.value).split("\n").filter(Boolean);
-        const found = runs.find((line) => parse(line).name === this.#name);
+        const found = runs.find((line) => parse(line).name === this.name);
         if (found) return found;
         if (!isHeld) throw this.#lost();
         // With this, an attempt that arrives late undoes no later one.
@@ -85,8 +119,21 @@ class NamedRun {
   }
 
   #lost() {
-    return new LockLost(`lock ${this.#entry.exclusiveName()} is lost, so run ${this.#name} may not be on record`);
+    return new LockLost(`lock ${this.#entry.exclusiveName()} is lost, so run ${this.name} may not be on record`);
   }
 }
 
-module.exports = { NamedRun };
+/**
+ * Throws within a run that will be repeated. Outside a run, throws if the close has abandoned the work.
+ * @param {import("./guard.js").Guard} guard
+ */
+function requireCommittable(guard) {
+  const runs = runsOf([...guard.scopes, ...openScopes()]);
+  for (const run of runs) run.requireRecordable();
+  if (guard.isAbandoned && !runs.length) guard.require();
+}
+
+/** @param {import("./scopes.js").Scope[]} scopes */
+const runsOf = (scopes) => scopes.flatMap(({ owner }) => (owner instanceof NamedRun ? owner : []));
+
+module.exports = { NamedRun, requireCommittable, runsOf };

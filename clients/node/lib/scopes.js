@@ -1,26 +1,49 @@
-// Tracks from within which work a call is made, across awaits and callbacks.
+// Tracks which work encloses the caller, across awaits and callbacks, and delivers that work's stop to its waits.
 "use strict";
 const { asyncHooks } = require("./node.js");
-
-/** @typedef {{owner: object, name: string, isOpen: boolean}} Scope */
+const { afterInput } = require("./time.js");
 
 /** @type {import("node:async_hooks").AsyncLocalStorage<Scope[]>} the innermost first */
 const storage = new asyncHooks.AsyncLocalStorage();
 
 const openScopes = () => storage.getStore()?.filter((scope) => scope.isOpen) ?? [];
 
-/**
- * @template T
- * @param {object} owner
- * @param {() => T | PromiseLike<T>} work
- * @returns {Promise<T>}
- */
-async function runInScope(owner, work, name = "") {
-  const scope = { owner, name, isOpen: true };
-  try {
-    return await storage.run([scope, ...openScopes()], work);
-  } finally {
-    scope.isOpen = false;
+/** Encloses one call of the program's work: under a lock or lease, or as a term, run or transaction. */
+class Scope {
+  isOpen = true;
+  /** @type {Set<(stop: Error) => void>} */
+  listeners = new Set();
+  /** @type {Error | undefined} */
+  stopAtClose;
+
+  /**
+   * @param {object} owner
+   * @param {import("./guard.js").Guard} [guard] stops the work
+   */
+  constructor(owner, guard) {
+    this.owner = owner;
+    this.guard = guard;
+  }
+
+  /** @returns {Error | undefined} */
+  get stop() {
+    return this.isOpen && !this.guard?.isReleased ? this.guard?.ownStop() : undefined;
+  }
+
+  /**
+   * @template T
+   * @param {() => T | PromiseLike<T>} work
+   * @returns {Promise<T>}
+   */
+  async run(work) {
+    this.guard?.scopes.add(this);
+    try {
+      return await storage.run([this, ...openScopes()], work);
+    } finally {
+      this.stopAtClose = this.stop;
+      this.isOpen = false;
+      this.guard?.scopes.delete(this);
+    }
   }
 }
 
@@ -30,4 +53,51 @@ async function runInScope(owner, work, name = "") {
  */
 const scopeOf = (owner) => openScopes().find((scope) => scope.owner === owner);
 
-module.exports = { runInScope, scopeOf };
+/**
+ * Runs a function that is independent of the caller's work.
+ * @template T
+ * @param {() => T} start
+ */
+const outsideScopes = (start) => storage.run([], start);
+
+/** Returns why the work in some scopes must stop, if it must. The caller passes that on to the work. */
+function reportStops(scopes = openScopes()) {
+  let outermost;
+  for (const { guard, stop } of scopes) {
+    if (stop) guard?.markRuns((outermost = stop));
+  }
+  return outermost;
+}
+
+/** Throws LockLost if the enclosing work must stop. */
+async function requireNoStop() {
+  const stop = reportStops();
+  if (!stop) return;
+  // A loop that catches the error must not keep the event loop from running.
+  await afterInput();
+  throw stop;
+}
+
+/**
+ * Starts a wait, and throws LockLost as soon as the enclosing work must stop. The caller ends what it has started.
+ * @template T
+ * @param {() => Promise<T>} wait
+ * @returns {Promise<T>}
+ */
+async function unlessStopped(wait) {
+  const scopes = openScopes();
+  if (scopes.some((scope) => scope.stop)) await requireNoStop();
+  /** @type {(stop: Error) => void} */
+  let end = () => {};
+  try {
+    return await new Promise((resolve, reject) => {
+      end = (stop) => reject(reportStops(scopes) ?? stop);
+      for (const scope of scopes) scope.listeners.add(end);
+      wait().then(resolve, reject);
+    });
+  } finally {
+    for (const scope of scopes) scope.listeners.delete(end);
+  }
+}
+
+module.exports = { Scope, openScopes, scopeOf, outsideScopes, reportStops, requireNoStop, unlessStopped };

@@ -1,4 +1,5 @@
 // Provides the clock, and the ways in which the client waits. All times are in seconds.
+// No wait and no connection keeps the process alive by itself: see keepProcess.
 "use strict";
 const { os, timers } = require("./node.js");
 
@@ -51,7 +52,7 @@ function timeout(seconds, expire) {
   /** @param {number} left */
   const step = (left) => {
     keepTicking();
-    if (left) timer = setTimeout(step, delayOf(seconds / TIMEOUT_STEPS), left - 1);
+    if (left) timer = setTimeout(step, delayOf(seconds / TIMEOUT_STEPS), left - 1).unref();
     else setImmediate(() => isCancelled || expire());
   };
   step(TIMEOUT_STEPS);
@@ -75,6 +76,12 @@ function keepTicking() {
   }, 2).unref();
 }
 
+/** Keeps the process alive until the returned function is called. */
+function keepProcess() {
+  const timer = setTimeout(() => void timer.refresh(), delayOf(Infinity));
+  return () => clearTimeout(timer);
+}
+
 /** Waits until the input that has arrived is read. */
 const afterInput = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -88,15 +95,14 @@ class Signal {
   }
 
   /** @returns {Promise<void>} */
-  wait(seconds = Infinity, keepsProcess = true) {
+  wait(seconds = Infinity) {
     return new Promise((resolve) => {
       const wake = () => {
         clearTimeout(timer);
         this.#waiters.delete(wake);
         resolve();
       };
-      const timer = setTimeout(wake, delayOf(seconds));
-      if (!keepsProcess) timer.unref();
+      const timer = setTimeout(wake, delayOf(seconds)).unref();
       this.#waiters.add(wake);
     });
   }
@@ -153,4 +159,4 @@ class Slots {
   }
 }
 
-module.exports = { clock, requireRealTimers, timeout, afterInput, Signal, sleep, within, Slots };
+module.exports = { clock, requireRealTimers, timeout, keepProcess, afterInput, Signal, sleep, within, Slots };

@@ -4,7 +4,8 @@ const { checkResult } = require("./arguments.js");
 const { warnOfCleanup } = require("./dialects.js");
 const { adapterExecutorOf, borrow, ENCLOSED, isAdapter } = require("./drivers.js");
 const { LockLost, withoutAbortError } = require("./errors.js");
-const { runInScope, scopeOf } = require("./scopes.js");
+const { requireCommittable } = require("./runs.js");
+const { Scope, scopeOf } = require("./scopes.js");
 
 /**
  * @typedef {import("./dialects.js").Dialect} Dialect
@@ -124,7 +125,7 @@ class Transaction {
     await dialect.mark();
     // The pool or the fence may have waited.
     this.#requireNoRisk();
-    const result = checkResult(await runInScope(this.#database, work));
+    const result = checkResult(await new Scope(this.#database).run(work));
     if (!(await dialect.takeMark())) this.#reportEarlyEnd();
     return result;
   }
@@ -136,8 +137,7 @@ class Transaction {
 
   #allowCommit() {
     this.#requireNoRisk();
-    // A run that will be repeated must not commit.
-    this.#hold.requireRunsRecordable();
+    requireCommittable(this.#hold.guard);
     this.#mayHaveCommitted = true;
   }
 

@@ -4,7 +4,8 @@ const { SILENCE_SECONDS } = require("./attempts.js");
 const { decode, encode, expectUnavailable, under } = require("./cluster.js");
 const { Refused, warn } = require("./errors.js");
 const { util } = require("./node.js");
-const { Signal } = require("./time.js");
+const { reportStops, unlessStopped } = require("./scopes.js");
+const { keepProcess, Signal } = require("./time.js");
 
 /**
  * @typedef {import("./cluster.js").Cluster} Cluster
@@ -54,12 +55,14 @@ class Repeater {
   changed = new Signal();
   /** Runs after the close. */
   ended = () => {};
+  #allowExit = () => {};
 
   /**
    * @param {string} what is refused if a step is
    * @param {() => Promise<void>} step
    */
   async repeat(what, step) {
+    if (!this.isClosed) this.#allowExit = keepProcess();
     while (!this.isClosed) {
       await step().catch(async (error) => {
         if (!(error instanceof Refused) || this.isClosed) return;
@@ -72,6 +75,7 @@ class Repeater {
   async close() {
     this.isClosed = true;
     this.changed.notify();
+    this.#allowExit();
     this.ended();
   }
 
@@ -109,11 +113,20 @@ class View extends Repeater {
   }
 
   async *[Symbol.asyncIterator]() {
-    for (let seen; !this.isClosed;) {
-      const current = this.current;
-      if (util.isDeepStrictEqual(current, seen)) await this.changed.wait();
-      else yield (seen = current);
+    /** @type {T | undefined} */
+    let seen;
+    const isNew = async () => {
+      if (!util.isDeepStrictEqual(this.current, seen)) return true;
+      await this.changed.wait();
+      return false;
+    };
+    try {
+      while (!this.isClosed) if (await unlessStopped(isNew)) yield (seen = this.current);
+    } catch (error) {
+      // The loop over a closed view ends without an error.
+      if (!this.isClosed) throw error;
     }
+    reportStops();
   }
 
   async open() {

@@ -120,8 +120,13 @@ withClient("many locks share a few connections, and the close releases those wit
   const files = readdirSync("/dev/fd").length;
   const holds = await Promise.all(Array.from({ length: 200 }, (_, i) => client.lock(`${name}-${i}`, { ttl: 60 })));
   assert.ok(readdirSync("/dev/fd").length - files <= 7);
-  await assert.rejects(holds[0].run(client.close), /closed/);
-  assert.equal((await other.holder(holds[0].name)).token, holds[0].token);
+  const work = async (hold) => {
+    await client.close();
+    assert.ok(hold.signal.aborted);
+    assert.equal((await other.holder(hold.name)).token, hold.token);
+  };
+  await assert.rejects(holds[0].run(work), /closed/);
+  assert.equal(await other.holder(holds[0].name), null);
   assert.equal(await other.holder(holds[1].name), null);
   await assert.rejects(client.lock(name), /closed/);
 });
