@@ -180,8 +180,10 @@ final class Adapter implements AutoCloseable {
     HostPrograms.run("sh", "-c", "kill -s " + signal + " " + process.pid());
   }
 
-  void awaitExit(Duration max) {
+  /** Waits until the process has ended, and returns its exit code. */
+  int awaitExit(Duration max) {
     Conditions.await("the exit of " + name, max, () -> !process.isAlive());
+    return process.exitValue();
   }
 
   /** Continues a stopped process, whose first task is a command. */

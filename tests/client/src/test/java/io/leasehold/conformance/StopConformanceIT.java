@@ -186,6 +186,25 @@ final class StopConformanceIT {
     }
 
     @Test
+    void leavingALostOrderDoesNotClearTheLeadersStop() {
+      each(
+          ALL,
+          LONG_TTL,
+          script -> {
+            script.start("lead=job { catch-loss { lock=order { busy } } sleep }");
+            script.await("busy begins");
+            script.breakLock("order");
+            if (script.api.interrupts()) {
+              script.await("interrupted");
+            }
+            Stop.LOSS.hit(script);
+            Conditions.await("the loss", SOON, () -> !script.isLeader());
+            script.resume("busy");
+            assertThat(script.outcomeOf("term")).startsWith("failed");
+          });
+    }
+
+    @Test
     void aStopThatInnerWorkSwallowsIsDeliveredAgain() {
       each(
           ALL,
@@ -562,7 +581,7 @@ final class StopConformanceIT {
             script.process.run("script hook 1");
             script.start("lead=job { exit }");
             script.await("exit begins");
-            script.process.awaitExit(SOON);
+            assertThat(script.process.awaitExit(SOON)).isZero();
             assertThat(script.isTaken("job")).as("is left to expire").isTrue();
           });
     }
