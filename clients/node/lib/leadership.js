@@ -56,14 +56,13 @@ class Leadership {
     this.#closed.abort();
     this.#changed.notify();
     this.#hold?.guard.stop(new LockLost(`the leadership of ${this.#candidate.name} is closed`));
+    const waited = seconds < Infinity ? within(seconds, this.ended, () => this.#giveUp()) : this.#endedOrTimedOut;
     // The work cannot wait for its own end.
-    if (scopeOf(this)) return;
-    if (seconds === Infinity) await this.#endedOrTimedOut;
-    else await within(seconds, this.ended, () => this.#giveUp()).finally(keepProcess());
+    if (!scopeOf(this)) await waited.finally(keepProcess());
   };
 
   #giveUp() {
-    if (this.#hold) this.#warn("the close has timed out, and the work still runs as the leader");
+    if (this.#hold) this.#warn("the close has timed out; the work still runs as the leader");
     this.#timeOut();
   }
 

@@ -11,7 +11,7 @@ import { Attempts } from "../lib/attempts.js";
 import { connect, LockLost, NotAcquired, Unavailable } from "../lib/index.js";
 import { Lease } from "../lib/leases.js";
 import { Settings } from "../lib/settings.js";
-import { clock } from "../lib/time.js";
+import { clock, keepProcess } from "../lib/time.js";
 import { until, warningsOf } from "./support.js";
 
 const [{ host, port }] = new Settings(undefined, {}).endpoints;
@@ -57,7 +57,8 @@ function withProxy(title, { ports = 1, rule = () => 0, ...options }, body) {
   });
 }
 
-test("the first attempt and the five newest stay open", async () => {
+test("the first attempt and the five newest stay open", async (t) => {
+  t.after(keepProcess());
   const started = [];
   const attempt = ({ signal }) =>
     new Promise((resolve) => started.push({ signal, resolve }) === 10 && started[0].resolve("first"));

@@ -114,15 +114,30 @@ class BaseLeadership(ABC):
             self._claim.stop("its leadership is closed")
             self._pending.cancel()
 
+    def _limit_waits(self, deadline: float) -> None:
+        """Time out on the client's thread, since the work and some signal handlers cannot wait in their close."""
+
+        async def expire() -> None:
+            try:
+                await wait_in_task(self._ended_or_timed_out, deadline - clock())
+                if self._claim.uses and not self._ended_or_timed_out.done():
+                    log.warning("the close has timed out; the work for %s still runs as the leader", self._claim.name)
+            finally:
+                # If the client's thread ends first, a leadership without work is about to end by itself.
+                if self._claim.uses or not self._core.is_stopped:
+                    self._ended_or_timed_out.finish(lambda: None)
+
+        if deadline < math.inf:
+            self._core.submit(expire)
+
+    async def _wait_for_end(self, deadline: float, wait: Wait) -> None:
+        if not self._is_called_by_work and not self._core.is_inherited:
+            await wait(self._ended_or_timed_out if deadline == math.inf else self._ended, deadline - clock())
+
     async def _close(self, deadline: float, wait: Wait) -> None:
         self._stop()
-        if self._is_called_by_work or self._core.is_inherited:
-            return
-        await wait(self._ended_or_timed_out if deadline == math.inf else self._ended, deadline - clock())
-        if not self._ended_or_timed_out.done() and deadline < math.inf:
-            if self._claim.uses:
-                log.warning("the close has timed out, and the work for %s still runs as the leader", self._claim.name)
-            self._ended_or_timed_out.finish(lambda: None)
+        self._limit_waits(deadline)
+        await self._wait_for_end(deadline, wait)
 
     async def _run(self) -> None:
         leave_scopes()
@@ -210,14 +225,16 @@ async def close_client(cores: Cores, timeout: Duration | None, wait: Wait) -> No
     if not (core := cores.close()):
         return
     leaderships = list(core.leaderships)
+    core.stop_work()
+    for leadership in leaderships:
+        leadership._limit_waits(deadline)
     if own := next((it for it in leaderships if it._is_called_by_work), None):
         own._has_closed_client = True
         # Two leaders that close the client must not wait for each other.
         leaderships = [it for it in leaderships if not it._has_closed_client]
-    core.stop_work()
     try:
         for leadership in leaderships:
-            await leadership._close(deadline, wait)
+            await leadership._wait_for_end(deadline, wait)
     finally:
         closed = core.close()
     if not own:

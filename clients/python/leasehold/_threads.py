@@ -74,6 +74,13 @@ def _is_own_thread() -> bool:
     return isinstance(loop, Loop) and (not has_eventlet() or vars(loop)["_thread_id"] == threading.get_ident())
 
 
+def _is_hub() -> bool:
+    """Return whether the caller is the hub of gevent or eventlet, which runs signal handlers and must not wait."""
+    if _has_gevent():
+        return sys.modules["gevent"].getcurrent() is sys.modules["gevent"].get_hub()
+    return has_eventlet() and sys.modules["eventlet"].getcurrent() is sys.modules["eventlet.hubs"].get_hub().greenlet
+
+
 class Inbox:
     """Runs functions on an event loop, which it wakes only once for all that are waiting."""
 
@@ -135,7 +142,7 @@ class Result(Generic[T]):
 
     def wait(self, seconds: float | None = None) -> bool:
         """Return whether the work has ended in time. A finalizer on a client's own thread must not wait."""
-        if self.done() or _is_own_thread() or sys.is_finalizing():
+        if self.done() or _is_own_thread() or _is_hub() or sys.is_finalizing():
             return self.done()
         ended = threading.Lock()
         ended.acquire()
@@ -158,7 +165,7 @@ class Result(Generic[T]):
             if not self.done():
                 self.cancel()
         if not self._outcome:
-            raise Error("a finalizer cannot wait for the cluster")
+            raise Error("a finalizer or signal handler cannot wait for the cluster")
         return self._outcome()
 
     def notify_loop(self, function: Callable[[], object]) -> Callable[[], None]:

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import contextvars
 import ctypes
 import os
 import re
@@ -77,7 +78,7 @@ class BlockingTest(unittest.TestCase):
                 RuntimeError, "in progress", hold.run_once, "a", lambda: hold.run_once("a", self.fail)
             )
             with mock.patch.object(_leases.Lease, "renewed"), suspended(400):
-                self.client.try_lock(self.name + "-wakes-the-renewals", ttl=2).release()
+                contextvars.Context().run(self.client.try_lock, self.name + "-wakes-the-renewals", ttl=2).release()
                 self.assertTrue(hold._claim.risk.wait(30))
             self.assertRaisesRegex(leasehold.LockLost, "take it again", hold.run_once, "a", self.fail)
 

@@ -165,6 +165,14 @@ def test_a_close_that_times_out_releases_nothing_under_the_work(client, closed):
     assert leadership.wait(30) and not client.holder("job")
 
 
+def test_the_timeout_also_counts_when_the_work_itself_closes(client):
+    step = Step()
+    leadership = client.lead("job", lambda _: (client.close(timeout=0.1), step()))
+    assert not leadership.wait()
+    step.may_end.set()
+    assert leadership.wait(30)
+
+
 def test_each_term_has_a_fresh_thread_and_a_copy_of_the_context(client):
     local, variable, terms = threading.local(), contextvars.ContextVar("test"), Queue()
 

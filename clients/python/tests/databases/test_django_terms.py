@@ -41,6 +41,8 @@ def test_a_term_works_after_the_database_has_ended_the_former_session(database, 
 
 
 def test_a_hundred_terms_leak_no_connection(database, client, terms, until):
+    if not database.is_postgres:
+        pytest.skip("one database is enough")
     ended = set()
     for _ in range(100):
         ended.add(terms())

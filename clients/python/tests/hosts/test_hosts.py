@@ -32,7 +32,10 @@ def start(tmp_path, monkeypatch):
     yield start
     for process in started:
         process.terminate()
-        process.wait(60)
+        try:
+            process.wait(60)
+        finally:
+            process.kill()
 
 
 @pytest.fixture
@@ -234,7 +237,8 @@ PATCHES = {
 LEADER = """
 import os, signal, socket, sys, time, leasehold
 def terminate():
-    os.kill(os.getpid(), signal.SIGTERM)
+    # From outside, so that under gevent and eventlet the hub runs the handler.
+    os.system(f"(sleep 0.1; kill {os.getpid()}) &")
 def lead(work, handler=sys.exit):
     signal.signal(signal.SIGTERM, lambda *_: handler())
     with client:
@@ -262,7 +266,6 @@ def test_sigterm_ends_a_leader_that_waits_for_a_lock_during_an_outage(run):
 def test_a_job_that_finishes_after_sigterm_is_recorded(run, client, patch):
     script = """
         def job(hold):
-            time.sleep(0)
             terminate()
             while hold._claim.is_safe:
                 time.sleep(0.01)
@@ -275,7 +278,7 @@ def test_a_job_that_finishes_after_sigterm_is_recorded(run, client, patch):
 
 @pytest.mark.parametrize("patch", PATCHES)
 def test_the_process_exits_without_resigning_after_a_close_has_timed_out(run, client, patch):
-    script = "lead(lambda _: (time.sleep(0), terminate(), time.sleep(600)), lambda: client.close(timeout=0.1))"
+    script = "lead(lambda _: (terminate(), time.sleep(600)), lambda: client.close(timeout=0.1))"
     assert run(PATCHES[patch] + LEADER + script).endswith("still runs as the leader\n")
     assert client.holder("job")
 
