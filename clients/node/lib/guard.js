@@ -78,7 +78,7 @@ class Guard {
       this.#check();
     }
     this.#check();
-    this.allowExit();
+    if (!this.isReleased) this.allowExit();
   }
 
   /** Delivers its own stop, if it has one. */
@@ -256,8 +256,9 @@ class Guard {
   /** Waits for the release only briefly; it goes on in the background. */
   release() {
     for (const scope of this.enclosing.splice(0)) scope.listeners.delete(this.#inherit);
-    this.allowExit();
-    return (this.#release ??= within(SILENCE_SECONDS, this.#subject.leave().finally(keepProcess()), () => {}));
+    // After a close, only the brief wait keeps the process alive.
+    const leave = () => this.#subject.leave().finally(this.allowExit);
+    return (this.#release ??= within(SILENCE_SECONDS, leave(), () => {}).finally(keepProcess()));
   }
 }
 

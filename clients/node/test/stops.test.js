@@ -133,6 +133,16 @@ for (const closed of ["client", "leadership"]) {
   );
 }
 
+withClient("a release that gets no answer keeps no closed client's process alive", async (_, name) => {
+  const program = `const { Batches } = await import("${new URL("../lib/batches.js", import.meta.url)}");
+    await client.lock(name + "-1", { ttl: 600 });
+    void (await client.lock(name, { ttl: 600 })).run(() => new Promise(() => {}));
+    Batches.prototype.send = () => new Promise(() => {});
+    await client.close();
+    console.log("closed");`;
+  assert.equal(await runProgram(name, program), "closed\n");
+});
+
 withClient("each thing that is open keeps the process alive", async (_, name) => {
   const program = `const pause = () => new Promise((end) => setTimeout(end, 50).unref());
     const opens = [client.lock, () => client.lease(), client.view, () => client.register(name, "1", "a")];

@@ -272,7 +272,8 @@ class Claim(BaseClaim):
         """Fail if the calling thread or task would wait without a limit for the end of its own work."""
         if wait is not None and seconds_of(wait) != math.inf:
             return
-        own = {scope.claim for scope in open_scopes() if scope.owner == caller()}
+        owner = caller()
+        own = {scope.claim for scope in open_scopes() if scope.owner == owner}
         blockers = [it for it in own if isinstance(it, Claim) and self._waits_for(it)]
         if len(blockers) >= max(1, self._permits):
             raise RuntimeError(
@@ -329,7 +330,8 @@ class Claim(BaseClaim):
         wait = None if wait_for is None else seconds_of(wait_for)
         if wait is not None and not wait >= 0:
             raise ValueError(f"wait must be 0 or more seconds, or None: {wait}")
-        if stop := self._inherited_stop():
+        # Stopped work that retries in a loop must not flood the cluster.
+        if any(scope.claim.risk.done() for scope in self.enclosing) and (stop := self._inherited_stop()):
             raise self.report(stop.reason)
         cluster, begun = self._locks.cluster, clock()
         limit = math.inf if wait is None else wait

@@ -47,7 +47,7 @@ class Scope:
         self.stop_at_close: Stop | None = None
         self._process = os.getpid()
         self._is_closed = False
-        _scopes.set((*open_scopes(), self))
+        _scopes.set((*(scope for scope in _scopes.get() if not scope._is_closed), self))
         claim.scopes.append(self)
 
     @property
