@@ -3,8 +3,8 @@ package io.leasehold.conformance;
 import static io.leasehold.conformance.Adapter.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.client.LockOptions;
 import io.leasehold.conformance.ScriptHost.Api;
 import io.leasehold.harness.Conditions;
 import java.io.IOException;
@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,7 +25,7 @@ final class Script implements AutoCloseable {
   private final LeaseClient rival;
   private final Journal journal;
   private final int earlierLogLines;
-  private CompletableFuture<Optional<Hold>> successor = new CompletableFuture<>();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   Script(ScriptHost host, LeaseClient rival, Path folder, Duration ttl) throws IOException {
     this.rival = rival;
@@ -118,8 +117,14 @@ final class Script implements AutoCloseable {
 
   /** Queues the rival behind the script. It notes "successor begins", and keeps the lock. */
   void queueSuccessor(String lock) {
-    successor = rival.tryHoldAsync(fullName(lock), Duration.ofHours(1), Duration.ofMinutes(5));
-    var unused = successor.thenRun(() -> journal.note("successor begins"));
+    var unused =
+        rival.withLockAsync(
+            fullName(lock),
+            LockOptions.defaults().ttl(Duration.ofMinutes(5)),
+            hold -> {
+              journal.note("successor begins");
+              return closed;
+            });
     awaitKeys(lock, 2);
   }
 
@@ -138,7 +143,6 @@ final class Script implements AutoCloseable {
     resume("busy");
     resume("sleep");
     outcomeOf("close-client");
-    successor.cancel(false);
-    var unused = successor.thenAccept(hold -> hold.ifPresent(Hold::close));
+    closed.complete(null);
   }
 }
