@@ -30,9 +30,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests locks through the client. */
-@SuppressWarnings("LockNotBeforeTry") // the sessions end with the test, and their locks with them
 @Tag("tools")
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
+@SuppressWarnings({
+  "LockNotBeforeTry", // the sessions end with the test, and their locks with them
+  "deprecation" // Deprecated calls must keep working.
+})
 final class ClientLocksIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
 

@@ -35,9 +35,11 @@ import org.junit.jupiter.api.io.TempDir;
  * member.
  */
 @Timeout(120)
-@SuppressWarnings("NullAway.Init")
 @Tag("tools")
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
+@SuppressWarnings({
+  "NullAway.Init",
+  "deprecation" // Deprecated calls must keep working.
+})
 final class ClientRecoveryIT {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration SHORT_TTL = Duration.ofSeconds(3);
