@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(600)
 @Tag("tools")
+@SuppressWarnings("deprecation") // the deprecated calls must keep working
 class ConformanceIT {
   private static final Duration TTL = Duration.ofSeconds(5);
 

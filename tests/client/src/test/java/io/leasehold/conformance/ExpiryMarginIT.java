@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests whether {@code etcdctl lock} on a cut link gives up before its successor starts. */
 @Timeout(180)
 @Tag("tools")
+@SuppressWarnings("deprecation") // the deprecated calls must keep working
 final class ExpiryMarginIT {
   private static final int TRIALS = 40;
 

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnumSource(Kind.class)
 @Timeout(180)
 @Tag("tools")
+@SuppressWarnings("deprecation") // the deprecated calls must keep working
 final class FenceConformanceIT {
   private static final Duration TTL = Duration.ofMinutes(1);
 

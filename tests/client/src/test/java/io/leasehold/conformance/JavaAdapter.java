@@ -34,6 +34,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 
 /** Lets the conformance suite drive the Java client. */
+@SuppressWarnings("deprecation") // the deprecated calls must keep working
 public final class JavaAdapter {
   // The suite cuts the links that it names, so the client must not find others.
   private final LeaseClient client =

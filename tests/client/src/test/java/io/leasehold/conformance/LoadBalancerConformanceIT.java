@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Timeout(600)
 @Tag("tools")
+@SuppressWarnings("deprecation") // the deprecated calls must keep working
 final class LoadBalancerConformanceIT {
   private static final Duration TTL = Duration.ofSeconds(10);
 
