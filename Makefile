@@ -142,6 +142,11 @@ jepsen-bank: ## Move money and run a schedule from Java, Python and Node under f
 	cd clients/node && npm install --no-audit --no-fund
 	$(MVN) -T1 $(ALL) -pl tests/client -am verify $(ONLY_ITS) -Dit.test=BankIT $(if $(SEED),-Dseed=$(SEED)) $(ARGS)
 
+.PHONY: jepsen-deploys
+jepsen-deploys: ## Stop, pause and cut off services in Java, Spring, Python and Node; SEEDS=n fresh seeds, or SEED=n.
+	cd clients/node && npm install --no-audit --no-fund
+	$(MVN) -T1 $(ALL) -pl tests/client -am verify $(ONLY_ITS) -Dit.test=DeploysIT $(if $(SEED),-Dseed=$(SEED),-Dseeds=$(or $(SEEDS),1)) $(ARGS)
+
 .PHONY: jepsen-compare
 jepsen-compare: jepsen-build ## Run the lease workloads on Leasehold and on Debian's etcd, and compare; SEED=n.
 	./jepsen-style-tests/jepsen compare $(if $(SEED),--seed $(SEED)) $(ARGS)

@@ -139,6 +139,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The Spring service of the run "deploys". -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- What the client's optional binder is for. -->
     <dependency>
       <groupId>io.micrometer</groupId>

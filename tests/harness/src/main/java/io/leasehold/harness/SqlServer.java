@@ -23,7 +23,8 @@ public final class SqlServer implements AutoCloseable {
         "/usr/lib/postgresql",
         """
         PATH=$(ls -d /usr/lib/postgresql/*/bin | tail -n 1):$PATH
-        initdb -N -D data -A trust -U test && echo 'CREATE DATABASE test' | postgres --single -F -D data postgres &&
+        [ -d data ] ||
+          { initdb -N -D data -A trust -U test && echo 'CREATE DATABASE test' | postgres --single -F -D data postgres; } &&
           exec postgres -F -D data -p $0 -h 127.0.0.1 -k "$PWD"
         """),
     MARIADB(
@@ -39,7 +40,7 @@ public final class SqlServer implements AutoCloseable {
         printf 'CREATE DATABASE test;\\nCREATE USER test;\\nGRANT ALL ON *.* TO test;\\n' >init
         set -- "$1" --no-defaults --datadir="$PWD/data" --skip-log-bin --innodb-redo-log-capacity=8M \\
           --innodb-flush-method=nosync --innodb-flush-log-at-trx-commit=0 --innodb-doublewrite=OFF
-        "$@" --initialize-insecure &&
+        [ -d data ] || "$@" --initialize-insecure &&
           exec "$@" --init-file="$PWD/init" --socket="$PWD/socket" --port=$0 --bind-address=127.0.0.1 --mysqlx=OFF
         """);
 
@@ -50,15 +51,23 @@ public final class SqlServer implements AutoCloseable {
       this.installed = installed;
       this.script = script;
     }
+
+    public boolean isInstalled() {
+      return Files.exists(Path.of(installed));
+    }
   }
 
   private final Kind kind;
   private final int port = FreePorts.run(1);
   private final Path home = Files.createTempDirectory("leasehold-sql");
-  private final ChildProcess process;
+  private ChildProcess process;
 
   private SqlServer(Kind kind) throws IOException {
     this.kind = kind;
+    process = launch();
+  }
+
+  private ChildProcess launch() throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder("sh", "-c", kind.script, Integer.toString(port), kind.installed);
     // They refuse to run as root.
@@ -66,7 +75,11 @@ public final class SqlServer implements AutoCloseable {
       HostPrograms.run("chown", "nobody", home.toString());
       builder.command().addAll(0, List.of("setpriv", "--reuid=nobody"));
     }
-    process = ChildProcess.start(builder.directory(home.toFile()), home.resolve("log"));
+    ChildProcess started =
+        ChildProcess.start(builder.directory(home.toFile()), Files.createTempFile(home, "log", ""));
+    started.awaitOutput(
+        kind == Kind.POSTGRESQL ? "ready to accept connections" : "ready for connections");
+    return started;
   }
 
   /** Finds MySQL on the PATH, where Debian's {@code mysqld} is a link to MariaDB. */
@@ -82,10 +95,8 @@ public final class SqlServer implements AutoCloseable {
 
   /** Starts a server, or skips the test if it is not installed. */
   public static SqlServer start(Kind kind) throws IOException, SQLException {
-    assumeTrue(Files.exists(Path.of(kind.installed)), kind + " is not installed");
+    assumeTrue(kind.isInstalled(), kind + " is not installed");
     SqlServer server = new SqlServer(kind);
-    server.process.awaitOutput(
-        kind == Kind.POSTGRESQL ? "ready to accept connections" : "ready for connections");
     List<String> manual =
         Files.readAllLines(Distribution.ROOT.resolve("docs/reference/fence-and-runs.md"));
     server.execute(
@@ -94,6 +105,13 @@ public final class SqlServer implements AutoCloseable {
             .toList()
             .get(kind == Kind.POSTGRESQL ? 0 : 1));
     return server;
+  }
+
+  /** Shuts down, which ends all sessions, and starts again with the same data and port. */
+  public void restart() throws IOException {
+    process.signal(kind == Kind.POSTGRESQL ? "INT" : "TERM");
+    int unused = process.awaitExit();
+    process = launch();
   }
 
   /** Returns the URL, which JDBC takes after "jdbc:". */

@@ -1,0 +1,95 @@
+package io.leasehold.conformance;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Describes faults that hit an instance together, during one step of its work.
+ *
+ * @param isOutageTotal whether an outage cuts off the other instance too
+ * @param stopDelay how long an outage has lasted when SIGTERM is sent
+ */
+record DeployRound(
+    Set<Fault> faults, String work, Step step, boolean isOutageTotal, Duration stopDelay) {
+  private static final int COMBINED_ROUNDS = 2;
+
+  enum Fault {
+    STOP,
+    EXIT,
+    DATABASE_RESTART,
+    PAUSE,
+    OUTAGE
+  }
+
+  /** Lists how a trapped step goes on. */
+  enum Step {
+    /** Ends at once, so that the faults hit the record, the release or the next wait. */
+    BRIEF("b"),
+    /** Lasts longer than the TTL, unless it is told to stop. */
+    WATCHFUL("w"),
+    /** Lasts longer than the TTL and notices no stop, since its instruction comes late. */
+    UNINTERRUPTIBLE("b"),
+    EXITING("x");
+
+    final String instruction;
+
+    Step(String instruction) {
+      this.instruction = instruction;
+    }
+  }
+
+  /** Returns a round for each fault alone, and rounds of two or three faults, in random order. */
+  static List<DeployRound> plan(Random random, List<String> works) {
+    List<Set<Fault>> sets = new ArrayList<>();
+    for (Fault fault : Fault.values()) {
+      sets.add(EnumSet.of(fault));
+    }
+    for (int i = 0; i < COMBINED_ROUNDS; i++) {
+      List<Fault> all = new ArrayList<>(List.of(Fault.values()));
+      Collections.shuffle(all, random);
+      sets.add(EnumSet.copyOf(all.subList(0, 2 + random.nextInt(2))));
+    }
+    Collections.shuffle(sets, random);
+    // After two restarts in a row, an instance must lead whose connection has broken before.
+    Set<Fault> restart = EnumSet.of(Fault.DATABASE_RESTART);
+    sets.add(sets.indexOf(restart), restart);
+    return sets.stream().map(faults -> draw(faults, random, works)).toList();
+  }
+
+  private static DeployRound draw(Set<Fault> faults, Random random, List<String> works) {
+    List<Step> steps = stepsFor(faults);
+    boolean hasOutage = faults.contains(Fault.OUTAGE);
+    return new DeployRound(
+        faults,
+        works.get(random.nextInt(works.size())),
+        steps.get(random.nextInt(steps.size())),
+        hasOutage && random.nextBoolean(),
+        Duration.ofMillis(hasOutage ? random.nextInt(3000) : 0));
+  }
+
+  private static List<Step> stepsFor(Set<Fault> faults) {
+    if (faults.contains(Fault.EXIT)) {
+      return List.of(Step.EXITING);
+    } else if (faults.contains(Fault.OUTAGE) || faults.contains(Fault.PAUSE)) {
+      // No client can keep a lock for an uninterruptible step without renewals.
+      return List.of(Step.BRIEF, Step.WATCHFUL);
+    } else if (faults.contains(Fault.STOP)) {
+      return List.of(Step.BRIEF, Step.WATCHFUL, Step.UNINTERRUPTIBLE, Step.UNINTERRUPTIBLE);
+    }
+    return List.of(Step.BRIEF);
+  }
+
+  boolean has(Fault fault) {
+    return faults.contains(fault);
+  }
+
+  /** Returns whether SIGTERM is the only fault, and the step does not look for a stop. */
+  boolean isUnnoticedStop() {
+    return faults.equals(Set.of(Fault.STOP)) && step != Step.WATCHFUL;
+  }
+}
