@@ -1,6 +1,5 @@
 """Runs the shop of the fault run "deploys" on Django's connections; see docs/internals/testing.md."""
 
-import itertools
 import os
 import signal
 import sys
@@ -81,8 +80,16 @@ def ship(leader: leasehold.Hold, name: str) -> None:
         print(f"skipped {name}: {e}")
 
 
+def count_shipments() -> int:
+    """Read outside a transaction, where Django never replaces a broken connection."""
+    with db.connection.cursor() as cursor:
+        cursor.execute("SELECT count(*) FROM shipment")
+        return cursor.fetchone()[0]
+
+
 def lead(leader: leasehold.Hold) -> None:
-    for number in itertools.cycle(range(3)):
+    while True:
+        number = count_shipments() % 3
         ship(leader, f"order-{number}")
         if number == 2:
             leader.run_once(leasehold.run_name("1s", zone="UTC"), partial(finish_run, "report", "leader", leader))
@@ -118,14 +125,11 @@ url = urlsplit(os.environ["DATABASE_URL"])
 address = {"HOST": url.hostname, "PORT": url.port, "NAME": "test", "USER": "test"}
 settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", **address}})
 
-signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 stopping = threading.Event()
 # The member's own address would bypass an outage.
-client = leasehold.connect(discover_members=False)
-try:
+with leasehold.connect(discover_members=False) as client:
+    signal.signal(signal.SIGTERM, lambda *_: stop())
     leadership = client.lead("leader", lead, ttl=TTL)
     threading.Thread(target=schedule).start()
     note("ready")
     leadership.wait()
-finally:
-    stop()

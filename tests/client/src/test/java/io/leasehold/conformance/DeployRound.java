@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Describes faults that hit an instance together, during one step of its work.
@@ -16,8 +17,6 @@ import java.util.Set;
  */
 record DeployRound(
     Set<Fault> faults, String work, Step step, boolean isOutageTotal, Duration stopDelay) {
-  private static final int COMBINED_ROUNDS = 2;
-
   enum Fault {
     STOP,
     EXIT,
@@ -43,22 +42,30 @@ record DeployRound(
     }
   }
 
-  /** Returns a round for each fault alone, and rounds of two or three faults, in random order. */
-  static List<DeployRound> plan(Random random, List<String> works) {
+  /**
+   * Returns rounds in random order: each fault alone, a stop during an outage, and two or three
+   * random faults together. The first round stops a long job.
+   */
+  static List<DeployRound> plan(Random random, List<String> jobs) {
     List<Set<Fault>> sets = new ArrayList<>();
     for (Fault fault : Fault.values()) {
       sets.add(EnumSet.of(fault));
     }
-    for (int i = 0; i < COMBINED_ROUNDS; i++) {
-      List<Fault> all = new ArrayList<>(List.of(Fault.values()));
-      Collections.shuffle(all, random);
-      sets.add(EnumSet.copyOf(all.subList(0, 2 + random.nextInt(2))));
-    }
+    sets.add(EnumSet.of(Fault.STOP, Fault.OUTAGE));
+    List<Fault> all = new ArrayList<>(List.of(Fault.values()));
+    Collections.shuffle(all, random);
+    sets.add(EnumSet.copyOf(all.subList(0, 2 + random.nextInt(2))));
     Collections.shuffle(sets, random);
     // After two restarts in a row, an instance must lead whose connection has broken before.
     Set<Fault> restart = EnumSet.of(Fault.DATABASE_RESTART);
     sets.add(sets.indexOf(restart), restart);
-    return sets.stream().map(faults -> draw(faults, random, works)).toList();
+    List<String> works = Stream.concat(Stream.of("order"), jobs.stream()).toList();
+    List<DeployRound> rounds = new ArrayList<>();
+    sets.forEach(faults -> rounds.add(draw(faults, random, works)));
+    String job = jobs.get(random.nextInt(jobs.size()));
+    rounds.add(
+        0, new DeployRound(Set.of(Fault.STOP), job, Step.UNINTERRUPTIBLE, false, Duration.ZERO));
+    return rounds;
   }
 
   private static DeployRound draw(Set<Fault> faults, Random random, List<String> works) {
@@ -79,7 +86,7 @@ record DeployRound(
       // No client can keep a lock for an uninterruptible step without renewals.
       return List.of(Step.BRIEF, Step.WATCHFUL);
     } else if (faults.contains(Fault.STOP)) {
-      return List.of(Step.BRIEF, Step.WATCHFUL, Step.UNINTERRUPTIBLE, Step.UNINTERRUPTIBLE);
+      return List.of(Step.BRIEF, Step.WATCHFUL, Step.UNINTERRUPTIBLE);
     }
     return List.of(Step.BRIEF);
   }

@@ -42,10 +42,10 @@ final class Deployment implements AutoCloseable {
   /**
    * Describes the shop in one language.
    *
-   * @param works the kinds of work that can be trapped
+   * @param jobs the work that records its runs
    * @param sparedJobs the jobs that a graceful stop does not interrupt
    */
-  record Shop(String name, List<String> command, List<String> works, Set<String> sparedJobs) {
+  record Shop(String name, List<String> command, List<String> jobs, Set<String> sparedJobs) {
     @Override
     public String toString() {
       return name;

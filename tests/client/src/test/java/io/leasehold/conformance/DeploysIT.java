@@ -51,7 +51,7 @@ final class DeploysIT {
     List<Shop> shops = shops();
     Random random = new Random(seed);
     List<List<DeployRound>> plans =
-        shops.stream().map(shop -> DeployRound.plan(random, shop.works())).toList();
+        shops.stream().map(shop -> DeployRound.plan(random, shop.jobs())).toList();
     List<String> findings = new CopyOnWriteArrayList<>();
     // No fault hits a member, so one is enough.
     try (LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
@@ -79,11 +79,10 @@ final class DeploysIT {
         List.of("env", "PYTHONPATH=" + library, Adapter.PYTHON, "-Bu", library + "/tests/shop.py");
     List<String> node = List.of("node", Adapter.CLIENTS + "/node/test/shop.js");
     return List.of(
-        new Shop("java", java, List.of("order", "payout"), Set.of()),
-        new Shop("spring", spring, List.of("order", "payout"), Set.of("payout")),
-        new Shop(
-            "python", python, List.of("order", "payout", "report"), Set.of("payout", "report")),
-        new Shop("node", node, List.of("order", "payout", "report"), Set.of("payout", "report")));
+        new Shop("java", java, List.of("payout"), Set.of()),
+        new Shop("spring", spring, List.of("payout"), Set.of("payout")),
+        new Shop("python", python, List.of("payout", "report"), Set.of("payout", "report")),
+        new Shop("node", node, List.of("payout", "report"), Set.of("payout", "report")));
   }
 
   private static List<String> java(String jdk, Class<?> main) {
