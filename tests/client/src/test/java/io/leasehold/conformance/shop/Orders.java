@@ -40,8 +40,7 @@ final class Orders {
             LOCK,
             order -> {
               order.transaction(database, Orders::ship);
-              Steps.step("order", Map.of("leader", leader, name, order));
-              Steps.note("finished order");
+              Steps.finishOrder(Map.of("leader", leader, name, order));
             });
       } catch (LeaseLostException e) {
         System.out.println("skipped " + name + ": " + e);

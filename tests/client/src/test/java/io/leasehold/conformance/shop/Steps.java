@@ -6,12 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Stands in for a shop's real work, and writes the journal of the fault run. Any thread. */
 final class Steps {
   private static final String INSTANCE = System.getenv("LEASE_CLIENT_NAME");
   private static final long BRIEF_MILLIS = 50;
   private static final long WATCHFUL_MILLIS = 4000;
+  private static final long CLEAN_UP_MILLIS = 1000;
 
   private Steps() {}
 
@@ -20,7 +23,8 @@ final class Steps {
   }
 
   /** Does one step under the given locks. */
-  static void step(String work, Map<String, Hold> holds) throws IOException, InterruptedException {
+  private static void step(String work, Map<String, Hold> holds)
+      throws IOException, InterruptedException {
     noteWork(holds);
     try {
       switch (instruction(work)) {
@@ -30,6 +34,18 @@ final class Steps {
       }
     } finally {
       noteWork(holds);
+    }
+  }
+
+  /** Cleans up slowly after an interrupt, so that the stops of both locks arrive within it. */
+  static void finishOrder(Map<String, Hold> holds) throws IOException, InterruptedException {
+    try {
+      step("order", holds);
+      note("finished order");
+    } catch (InterruptedException e) {
+      CompletableFuture<Boolean> cleanUp = new CompletableFuture<>();
+      cleanUp.completeOnTimeout(true, CLEAN_UP_MILLIS, TimeUnit.MILLISECONDS).join();
+      throw e;
     }
   }
 
