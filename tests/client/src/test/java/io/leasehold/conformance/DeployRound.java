@@ -43,18 +43,15 @@ record DeployRound(
   }
 
   /**
-   * Returns rounds in random order: each fault alone, a stop during an outage, and two or three
-   * random faults together. The first round stops a long job.
+   * Returns a stop during a long job, followed in random order by each fault alone and one
+   * combination.
    */
   static List<DeployRound> plan(Random random, List<String> jobs) {
     List<Set<Fault>> sets = new ArrayList<>();
     for (Fault fault : Fault.values()) {
       sets.add(EnumSet.of(fault));
     }
-    sets.add(EnumSet.of(Fault.STOP, Fault.OUTAGE));
-    List<Fault> all = new ArrayList<>(List.of(Fault.values()));
-    Collections.shuffle(all, random);
-    sets.add(EnumSet.copyOf(all.subList(0, 2 + random.nextInt(2))));
+    sets.add(combination(random));
     Collections.shuffle(sets, random);
     // After two restarts in a row, an instance must lead whose connection has broken before.
     Set<Fault> restart = EnumSet.of(Fault.DATABASE_RESTART);
@@ -66,6 +63,16 @@ record DeployRound(
     rounds.add(
         0, new DeployRound(Set.of(Fault.STOP), job, Step.UNINTERRUPTIBLE, false, Duration.ZERO));
     return rounds;
+  }
+
+  /** Returns two or three faults. Favours a stop during an outage, in which every call waits. */
+  private static Set<Fault> combination(Random random) {
+    if (random.nextInt(3) == 0) {
+      return EnumSet.of(Fault.STOP, Fault.OUTAGE);
+    }
+    List<Fault> all = new ArrayList<>(List.of(Fault.values()));
+    Collections.shuffle(all, random);
+    return EnumSet.copyOf(all.subList(0, 2 + random.nextInt(2)));
   }
 
   private static DeployRound draw(Set<Fault> faults, Random random, List<String> works) {
