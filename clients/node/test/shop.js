@@ -80,6 +80,8 @@ async function ship(leader, name) {
 
 async function lead(leader) {
   for (let number = 0; ; number = (number + 1) % 3) {
+    leader.require();
+    await step("choice", [leader]);
     await ship(leader, `order-${number}`);
     if (number === 2) await leader.runOnce(runName("1s", { zone: "UTC" }), () => finishRun("report", leader));
     await setTimeout(200);

@@ -90,6 +90,8 @@ def count_shipments() -> int:
 def lead(leader: leasehold.Hold) -> None:
     while True:
         number = count_shipments() % 3
+        leader.require()
+        step("choice", {"leader": leader})
         ship(leader, f"order-{number}")
         if number == 2:
             leader.run_once(leasehold.run_name("1s", zone="UTC"), partial(finish_run, "report", "leader", leader))

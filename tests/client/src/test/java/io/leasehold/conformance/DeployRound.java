@@ -56,7 +56,8 @@ record DeployRound(
     // After two restarts in a row, an instance must lead whose connection has broken before.
     Set<Fault> restart = EnumSet.of(Fault.DATABASE_RESTART);
     sets.add(sets.indexOf(restart), restart);
-    List<String> works = Stream.concat(Stream.of("order"), jobs.stream()).toList();
+    // The choice of an order comes just before the wait for its lock.
+    List<String> works = Stream.concat(Stream.of("choice", "order"), jobs.stream()).toList();
     List<DeployRound> rounds = new ArrayList<>();
     sets.forEach(faults -> rounds.add(draw(faults, random, works)));
     String job = jobs.get(random.nextInt(jobs.size()));

@@ -33,6 +33,7 @@ final class Orders {
 
   private void shipAll(Hold leader) throws Exception {
     for (int number = 0; ; number++) {
+      Steps.step("choice", Map.of("leader", leader));
       String name = "order-" + number % 3;
       try {
         client.withLock(

@@ -6,8 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Stands in for a shop's real work, and writes the journal of the fault run. Any thread. */
 final class Steps {
@@ -23,8 +21,7 @@ final class Steps {
   }
 
   /** Does one step under the given locks. */
-  private static void step(String work, Map<String, Hold> holds)
-      throws IOException, InterruptedException {
+  static void step(String work, Map<String, Hold> holds) throws IOException, InterruptedException {
     noteWork(holds);
     try {
       switch (instruction(work)) {
@@ -43,8 +40,7 @@ final class Steps {
       step("order", holds);
       note("finished order");
     } catch (InterruptedException e) {
-      CompletableFuture<Boolean> cleanUp = new CompletableFuture<>();
-      cleanUp.completeOnTimeout(true, CLEAN_UP_MILLIS, TimeUnit.MILLISECONDS).join();
+      Thread.sleep(CLEAN_UP_MILLIS);
       throw e;
     }
   }
