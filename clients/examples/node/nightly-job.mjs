@@ -1,13 +1,13 @@
-// Sends the invoices once a night, however many hosts start this program.
+// Writes the report once a night, however many hosts start this program.
 import { setTimeout } from "node:timers/promises";
 import { connect, LockLost, runName } from "leasehold";
 
 const run = runName("day", { from: "23:30", zone: "Europe/Berlin" });
 const client = await connect();
 try {
-  const earlier = await client.withLock("invoices", (hold) =>
+  const earlier = await client.withLock("report", (hold) =>
     hold.runOnce(run, async () => {
-      console.log(`sending the invoices of run ${hold.runName}`);
+      console.log(`writing the report of run ${hold.runName}`);
       await setTimeout(3000, null, { signal: hold.signal }); // Your work goes here.
     }),
   );

@@ -1,19 +1,19 @@
-"""Sends the invoices once a night, however many hosts start this program."""
+"""Writes the report once a night, however many hosts start this program."""
 
 import time
 
 import leasehold
 
 
-def send_invoices(hold: leasehold.Hold) -> None:
-    print("sending the invoices of run", hold.run_name)
+def write_report(hold: leasehold.Hold) -> None:
+    print("writing the report of run", hold.run_name)
     time.sleep(3)  # Your work goes here. Call hold.require() before each step.
 
 
 run = leasehold.run_name("day", start="23:30", zone="Europe/Berlin")
 try:
-    with leasehold.connect() as client, client.lock("invoices") as hold:
-        earlier = hold.run_once(run, lambda: send_invoices(hold))
+    with leasehold.connect() as client, client.lock("report") as hold:
+        earlier = hold.run_once(run, lambda: write_report(hold))
     print(f"skipped run {earlier.name}" if earlier else "done")
 except leasehold.LockLost:
     print("lost the lock")

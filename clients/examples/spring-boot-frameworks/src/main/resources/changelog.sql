@@ -1,4 +1,4 @@
 --liquibase formatted sql
 
 --changeset orders:1
-CREATE TABLE invoice (id INT PRIMARY KEY, fence BIGINT NOT NULL);
+CREATE TABLE report (id INT PRIMARY KEY, fence BIGINT NOT NULL);

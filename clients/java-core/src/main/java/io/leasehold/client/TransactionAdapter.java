@@ -106,6 +106,7 @@ public final class TransactionAdapter<T> {
     try {
       return EnclosingTransactions.runAlone(() -> runner.run(fence, work));
     } catch (SQLException | RuntimeException e) {
+      fence.explain(e);
       throw e;
     } catch (Exception e) {
       throw (E) e;

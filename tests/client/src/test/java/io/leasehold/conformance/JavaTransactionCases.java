@@ -150,6 +150,20 @@ abstract class JavaTransactionCases {
   }
 
   @Test
+  void theWorksConnectionAndStatementsEndWithItEvenWithoutAPool() throws SQLException {
+    try (Connection shared = database.connect()) {
+      DataSource source = new SingleConnectionDataSource(shared, true);
+      Connection late = hold.callInTransaction(source, connection -> connection);
+      var prepared =
+          hold.callInTransaction(source, connection -> connection.prepareStatement(insert));
+
+      assertThatThrownBy(() -> write(late)).hasMessageContaining("transaction has ended");
+      assertThatThrownBy(prepared::execute).isInstanceOf(SQLException.class);
+    }
+    assertCommitted(0);
+  }
+
+  @Test
   void theIdleTimeCanBeChosen() throws SQLException {
     var patient = TransactionAdapter.of(pool).withMaxIdle(Duration.ofSeconds(100_001));
     String inside =

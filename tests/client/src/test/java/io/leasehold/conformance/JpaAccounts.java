@@ -11,6 +11,7 @@ import jakarta.persistence.Id;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.sql.DataSource;
 import org.hibernate.Session;
 import org.springframework.orm.jpa.EntityManagerFactoryUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -45,14 +46,18 @@ final class JpaAccounts {
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(url);
     pool.setMaximumPoolSize(2);
+    factory = factory(pool);
+    transactions = new FencedTransactions(new JpaTransactionManager(factory));
+    openView();
+  }
+
+  static EntityManagerFactory factory(DataSource pool) {
     var bean = new LocalContainerEntityManagerFactoryBean();
     bean.setDataSource(pool);
     bean.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
     bean.setManagedTypes(PersistenceManagedTypes.of(Account.class.getName()));
     bean.afterPropertiesSet();
-    factory = bean.getObject();
-    transactions = new FencedTransactions(new JpaTransactionManager(factory));
-    openView();
+    return bean.getObject();
   }
 
   private void openView() {

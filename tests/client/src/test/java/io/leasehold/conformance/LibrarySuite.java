@@ -14,14 +14,23 @@ record LibrarySuite(String client, String command) {
       Adapter.PYTHON
           + " -B -m pytest -p no:cacheprovider -p leasehold.pytest_plugin tests/databases";
 
+  private static final String NODE_TEST =
+      "node --test --test-concurrency=1 test/databases.test.js test/adapters.test.js";
+
   /** Returns the suites of Python and Node, or skips the test if their packages are missing. */
   static List<LibrarySuite> all() {
+    return of(PYTEST, NODE_TEST + " test/libraries.test.js");
+  }
+
+  /** As {@link #all}, without the cases of tests/library-cases.tsv. */
+  static List<LibrarySuite> quick() {
+    return of(PYTEST + " --ignore tests/databases/test_libraries.py", NODE_TEST);
+  }
+
+  private static List<LibrarySuite> of(String python, String node) {
     return Adapter.Language.scripted().stream()
         .map(Adapter.Language::name)
-        .map(
-            name ->
-                new LibrarySuite(
-                    name, name.equals("python") ? PYTEST : "node --test test/databases.test.js"))
+        .map(name -> new LibrarySuite(name, name.equals("python") ? python : node))
         .toList();
   }
 

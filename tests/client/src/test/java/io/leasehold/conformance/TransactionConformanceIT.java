@@ -177,7 +177,7 @@ final class TransactionConformanceIT {
   /** The long tests repeat this on each database. */
   @Test
   void pythonAndNodePassTheTestsOfTheirLibraries() {
-    Parallel.each(LibrarySuite.all(), suite -> suite.run(cluster, database));
+    Parallel.each(LibrarySuite.quick(), suite -> suite.run(cluster, database));
   }
 
   private static LeaseClient allowingUnfenced() {

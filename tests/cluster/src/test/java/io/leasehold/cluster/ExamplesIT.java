@@ -126,7 +126,7 @@ final class ExamplesIT {
     withEach(
         "NightlyJob.java nightly_job.py nightly-job.mjs",
         example -> {
-          assertThat(example.runAndLose("invoices", "sending")).doesNotContain("done");
+          assertThat(example.runAndLose("report", "writing")).doesNotContain("done");
           String run = nights.runName();
           example.runAsShown();
           List<String> again = finish(example.start());

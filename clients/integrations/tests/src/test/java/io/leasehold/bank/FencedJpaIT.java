@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.leasehold.client.LeaseClient;
 import io.leasehold.harness.SqlServer;
+import io.leasehold.spring.boot.FencedTransactions;
 import io.leasehold.spring.boot.Locked;
 import io.leasehold.testkit.LeaseholdCluster;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.hibernate.SessionFactory;
+import org.hibernate.stat.Statistics;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,13 +39,17 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.Configurations;
 import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.context.request.ServletWebRequest;
 
@@ -78,6 +89,9 @@ final class FencedJpaIT {
       work.run();
     }
 
+    @Locked("accounts")
+    public void unfenced() {}
+
     @Scheduled(cron = "0 0 0 29 2 *", zone = "UTC")
     @Locked(value = "payout", fenced = true, once = true)
     @Transactional
@@ -92,7 +106,9 @@ final class FencedJpaIT {
     TestPropertyValues.of(
             "leasehold.endpoints=" + cluster.connectString(),
             "spring.datasource.url=jdbc:" + server.url(),
-            "spring.jpa.hibernate.ddl-auto=update")
+            "spring.jpa.hibernate.ddl-auto=update",
+            "spring.jpa.properties.hibernate.generate_statistics=true",
+            "spring.jpa.properties.hibernate.session.events.log=false")
         .applyTo(context);
     Class<?>[] configurations =
         ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
@@ -114,7 +130,8 @@ final class FencedJpaIT {
 
   @BeforeEach
   void openAccount() {
-    database.execute("TRUNCATE account CASCADE; INSERT INTO account (id, balance) VALUES (1, 0)");
+    database.execute(
+        "TRUNCATE account, customer CASCADE; INSERT INTO account (id, balance) VALUES (1, 0)");
   }
 
   @Test
@@ -290,6 +307,197 @@ final class FencedJpaIT {
         });
     assertThat(database.queryForObject("SELECT notes FROM customer", String.class))
         .isEqualTo("new fenced");
+  }
+
+  @Test
+  void aLoopOverCachedAccountsNeedsFewStatements() {
+    database.execute("INSERT INTO account (id, balance) SELECT generate_series(2, 100), 0");
+    inRequest(
+        () -> {
+          List<Account> all = accounts.findAll();
+          database.execute("UPDATE account SET balance = 10");
+          statistics().clear();
+          all.forEach(account -> bank.inTransaction(() -> account.deposit(1)));
+        });
+    assertThat(statistics().getPrepareStatementCount()).isEqualTo(300);
+    assertThat(database.queryForList("SELECT balance FROM account", Integer.class))
+        .containsOnly(11);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 10})
+  void aLazyCollectionFromBeforeTheCallIsStored(int balance) {
+    inRequest(
+        () -> {
+          Set<String> tags = account().tags();
+          Set<Card> cards = account().cards();
+          database.update("UPDATE account SET balance = ?", balance);
+          database.execute("INSERT INTO account_tags (account_id, tags) VALUES (1, 'gold')");
+          bank.inTransaction(
+              () -> {
+                tags.add("new");
+                cards.add(newCard());
+              });
+        });
+    assertThat(storedTags()).containsExactlyInAnyOrder("gold", "new");
+    assertThat(database.queryForList("SELECT id FROM card")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aChangeToAReplacedCollectionFailsItsCommit(boolean isLater) {
+    inRequest(
+        () -> {
+          Set<String> tags = account().tags();
+          assertThat(tags).isEmpty();
+          Runnable change =
+              () -> {
+                account().deposit(1);
+                tags.add("new");
+              };
+          Consumer<Runnable> transaction = isLater ? this::inPlainTransaction : bank::inTransaction;
+          if (isLater) {
+            bank.inTransaction(() -> {});
+          }
+          assertThatThrownBy(() -> transaction.accept(change))
+              .hasMessageContaining("Account.tags cannot be stored");
+          bank.inTransaction(() -> account().tags().add("again"));
+        });
+    assertThat(balance()).isZero();
+    assertThat(storedTags()).containsExactly("again");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplacedInverseCollectionAcceptsOnlyAChildThatIsSaved(boolean isSaved) {
+    inRequest(
+        () -> {
+          Set<Card> cards = account().cards();
+          assertThat(cards).isEmpty();
+          Throwable failure =
+              catchThrowable(
+                  () ->
+                      bank.inTransaction(
+                          () -> cards.add(isSaved ? entities.merge(newCard()) : newCard())));
+          assertThat(failure == null).as("%s", failure).isEqualTo(isSaved);
+        });
+    assertThat(database.queryForList("SELECT id FROM card")).hasSize(isSaved ? 1 : 0);
+  }
+
+  @Test
+  void aDepositToADeletedAccountIsRefused() {
+    inRequest(
+        () -> {
+          Account account = account();
+          database.execute("DELETE FROM account");
+          assertThatThrownBy(() -> bank.inTransaction(() -> account.deposit(1)))
+              .hasMessageContaining("row was deleted");
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cash = cash",
+        "cash = 2",
+        "closed = 1",
+        "logo = 'b'",
+        "city = 'b'",
+        "landlord_id = NULL"
+      })
+  void anyChangedColumnRefreshesAnEntityAndReplacesItsEmbeddable(String change) {
+    database.execute(
+        "INSERT INTO branch (region, number, cash, closed, logo, city, landlord_id) VALUES ('a', 1, 1, 0, 'a', 'a', 1)");
+    inRequest(
+        () -> {
+          Branch.Address address = entities.find(Branch.class, new Branch.Code("a", 1)).address;
+          database.execute("UPDATE branch SET " + change);
+          Runnable move = () -> bank.inTransaction(() -> address.city = "moved");
+          if (change.equals("cash = cash")) {
+            move.run();
+            assertThat(database.queryForObject("SELECT city FROM branch", String.class))
+                .isEqualTo("moved");
+          } else {
+            assertThatThrownBy(move::run).hasMessageContaining("Branch.address cannot be stored");
+          }
+        });
+  }
+
+  @Test
+  void aMutableAttributeOfAnUnchangedEntityIsStored() {
+    database.execute("INSERT INTO customer (id, notes) VALUES (1, 'old')");
+    inRequest(
+        () -> {
+          StringBuilder notes = entities.find(Customer.class, 1L).notes;
+          bank.inTransaction(() -> notes.append(" fenced"));
+        });
+    assertThat(database.queryForObject("SELECT notes FROM customer", String.class))
+        .isEqualTo("old fenced");
+  }
+
+  @Test
+  void anEntityWithoutATableIsLeftAlone() {
+    database.execute("DROP TABLE total");
+    inRequest(
+        () -> {
+          Object total =
+              entities
+                  .createNativeQuery("SELECT 1 AS id, 5 AS amount", Total.class)
+                  .getSingleResult();
+          bank.inTransaction(() -> account().deposit(1));
+          assertThat(entities.contains(total)).isTrue();
+        });
+    assertThat(balance()).isOne();
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void openInViewWarnsOnce(CapturedOutput output) throws InterruptedException {
+    var transactions =
+        new FencedTransactions(
+            new JpaTransactionManager(context.getBean(EntityManagerFactory.class)));
+    context
+        .getBean(LeaseClient.class)
+        .withLock(
+            "accounts",
+            hold -> {
+              Runnable call = () -> transactions.run(hold, status -> {});
+              call.run();
+              assertThat(output).doesNotContain("open-in-view");
+              inRequest(call);
+              inRequest(call);
+            });
+    assertThat(output).containsOnlyOnce("spring.jpa.open-in-view=false");
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void anUnfencedLockInsideATransactionWarnsOnceButNotOnReentry(CapturedOutput output) {
+    bank.unfenced();
+    bank.inTransaction(bank::unfenced);
+    assertThat(output).doesNotContain("inside a transaction");
+    inPlainTransaction(bank::unfenced);
+    inPlainTransaction(bank::unfenced);
+    assertThat(output).containsOnlyOnce("Bank.unfenced is called inside a transaction");
+  }
+
+  private void inPlainTransaction(Runnable work) {
+    context.getBean(TransactionTemplate.class).executeWithoutResult(status -> work.run());
+  }
+
+  private static Statistics statistics() {
+    return context.getBean(EntityManagerFactory.class).unwrap(SessionFactory.class).getStatistics();
+  }
+
+  private List<String> storedTags() {
+    return database.queryForList("SELECT tags FROM account_tags", String.class);
+  }
+
+  private Card newCard() {
+    Card card = new Card();
+    card.id = 7;
+    card.account = account();
+    return card;
   }
 
   private Account account() {

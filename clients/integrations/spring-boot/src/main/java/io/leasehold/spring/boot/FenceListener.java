@@ -2,7 +2,9 @@ package io.leasehold.spring.boot;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -16,7 +18,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Applies a thread's {@link FenceScope} to each transaction of one manager. Any thread. */
-record FenceListener(AbstractPlatformTransactionManager manager)
+record FenceListener(AbstractPlatformTransactionManager manager, AtomicBoolean hasWarned)
     implements TransactionExecutionListener {
   /** Names the empty transaction that only raises the fence. */
   private static final String FENCE_ONLY = "leasehold.fence";
@@ -36,12 +38,12 @@ record FenceListener(AbstractPlatformTransactionManager manager)
       throw new IllegalArgumentException(
           "the fence needs an AbstractPlatformTransactionManager, and no lazy proxy: " + candidate);
     }
-    FenceListener listener = new FenceListener(manager);
-    if (!manager.getTransactionExecutionListeners().contains(listener)) {
+    if (manager.getTransactionExecutionListeners().stream()
+        .noneMatch(FenceListener.class::isInstance)) {
       // Other threads may be iterating over the present list.
       List<TransactionExecutionListener> listeners =
           new CopyOnWriteArrayList<>(manager.getTransactionExecutionListeners());
-      listeners.add(listener);
+      listeners.add(new FenceListener(manager, new AtomicBoolean()));
       manager.setTransactionExecutionListeners(listeners);
     }
     return manager;
@@ -59,6 +61,12 @@ record FenceListener(AbstractPlatformTransactionManager manager)
     } else if (status.isReadOnly() && !scope.isCommittedIn(manager)) {
       // It cannot write the fence, so an empty transaction does that before it reads.
       commitFence(manager);
+    }
+    if (!OrmSession.of(manager).equals(OrmSession.NONE) && !hasWarned.getAndSet(true)) {
+      LogFactory.getLog(Locked.class)
+          .warn(
+              "a fenced transaction uses a session that was opened before it, so values from before the lock may be stale;"
+                  + " set spring.jpa.open-in-view=false, and load the data within the fenced transaction");
     }
   }
 

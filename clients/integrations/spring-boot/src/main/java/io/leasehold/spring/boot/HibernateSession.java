@@ -1,23 +1,28 @@
 package io.leasehold.spring.boot;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.ConnectionReleaseMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
-import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.event.internal.EvictVisitor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.RefreshContext;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
+import org.hibernate.type.CollectionType;
 import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.ResourceTransactionManager;
@@ -31,8 +36,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class HibernateSession implements OrmSession {
   private final EventSource session;
-
-  private record Cached(Object entity, EntityEntry entry) {}
 
   private HibernateSession(EventSource session) {
     this.session = session;
@@ -50,38 +53,67 @@ final class HibernateSession implements OrmSession {
 
   @Override
   public void refreshEntities() {
-    loadedEntities().forEach(HibernateSession::markEqualColumnsClean);
-    if (session.isDirty()) {
-      throw new IllegalStateException(
-          "an entity was changed before the fence, so the change may rest on stale data; change it within the fenced transaction");
-    }
-    // Refreshing a deleted row would mark the transaction for rollback.
-    List<Cached> existing = new ArrayList<>();
-    List<Cached> deleted = new ArrayList<>();
-    for (Cached cached : loadedEntities()) {
-      EntityEntry entry = cached.entry();
-      if (entry.getPersister().getDatabaseSnapshot(entry.getId(), session) == null) {
+    requireNoChanges();
+    List<CachedEntity> stale = new ArrayList<>();
+    List<CachedEntity> deleted = new ArrayList<>();
+    loadedEntities().stream()
+        .collect(
+            Collectors.groupingBy(CachedEntity::persister, LinkedHashMap::new, Collectors.toList()))
+        .forEach(
+            (persister, entities) -> {
+              if (EntityTables.exists(session, persister)) {
+                compare(persister, entities, stale, deleted);
+              }
+            });
+    ReplacedValues replaced = new ReplacedValues(session);
+    stale.forEach(cached -> refresh(cached, replaced));
+    deleted.forEach(replaced::watchDeleted);
+    deleted.forEach(this::detach);
+  }
+
+  private void compare(
+      EntityPersister persister,
+      List<CachedEntity> entities,
+      List<CachedEntity> stale,
+      List<CachedEntity> deleted) {
+    RowComparison rows = new RowComparison(session, persister, entities);
+    for (CachedEntity cached : entities) {
+      if (!rows.exists(cached)) {
+        // Refreshing a deleted row would mark the transaction for rollback.
         deleted.add(cached);
-      } else {
+      } else if (!rows.isCurrent(cached)) {
         // With a lower mode, a join in another entity's refresh would reject the old version.
-        entry.setLockMode(LockMode.READ);
-        existing.add(cached);
+        cached.entry().setLockMode(LockMode.READ);
+        stale.add(cached);
       }
     }
-    existing.forEach(this::refresh);
-    deleted.forEach(this::detach);
+  }
+
+  private void requireNoChanges() {
+    List<Runnable> undo = new ArrayList<>();
+    try {
+      loadedEntities().forEach(cached -> markEqualColumnsClean(cached, undo));
+      if (session.isDirty()) {
+        throw new IllegalStateException(
+            "an entity was changed before the fence, so the change may rest on stale data; change it within the fenced transaction");
+      }
+    } finally {
+      undo.forEach(Runnable::run);
+    }
   }
 
   /**
    * Hibernate regards a converted attribute without {@code equals} as changed, unless its snapshot
-   * is the same object. The refresh takes a new snapshot.
+   * is the same object. Such a snapshot would hide later changes, so this must be undone.
    */
-  private static void markEqualColumnsClean(Cached cached) {
+  private static void markEqualColumnsClean(CachedEntity cached, List<Runnable> undo) {
     Object[] snapshot = cached.entry().getLoadedState();
     if (snapshot == null) {
       // The entity is read-only.
       return;
     }
+    Object[] original = snapshot.clone();
+    undo.add(() -> System.arraycopy(original, 0, snapshot, 0, original.length));
     EntityPersister persister = cached.entry().getPersister();
     Object[] values = persister.getValues(cached.entity());
     Type[] types = persister.getPropertyTypes();
@@ -97,7 +129,47 @@ final class HibernateSession implements OrmSession {
     }
   }
 
-  private void refresh(Cached cached) {
+  @SuppressWarnings("ReferenceEquality") // The application holds the object itself.
+  private void refresh(CachedEntity cached, ReplacedValues replaced) {
+    @Nullable Object[] before = cached.values();
+    reload(cached);
+    @Nullable Object[] after = cached.values();
+    for (int i = 0; i < before.length; i++) {
+      Object former = before[i];
+      if (former == null || former == after[i]) {
+        continue;
+      }
+      if (former instanceof PersistentCollection<?> lazy
+          && !lazy.wasInitialized()
+          && after[i] instanceof PersistentCollection<?> fresh
+          && Objects.equals(lazy.getKey(), fresh.getKey())) {
+        putBack(cached, i, lazy, fresh);
+      } else {
+        replaced.watch(cached, i, former);
+      }
+    }
+  }
+
+  /** A collection that is not loaded cannot be stale, and the application may have taken it. */
+  private void putBack(
+      CachedEntity owner,
+      int attribute,
+      PersistentCollection<?> lazy,
+      PersistentCollection<?> fresh) {
+    PersistenceContext context = session.getPersistenceContextInternal();
+    CollectionPersister mapping = context.getCollectionEntry(fresh).getLoadedPersister();
+    new EvictVisitor(session, owner.entity())
+        .evictCollection(fresh, (CollectionType) owner.persister().getPropertyTypes()[attribute]);
+    lazy.setCurrentSession(session);
+    context.addUninitializedDetachedCollection(mapping, lazy);
+    owner.persister().setValue(owner.entity(), attribute, lazy);
+    Object[] snapshot = context.getEntry(owner.entity()).getLoadedState();
+    if (snapshot != null) {
+      snapshot[attribute] = lazy;
+    }
+  }
+
+  private void reload(CachedEntity cached) {
     PersistenceContext context = session.getPersistenceContextInternal();
     EntityKey key = cached.entry().getEntityKey();
     Object proxy = context.getProxy(key);
@@ -111,10 +183,10 @@ final class HibernateSession implements OrmSession {
     }
   }
 
-  private List<Cached> loadedEntities() {
+  private List<CachedEntity> loadedEntities() {
     return Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries())
         .filter(managed -> Hibernate.isInitialized(managed.getKey()))
-        .map(managed -> new Cached(managed.getKey(), managed.getValue()))
+        .map(managed -> new CachedEntity(managed.getKey(), managed.getValue()))
         .toList();
   }
 
@@ -122,7 +194,7 @@ final class HibernateSession implements OrmSession {
    * The session's own method would cascade to entities that still exist, and lose their later
    * changes.
    */
-  private void detach(Cached cached) {
+  private void detach(CachedEntity cached) {
     PersistenceContext context = session.getPersistenceContextInternal();
     EntityPersister persister = cached.entry().getPersister();
     new EvictVisitor(session, cached.entity())

@@ -5,25 +5,36 @@ import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.KotlinDetector;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /** Runs methods that are {@link Locked} under their locks. Any thread. */
 final class LockedInterceptor implements MethodInterceptor {
+  private static final boolean HAS_TRANSACTIONS =
+      ClassUtils.isPresent(
+          "org.springframework.transaction.support.TransactionSynchronizationManager",
+          LockedInterceptor.class.getClassLoader());
+
   /** Resolved when a method is called, since a post-processor is created before other beans. */
   private final ObjectProvider<LeaseLocks> locks;
 
   private final ObjectProvider<Fencing> fencing;
   private final UnaryOperator<String> placeholders;
   private final Shutdown shutdown;
+  private final Set<Method> warned = ConcurrentHashMap.newKeySet();
 
   LockedInterceptor(
       ObjectProvider<LeaseLocks> locks,
@@ -55,8 +66,8 @@ final class LockedInterceptor implements MethodInterceptor {
           result.set(proceed(call));
           return true;
         };
-    if (method.isFenced() && !available.isHeldHere(name)) {
-      fencing().requireNoTransaction();
+    if (!available.isHeldHere(name)) {
+      checkEnclosingTransaction(method);
     }
     if (method.isOnce()) {
       new JobRun(available, shutdown, method, outcomes -> withFence(method, work, outcomes))
@@ -70,6 +81,22 @@ final class LockedInterceptor implements MethodInterceptor {
       throw new LockBusyException(name, maxWait.orElseThrow());
     }
     return result.get();
+  }
+
+  private void checkEnclosingTransaction(LockedMethod method) {
+    if (method.isFenced()) {
+      fencing().requireNoTransaction();
+    } else if (HAS_TRANSACTIONS
+        && TransactionSynchronizationManager.isActualTransactionActive()
+        && warned.add(method.reflected())) {
+      LogFactory.getLog(Locked.class)
+          .warn(
+              ClassUtils.getQualifiedMethodName(method.reflected())
+                  + " is called inside a transaction, so the lock "
+                  + method.lock()
+                  + " is released before the commit, and updates can be lost;"
+                  + " move @Locked to the method that begins the transaction");
+    }
   }
 
   private HeldWork<Boolean> withFence(

@@ -36,7 +36,7 @@ interface OrmSession {
   }
 
   /**
-   * Reloads the cached entities, and detaches those whose rows are deleted.
+   * Reloads the cached entities that may be stale, and detaches those whose rows are deleted.
    *
    * @throws IllegalStateException if an entity has unsaved changes
    */

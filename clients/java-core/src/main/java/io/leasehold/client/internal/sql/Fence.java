@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ public final class Fence {
   private final Bytes lock;
   private final Duration ttl;
   private final long idleSeconds;
+  private final long begunNanos;
   private final long riskMark;
 
   /** Null until {@link #raise} has identified the database. */
@@ -46,6 +48,7 @@ public final class Fence {
     ttl = held.core().kept().ttl(held.lease().kept());
     Duration idle = maxIdle == null ? ttl : maxIdle;
     require(idle.compareTo(Duration.ZERO) > 0, "an idle time above 0");
+    begunNanos = held.core().clock().nanoTime();
     idleSeconds = Math.min(idle.minusNanos(1).toSeconds(), IDLE_SECONDS_MAX) + 1;
     riskMark = held.risks().mark();
   }
@@ -134,6 +137,26 @@ public final class Fence {
               + " commits implicitly, or a database error that the work has caught");
     }
     requireNoRisk();
+  }
+
+  /**
+   * Logs the likely cause if a transaction has lost its connection after the idle time. Drivers
+   * rarely name it.
+   */
+  public void explain(Exception failure) {
+    boolean isDisconnected =
+        Stream.of("25P03", "08000", "08003", "08006", "08S01")
+            .anyMatch(state -> SqlSession.hasState(failure, state));
+    if (isDisconnected
+        && Duration.ofNanos(held.core().clock().nanoTime() - begunNanos).toSeconds()
+            >= idleSeconds) {
+      String advice =
+          "the database ends a fenced transaction that is idle for "
+              + idleSeconds
+              + " s; if the work needs longer between two statements, use TransactionAdapter.withMaxIdle";
+      LOG.warn("a transaction under lock {} has lost its connection: {}", lock, advice);
+      failure.addSuppressed(new SQLException(advice));
+    }
   }
 
   /** Restores the session's settings, and warns if the caller has not ended the transaction. */

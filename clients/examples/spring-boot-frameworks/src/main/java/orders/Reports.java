@@ -9,29 +9,32 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** Writes invoices, on one instance at a time. */
+/** Refreshes a report, on one instance at a time. */
 @Component
-public class Billing {
-  private static final String INVOICE =
-      "MERGE INTO invoice i USING (VALUES (1, CAST(? AS BIGINT))) n (id, fence) ON i.id = n.id"
+public class Reports {
+  private static final String REFRESH =
+      "MERGE INTO report i USING (VALUES (1, CAST(? AS BIGINT))) n (id, fence) ON i.id = n.id"
           + " WHEN MATCHED AND i.fence <= n.fence THEN UPDATE SET fence = n.fence"
           + " WHEN NOT MATCHED THEN INSERT VALUES (n.id, n.fence)";
 
   private final LeaseLockProvider locks;
   private final JdbcTemplate database;
 
-  Billing(LeaseLockProvider locks, JdbcTemplate database) {
+  Reports(LeaseLockProvider locks, JdbcTemplate database) {
     this.locks = locks;
     this.database = database;
   }
 
-  /** The table rejects writes from a holder that has lost its lock to a later one. Work that reads first must write its token before that. */
+  /**
+   * The table rejects writes from a holder that has lost its lock to a later one. Work that reads
+   * first must write its token before that.
+   */
   @Scheduled(fixedDelay = 1000)
-  @SchedulerLock(name = "billing")
-  public void bill() {
-    long token = locks.requireHeld("billing");
-    if (database.update(INVOICE, token) == 1) {
-      System.out.println("billed, token " + token);
+  @SchedulerLock(name = "report")
+  public void refresh() {
+    long token = locks.requireHeld("report");
+    if (database.update(REFRESH, token) == 1) {
+      System.out.println("refreshed, token " + token);
     }
   }
 
