@@ -50,7 +50,7 @@ public final class Fence {
     require(idle.compareTo(Duration.ZERO) > 0, "an idle time above 0");
     begunNanos = held.core().clock().nanoTime();
     idleSeconds = Math.min(idle.minusNanos(1).toSeconds(), IDLE_SECONDS_MAX) + 1;
-    riskMark = held.risks().mark();
+    riskMark = held.stops().riskMark();
   }
 
   static void require(boolean isMet, String need) {
@@ -69,7 +69,7 @@ public final class Fence {
     dialect = database;
     session.requireTransaction(database);
     String name = database.literal(HexFormat.of().formatHex(lock.toArray()));
-    held.requireSafe();
+    held.stops().requireSafe();
     long token = held.fencingToken();
     database.mark();
     long patienceSeconds = 2 * Math.min(ttl.toSeconds(), IDLE_SECONDS_MAX);
@@ -122,9 +122,7 @@ public final class Fence {
   }
 
   void requireNoRisk() {
-    held.risks().requireNoneSince(riskMark);
-    // A run that will be repeated must not commit.
-    held.requireRunsRecordable();
+    held.stops().requireCommittable(riskMark);
   }
 
   /** See {@link SqlFence#requireCommittable}. */
