@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import contextvars
 import ctypes
 import os
 import re
@@ -77,7 +78,7 @@ class BlockingTest(unittest.TestCase):
                 RuntimeError, "in progress", hold.run_once, "a", lambda: hold.run_once("a", self.fail)
             )
             with mock.patch.object(_leases.Lease, "renewed"), suspended(400):
-                self.client.try_lock(self.name + "-wakes-the-renewals", ttl=2).release()
+                contextvars.Context().run(self.client.try_lock, self.name + "-wakes-the-renewals", ttl=2).release()
                 self.assertTrue(hold._claim.risk.wait(30))
             self.assertRaisesRegex(leasehold.LockLost, "take it again", hold.run_once, "a", self.fail)
 
@@ -105,10 +106,12 @@ class BlockingTest(unittest.TestCase):
             self.assertIsNone(other.holder(holds[-1].name))
 
     def test_the_close_leaves_a_lock_that_still_guards_work(self):
-        with self.assertRaisesRegex(leasehold.LockLost, "closed"), self.client.lock(self.name, ttl=60) as hold:
-            self.client.close()
         with leasehold.connect(timeout=30) as other:
-            self.assertEqual(other.holder(self.name).token, hold.token)
+            with self.assertRaisesRegex(leasehold.LockLost, "closed"), self.client.lock(self.name, ttl=60) as hold:
+                self.client.close()
+                self.assertTrue(hold.wait_for_risk(0))
+                self.assertEqual(other.holder(self.name).token, hold.token)
+            self.assertIsNone(other.holder(self.name))
 
     def test_a_view_yields_each_change_until_it_is_closed(self):
         with self.client.discover(self.name) as view:
