@@ -284,7 +284,11 @@ export type ConnectionOf<D> = D extends { promise(): infer Promised }
       ? Connection
       : D;
 
-/** Connects {@link Hold.transaction} to another database library. */
+/**
+ * Connects {@link Hold.transaction} to another database library. The work gets a proxy of `tx`, which rejects new calls
+ * once the work or its transaction has ended, or the lock was at risk. A query that was built earlier escapes this.
+ * A pool of pg needs an error listener on each connection.
+ */
 export interface SqlAdapter<Tx> {
   /** Runs the work in a new transaction. Commits when the work resolves, and rolls back when it rejects. */
   transaction(work: (tx: Tx) => Promise<unknown>): PromiseLike<unknown>;

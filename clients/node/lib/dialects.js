@@ -1,7 +1,7 @@
 // Holds the fence's statements for each database. Drivers differ in their placeholders, so the statements contain their
 // values: numbers and hexadecimal digits.
 "use strict";
-const { StaleSnapshot, textOf, warn } = require("./errors.js");
+const { hasCode, StaleSnapshot, textOf, warn } = require("./errors.js");
 
 /**
  * @typedef {(sql: string) => Promise<string>} Execute returns the first value of the result; empty if it has none
@@ -14,6 +14,12 @@ const ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$";
 // The limit of Linux.
 const KEEPALIVE_SECONDS_MAX = 32767;
 const NO_SAVEPOINT_ERRNO = 1305;
+
+/**
+ * Returns whether PostgreSQL has rejected a statement because of an earlier error in its transaction.
+ * @param {unknown} error
+ */
+const isAborted = (error) => hasCode(error, "25P02");
 
 /**
  * @param {Execute} execute
@@ -140,7 +146,7 @@ class Postgres extends Standard {
     try {
       return (await this.execute("SELECT txid_current()")) === this.#transaction;
     } catch (cause) {
-      if (Object(cause).code !== "25P02") throw cause;
+      if (!isAborted(cause)) throw cause;
       throw new TypeError("the work has ignored an error that aborted its transaction", { cause });
     }
   }
@@ -254,4 +260,4 @@ function warnOfCleanup(step, error) {
   warn(`${step} failed, which is harmless only if the connection has ended: ${textOf(error)}`);
 }
 
-module.exports = { detectDialect, warnOfCleanup };
+module.exports = { detectDialect, isAborted, warnOfCleanup };

@@ -1,9 +1,8 @@
-// Runs statements through pg, mysql2 and adapters, and borrows the connections of those drivers.
+// Runs statements through pg and mysql2, and borrows the connections of those drivers.
 "use strict";
 
 /**
  * @typedef {import("./dialects.js").Execute} Execute
- * @typedef {import("../index.js").SqlAdapter<unknown>} Adapter
  * @typedef {import("node:events").EventEmitter} Emitter
  * @typedef {Emitter & {query(sql: string): Promise<unknown>, release(discards?: boolean): void}} Queryable
  * @typedef {Queryable & {end(): Promise<void>}} PgConnection
@@ -11,7 +10,6 @@
  */
 
 const ENCLOSED = "hold.transaction cannot run within another transaction, since it must commit its own";
-const WORK_ENDED = "the work of this transaction has ended, so the statement would not be fenced; await it in the work";
 const SERVER_STATUS_IN_TRANS = 1;
 
 /** @type {WeakSet<object>} the connections that serve a transaction */
@@ -29,12 +27,6 @@ const firstValue = (rows) => String(Object.values(Object(rows)[0] ?? {})[0] ?? "
 const rowsOf = (result) => (Array.isArray(result) ? result[0] : Object(result).rows);
 
 /**
- * @param {unknown} database
- * @returns {database is Adapter}
- */
-const isAdapter = (database) => has(database, "transaction", "query");
-
-/**
  * @param {import("../index.js").SqlConnection} connection
  * @returns {Execute}
  */
@@ -46,19 +38,6 @@ function executorOf(connection) {
   return async (sql) => firstValue(rowsOf(await promised.query(sql)));
 }
 
-/**
- * @param {Adapter} adapter
- * @param {unknown} tx
- * @returns {Execute}
- */
-function adapterExecutorOf(adapter, tx) {
-  return async (sql) => {
-    const result = await adapter.query(tx, sql);
-    // No statement of the fence has two rows, so a pair consists of mysql2's rows and fields.
-    return firstValue(Array.isArray(result) && result.length < 2 ? result : rowsOf(result));
-  };
-}
-
 /** @param {unknown} database a connection or a pool */
 async function borrow(database) {
   const source = Object(has(database, "promise") ? Object(database).promise() : database);
@@ -68,10 +47,6 @@ async function borrow(database) {
   throw new TypeError(
     "expected a connection or pool of pg or mysql2, or an adapter with transaction(work) and query(tx, sql)",
   );
-}
-
-function refuseRelease() {
-  throw new TypeError("the work must not release its connection, which hold.transaction still needs for the commit");
 }
 
 /** Uses a connection for one transaction. Listens for its errors meanwhile, which would otherwise end the process. */
@@ -116,30 +91,6 @@ class Session {
     await this.execute("START TRANSACTION");
   }
 
-  /**
-   * Lends the connection until the work has ended. A branch of a rejected Promise.all may go on after that.
-   * @template T
-   * @param {(tx: unknown) => T | PromiseLike<T>} work
-   */
-  async lend(work) {
-    let hasEnded = false;
-    /** @type {(name: string, ...args: unknown[]) => unknown} */
-    const send = (name, ...args) =>
-      hasEnded ? Promise.reject(new TypeError(WORK_ENDED)) : Object(this.connection)[name](...args);
-    const tx = new Proxy(this.connection, {
-      get(connection, name) {
-        const member = Reflect.get(connection, name);
-        if (member && name === "release") return refuseRelease;
-        return member && (name === "query" || name === "execute") ? send.bind(null, name) : member;
-      },
-    });
-    try {
-      return await work(tx);
-    } finally {
-      hasEnded = true;
-    }
-  }
-
   async #isInTransaction() {
     if ("beginTransaction" in this.connection) {
       return Boolean(rowsOf(await this.connection.query("DO 0")).serverStatus & SERVER_STATUS_IN_TRANS);
@@ -170,4 +121,4 @@ class Session {
   }
 }
 
-module.exports = { ENCLOSED, isAdapter, executorOf, adapterExecutorOf, borrow };
+module.exports = { ENCLOSED, borrow, executorOf, firstValue, has, rowsOf };

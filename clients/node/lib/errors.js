@@ -1,6 +1,8 @@
 // Defines the errors of this package; index.d.ts describes them.
 "use strict";
 
+const CAUSES_MAX = 8;
+
 class LeaseholdError extends Error {
   /** @override */
   name = this.constructor.name;
@@ -52,6 +54,18 @@ const textOf = (error) => (isError(error) ? error.message.trim() : String(error)
 const withoutAbortError = (error) =>
   isError(error) && error.name === "AbortError" && error.cause instanceof LockLost ? error.cause : error;
 
+/**
+ * Returns whether an error or one of its causes has a code. Libraries such as Drizzle wrap their driver's errors.
+ * @param {unknown} error
+ * @param {string} code
+ */
+function hasCode(error, code) {
+  for (let depth = 0; error && depth < CAUSES_MAX; depth++, error = Object(error).cause) {
+    if (Object(error).code === code) return true;
+  }
+  return false;
+}
+
 /** @param {string} text */
 const warn = (text) => process.emitWarning(text, "LeaseholdWarning");
 
@@ -63,6 +77,7 @@ module.exports = {
   Unavailable,
   Refused,
   StaleSnapshot,
+  hasCode,
   isError,
   textOf,
   warn,

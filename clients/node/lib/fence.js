@@ -15,7 +15,6 @@ const IDLE_SECONDS_MAX = 24 * 24 * 3600;
 class Fence {
   #entry;
   #lock;
-  #idle;
   #allowsUnfenced;
 
   /**
@@ -27,7 +26,7 @@ class Fence {
     checkOptions(options, ["idle"]);
     this.#entry = entry;
     this.#lock = entry.exclusiveName();
-    this.#idle = Math.min(Math.ceil(millis(options.idle ?? entry.lease.ttl) / 1000), IDLE_SECONDS_MAX);
+    this.idle = Math.min(Math.ceil(millis(options.idle ?? entry.lease.ttl) / 1000), IDLE_SECONDS_MAX);
     this.#allowsUnfenced = settings.allowsUnfenced;
     if (Buffer.byteLength(this.#lock) > NAME_BYTES_MAX)
       throw new RangeError(`the fence needs a name of at most ${NAME_BYTES_MAX} bytes`);
@@ -47,7 +46,7 @@ class Fence {
           `its transaction. To find its session: ${dialect.blockerQuery}`,
       ),
     );
-    const stored = await dialect.raise(token, this.#idle).finally(cancelWarning);
+    const stored = await dialect.raise(token, this.idle).finally(cancelWarning);
     if (stored === token) return;
     const found = `the database has token ${stored} for lock ${this.#lock}, and this hold has ${token}`;
     const isHeld = lease.state() !== "lost" && (await this.#entry.ifHeld([], []).catch(() => false));

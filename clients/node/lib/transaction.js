@@ -1,20 +1,20 @@
 // Runs work in a fenced transaction, and commits it unless the lock was at risk meanwhile.
 "use strict";
+const { AdapterLoan } = require("./adapter-loan.js");
+const { AdapterSession, isAdapter } = require("./adapters.js");
 const { checkResult } = require("./arguments.js");
 const { warnOfCleanup } = require("./dialects.js");
-const { adapterExecutorOf, borrow, ENCLOSED, isAdapter } = require("./drivers.js");
+const { DriverLoan } = require("./driver-loan.js");
+const { borrow, ENCLOSED } = require("./drivers.js");
 const { LockLost, withoutAbortError } = require("./errors.js");
+const { ENDED_EARLY } = require("./loan.js");
 const { requireCommittable } = require("./runs.js");
 const { Scope, scopeOf } = require("./scopes.js");
 
 /**
  * @typedef {import("./dialects.js").Dialect} Dialect
- * @typedef {import("./drivers.js").Adapter} Adapter
+ * @typedef {import("./adapters.js").Adapter} Adapter
  */
-
-const ENDED_EARLY =
-  "the transaction was committed or rolled back inside its work, so later statements were not fenced. " +
-  "Return from the work to commit, and throw to roll back";
 
 /** @template T */
 class Transaction {
@@ -24,6 +24,8 @@ class Transaction {
   #work;
   #risksAtStart;
   #mayHaveCommitted = false;
+  /** @type {import("./loan.js").Loan | undefined} the last one, if the library retries */
+  #loan;
 
   /**
    * @param {import("./hold.js").Hold} hold
@@ -47,14 +49,17 @@ class Transaction {
       return await (isAdapter(this.#database) ? this.#runOnAdapter(this.#database) : this.#runOnDriver());
     } catch (error) {
       const failure = withoutAbortError(error);
+      if (this.#mayHaveCommitted || failure instanceof LockLost) throw failure;
       // A pause ends both the lock and the connection, and callers handle the former.
-      if (!this.#mayHaveCommitted && !(failure instanceof LockLost)) this.#requireNoRisk({ cause: failure });
+      this.#requireNoRisk({ cause: failure });
+      this.#loan?.explain(failure);
       throw failure;
     }
   }
 
   async #runOnDriver() {
     const session = await borrow(this.#database);
+    const loan = (this.#loan = new DriverLoan(this.#fence.idle));
     /** @type {Dialect | undefined} */
     let dialect;
     let isCommitted = false;
@@ -62,7 +67,7 @@ class Transaction {
       await session.begin();
       dialect = await this.#fence.dialectOf(session.execute);
       await this.#fence.raise(dialect);
-      const result = await this.#runWork(dialect, () => session.lend(this.#work));
+      const result = await this.#runWork(dialect, () => loan.lend(session.connection, this.#work));
       this.#allowCommit();
       await session.execute("COMMIT");
       isCommitted = true;
@@ -79,13 +84,20 @@ class Transaction {
   async #runOnAdapter(adapter) {
     /** @type {Promise<T> | undefined} the last one, if the stack retries */
     let attempt;
-    let isRunning = false;
+    /** @type {AdapterSession | undefined} */
+    let session;
     try {
       await adapter.transaction((tx) => {
-        isRunning = true;
-        return (attempt = this.#runWithin(adapter, tx).finally(() => (isRunning = false)));
+        const loan = (this.#loan = new AdapterLoan(this.#fence.idle, () => this.#requireNoRisk()));
+        session = new AdapterSession(adapter, tx, loan);
+        attempt = this.#runWithin(session);
+        return session.report(attempt);
       });
-      if (isRunning) this.#reportEarlyEnd();
+      session?.end();
+      if (session?.isRunning) this.#reportEarlyEnd();
+    } catch (cause) {
+      session?.end({ cause });
+      throw cause;
     } finally {
       // knex returns as soon as the work commits or rolls back. The lock must outlast the work.
       await attempt?.catch(() => {});
@@ -94,17 +106,14 @@ class Transaction {
     return attempt;
   }
 
-  /**
-   * @param {Adapter} adapter
-   * @param {unknown} tx
-   */
-  async #runWithin(adapter, tx) {
-    const dialect = await this.#fence.dialectOf(adapterExecutorOf(adapter, tx));
+  /** @param {AdapterSession} session */
+  async #runWithin(session) {
+    const dialect = await this.#fence.dialectOf(session.execute);
     let result;
     try {
       await this.#fence.raise(dialect);
       if (await dialect.isNested()) throw new TypeError(ENCLOSED);
-      result = await this.#runWork(dialect, () => this.#work(tx));
+      result = await this.#runWork(dialect, () => session.lend(this.#work));
     } finally {
       // After the commit, the connection is out of reach. Only MariaDB and MySQL have a setting to restore.
       await dialect.restore().catch(async (error) => {
@@ -125,9 +134,14 @@ class Transaction {
     await dialect.mark();
     // The pool or the fence may have waited.
     this.#requireNoRisk();
-    const result = checkResult(await new Scope(this.#database).run(work));
-    if (!(await dialect.takeMark())) this.#reportEarlyEnd();
-    return result;
+    try {
+      const result = checkResult(await new Scope(this.#database).run(work));
+      if (!(await dialect.takeMark())) this.#reportEarlyEnd();
+      return result;
+    } catch (error) {
+      await this.#loan?.diagnose(dialect.execute);
+      throw error;
+    }
   }
 
   #reportEarlyEnd() {

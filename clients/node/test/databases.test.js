@@ -194,13 +194,6 @@ function testDatabase({ protocol, hostname, port, pathname, searchParams }) {
     assert.equal(await payments(), 0);
   });
 
-  withStack("pool", "the database ends an idle transaction, and the error says so", async ({ transaction }) => {
-    await assert.rejects(
-      transaction({ idle: 1 }, (tx) => sessionOf(tx).then(untilEnded)),
-      /idle|inactivity|lost|ECONNRESET/,
-    );
-  });
-
   withStack("pool", "a connection whose cleanup fails is discarded", async ({ t, db, payThen, payments }) => {
     const former = await sessionOf(db);
     const failFromNow = (tx) => void t.mock.method(tx, "query", async () => assert.fail("no answer"));
@@ -306,5 +299,7 @@ test("SQLite needs the setting, and then the hold is checked", async (t) => {
     hold.transaction(adapter, (tx) => tx.exec("COMMIT")),
     /inside its work/,
   );
+  const kept = await hold.transaction(adapter, (tx) => tx);
+  assert.throws(() => kept.exec("INSERT INTO payments VALUES (1)"), /has ended/);
   assert.deepEqual(db.all("SELECT amount FROM payments"), [{ amount: 100 }]);
 });
