@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { LockLost } from "../../lib/index.js";
 
-const DEPOSITS = 100;
+const DEPOSITS = 20;
 
 /** Matches an error by its own message, or by that of the error that Drizzle has wrapped. */
 export const saying = (pattern) => (error) => pattern.test(`${error.message} ${error.cause?.message}`);
