@@ -74,6 +74,13 @@ def _is_own_thread() -> bool:
     return isinstance(loop, Loop) and (not has_eventlet() or vars(loop)["_thread_id"] == threading.get_ident())
 
 
+def _is_hub() -> bool:
+    """Return whether the caller is the hub of gevent or eventlet, which runs signal handlers and must not wait."""
+    if _has_gevent():
+        return sys.modules["gevent"].getcurrent() is sys.modules["gevent"].get_hub()
+    return has_eventlet() and sys.modules["eventlet"].getcurrent() is sys.modules["eventlet.hubs"].get_hub().greenlet
+
+
 class Inbox:
     """Runs functions on an event loop, which it wakes only once for all that are waiting."""
 
@@ -103,7 +110,7 @@ class Inbox:
 _latest_inbox: Inbox | None = None
 
 
-def _inbox_of(loop: asyncio.AbstractEventLoop) -> Inbox:
+def inbox_of(loop: asyncio.AbstractEventLoop) -> Inbox:
     global _latest_inbox
     inbox = _latest_inbox
     if not inbox or inbox.loop is not loop:
@@ -135,7 +142,7 @@ class Result(Generic[T]):
 
     def wait(self, seconds: float | None = None) -> bool:
         """Return whether the work has ended in time. A finalizer on a client's own thread must not wait."""
-        if self.done() or _is_own_thread() or sys.is_finalizing():
+        if self.done() or _is_own_thread() or _is_hub() or sys.is_finalizing():
             return self.done()
         ended = threading.Lock()
         ended.acquire()
@@ -158,12 +165,12 @@ class Result(Generic[T]):
             if not self.done():
                 self.cancel()
         if not self._outcome:
-            raise Error("a finalizer cannot wait for the cluster")
+            raise Error("a finalizer or signal handler cannot wait for the cluster")
         return self._outcome()
 
     def notify_loop(self, function: Callable[[], object]) -> Callable[[], None]:
         """Run a function on the caller's event loop when the work has ended. Return how to withdraw that."""
-        inbox = _inbox_of(asyncio.get_running_loop())
+        inbox = inbox_of(asyncio.get_running_loop())
 
         def wake() -> None:
             inbox.put(function)
