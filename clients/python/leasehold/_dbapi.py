@@ -2,10 +2,11 @@
 
 import inspect
 from collections.abc import Callable, Iterator
-from contextlib import AsyncExitStack, contextmanager, suppress
+from contextlib import AsyncExitStack, ExitStack, contextmanager, suppress
 from importlib import import_module
 from typing import Any
 
+from ._handles import can_wrap, wrap
 from ._members import log
 from ._sql import (
     HAS_WRITTEN_ON_POSTGRES,
@@ -28,6 +29,7 @@ _LENDERS = ("dedicated_connection", "get_connection", "connect")
 class DbApiStack(Stack):
     async def begin(self, ends: AsyncExitStack) -> Any:
         connection = self._connection = await self._borrow(ends)
+        self._before_return = ends.enter_context(ExitStack())
         # psycopg 3 has transaction blocks, which reject a commit within them.
         self._is_psycopg = hasattr(connection, "pgconn")
         if not hasattr(connection, "cursor") or (is_async(connection) and not self._is_psycopg):
@@ -42,6 +44,14 @@ class DbApiStack(Stack):
             self._disable_autocommit(ends)
             ends.enter_context(self._transaction())
         return connection
+
+    def handle(self, tx: Any, check: Callable[[], None]) -> Any:
+        return tx if tx is self._db else wrap(tx, check)
+
+    def after_work(self, has_failed: bool) -> None:
+        if has_failed and self._connection is not self._db and not can_wrap(self._connection):
+            # Otherwise a branch could write in the transaction of the connection's next user.
+            self._before_return.callback(self._close)
 
     def _unsupported(self) -> TypeError:
         return TypeError(

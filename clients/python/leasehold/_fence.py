@@ -59,7 +59,7 @@ class FenceSteps:
         self._claim = claim
         self._query = query
         self._is_blocking = is_blocking
-        self._idle = min(whole_seconds(claim.ttl if idle is None else idle), _IDLE_SECONDS_MAX)
+        self.idle = min(whole_seconds(claim.ttl if idle is None else idle), _IDLE_SECONDS_MAX)
         self._lock = claim.exclusive_name()
         self._transaction_id = ""
         if len(self._lock) > _NAME_BYTES_MAX:
@@ -111,10 +111,10 @@ class FenceSteps:
     async def _raise_on_postgres(self, name: str) -> int:
         """Return the stored token. Each call writes the row, so that PostgreSQL refuses an older snapshot."""
         settings = {
-            "idle_in_transaction_session_timeout": self._idle,
-            "tcp_user_timeout": self._idle,
+            "idle_in_transaction_session_timeout": self.idle,
+            "tcp_user_timeout": self.idle,
             # During COPY the session is not idle and sends nothing, so only probes detect a vanished host.
-            "tcp_keepalives_idle": min(self._idle, _KEEPALIVE_SECONDS_MAX),
+            "tcp_keepalives_idle": min(self.idle, _KEEPALIVE_SECONDS_MAX),
             "tcp_keepalives_interval": 1,
         }
         calls = (f"set_config('{setting}', '{seconds}s', true)" for setting, seconds in settings.items())
@@ -146,7 +146,7 @@ class FenceSteps:
         # The session keeps its own timeout in a variable, so that several fences can be closed in any order.
         original = f"CAST(COALESCE(@leasehold_idle, @@{timeout}) AS UNSIGNED)"
         restore_later(f"SET {timeout} = {original}, @leasehold_idle = NULL")
-        await query(f"SET @leasehold_idle = {original}, {timeout} = {self._idle}")
+        await query(f"SET @leasehold_idle = {original}, {timeout} = {self.idle}")
 
     async def _raise_on_mysql(self, name: str) -> int:
         """Return the stored token. InnoDB accepts writes from an older snapshot, which only a plain read shows."""

@@ -1,11 +1,11 @@
 """Drives transactions of SQLAlchemy 1.4 and 2. It is imported only when the program passes one of their objects."""
 
 from collections.abc import Callable
-from contextlib import AsyncExitStack, suppress
+from contextlib import AsyncExitStack
 from functools import partial
 from typing import Any, TypeVar
 
-from sqlalchemy import event, exc, inspect
+from sqlalchemy import event, exc
 from sqlalchemy.engine import Connection
 from sqlalchemy.orm import Session
 from sqlalchemy.pool import Pool
@@ -13,9 +13,11 @@ from sqlalchemy.pool import Pool
 from ._errors import Error
 from ._fence import ENDED_EARLY
 from ._members import log
+from ._scopes import caller
 from ._sql import execute
+from ._sqlalchemy_cache import SessionCache
 from ._sqlalchemy_writes import has_written, query, track_writes
-from ._stacks import DISCARDED, ENCLOSING, Stack
+from ._stacks import DISCARDED, ENCLOSING, LATE_CALL, Stack
 
 T = TypeVar("T")
 
@@ -62,6 +64,28 @@ def _default_bind(session: Any) -> Any:
         raise ValueError("the session has no default database; give it the one to fence with bind=") from None
 
 
+def _listen(ends: AsyncExitStack, session: Any, name: str, listener: Callable[..., None]) -> None:
+    event.listen(session, name, listener)
+    ends.callback(event.remove, session, name, listener)
+
+
+def _is_sessionmaker(db: object) -> bool:
+    # A scoped session belongs to its scope, but that of a sessionmaker to one transaction.
+    return callable(db) and not hasattr(db, "registry")
+
+
+def _refuse_other_callers(session: Any) -> None:
+    """Let only the current thread or task use a closed session, which would begin an unfenced transaction."""
+    owner = caller()
+
+    def refuse(*_: object) -> None:
+        if caller() != owner:
+            raise Error(LATE_CALL)
+
+    for name in ("do_orm_execute", "before_attach", "before_commit"):
+        event.listen(session, name, refuse)
+
+
 class SqlAlchemyStack(Stack):
     """Drives the blocking session or connection, which an asynchronous one wraps."""
 
@@ -71,17 +95,18 @@ class SqlAlchemyStack(Stack):
         self._session: Any = self._owner if isinstance(self._owner, Session) else None
         self._connection: Any = None
         self._options: dict[str, object] = {}
-        self._cached = self._loaded_attributes() if self._session is not None and not self._is_blocking else []
+        self._cache = None if self._session is None else SessionCache(self._session, self._is_blocking)
         ends.push_async_callback(self._call, self._restore_own_connection)
         self._transaction = await self._call(self._begin)
         self._transaction.__enter__()
+        if cache := self._cache:
+            _listen(ends, self._session, "after_transaction_end", lambda *_: cache.guard())
         ends.push_async_exit(self._end)
         if self._session is None:
             self._connection = self._owner
         else:
             self._connection = await self._call(partial(self._session.connection, execution_options=self._options))
-            event.listen(self._session, "before_commit", self._refuse_commit)
-            ends.callback(event.remove, self._session, "before_commit", self._refuse_commit)
+            _listen(ends, self._session, "before_commit", self._refuse_commit)
         track_writes(self._connection.engine)
         return tx
 
@@ -96,8 +121,7 @@ class SqlAlchemyStack(Stack):
             return await self._enter(ends, db.connect())
         tx = db() if callable(db) else db
         self._require_statement(hasattr(tx, "run_sync"))
-        # A scoped session belongs to its scope, but that of a sessionmaker to this transaction.
-        return await self._enter(ends, tx) if callable(db) and not hasattr(db, "registry") else tx
+        return await self._enter(ends, tx) if _is_sessionmaker(db) else tx
 
     async def _call(self, function: Callable[[], T]) -> T:
         result: T = function() if self._is_blocking else await self._tx.run_sync(lambda _: function())
@@ -140,10 +164,6 @@ class SqlAlchemyStack(Stack):
             raise ValueError(ENCLOSING)
         return [entry[0] for entry in entries]
 
-    def _loaded_attributes(self) -> list[tuple[object, list[str]]]:
-        states = map(inspect, self._session.identity_map.values())
-        return [(it.object, [attr.key for attr in it.mapper.attrs if attr.key in it.dict]) for it in states]
-
     def _refuse_commit(self, session: Any) -> None:
         if not session.in_nested_transaction():
             raise Error("the work must not commit; hold.transaction commits when its block ends")
@@ -155,19 +175,19 @@ class SqlAlchemyStack(Stack):
         self._connection.info[_RESTORE] = sql
 
     async def after_fence(self) -> None:
-        if self._session is not None:
-            self._session.expire_all()
-        # An asynchronous session cannot load an expired attribute when the work reads it.
-        for entity, attributes in self._cached:
-            # An entity whose row was deleted stays expired.
-            with suppress(exc.InvalidRequestError):
-                await self._call(partial(self._session.refresh, entity, attributes or None))
+        if self._cache:
+            await self._call(self._cache.expire)
+
+    def after_work(self, has_failed: bool) -> None:
+        if _is_sessionmaker(self._db):
+            _refuse_other_callers(self._session)
 
     async def before_commit(self) -> None:
         if not self._transaction.is_active:
             raise Error(ENDED_EARLY)
-        if self._session is not None:
+        if self._cache:
             await self._call(self._session.flush)
+            await self._call(self._cache.before_commit)
 
     async def _end(self, *failure: object) -> None:
         await self._call(lambda: self._transaction.__exit__(*failure))

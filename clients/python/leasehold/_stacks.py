@@ -10,12 +10,14 @@ from typing import Any, Generic, TypeVar
 
 from ._errors import Error
 from ._fence import ENDED_EARLY
+from ._handles import wrap
 from ._members import log
 from ._sql import Rows, execute, first_value
 
 T = TypeVar("T")
 
 ENCLOSING = "hold.transaction begins its own transaction, but an enclosing transaction is open; end that first"
+LATE_CALL = "the fenced transaction has ended; wait for all tasks and threads that use it before its block ends"
 DISCARDED = "a connection is discarded, because its settings could not be restored: %r"
 
 
@@ -42,6 +44,14 @@ class Stack(ABC):
 
     async def after_fence(self) -> None:
         """Drop what was cached before the fence."""
+        return
+
+    def handle(self, tx: Any, check: Callable[[], None]) -> Any:
+        """Return what the work gets in place of ``tx``. ``check`` raises once the work must not write."""
+        return tx
+
+    def after_work(self, has_failed: bool) -> None:
+        """Keep the branches that outlive the work from writing, where the handle cannot do so."""
         return
 
     async def before_commit(self) -> None:
@@ -99,6 +109,9 @@ class AdapterStack(Stack):
         self._tx = await self._enter(ends, context)
         ends.push_async_callback(self._restore)
         return self._tx
+
+    def handle(self, tx: Any, check: Callable[[], None]) -> Any:
+        return wrap(tx, check)
 
     async def query(self, sql: str) -> str:
         rows = self._db.query(self._tx, sql)

@@ -9,14 +9,15 @@ from typing import Generic, Protocol, TypeVar
 
 from ._core import Core
 from ._dbapi import DbApiStack
-from ._errors import LockLost
+from ._errors import Error, LockLost
 from ._fence import FenceSteps
+from ._idle import explain_idle_timeout, may_report_closed_connection
 from ._locks import Claim
 from ._members import log
 from ._scopes import postponing_cancellation
 from ._settings import Duration
-from ._stacks import ENCLOSING, AdapterStack, DjangoStack, Stack, TransactionAdapter
-from ._tasks import run_blocking
+from ._stacks import ENCLOSING, LATE_CALL, AdapterStack, DjangoStack, Stack, TransactionAdapter
+from ._tasks import clock, run_blocking
 
 T_co = TypeVar("T_co", covariant=True)
 
@@ -55,28 +56,36 @@ class Transaction(Generic[T_co]):
         self._db = db
         self._idle = idle
         self._is_used = False
+        self._has_work_ended = False
         self._ends = AsyncExitStack()
 
     async def _begin(self, is_blocking: bool) -> T_co:
         if self._is_used:
             raise RuntimeError("this transaction was used already; call hold.transaction again for each use")
         self._is_used = True
+        self._began = clock()
         stack = self._stack = _stack_of(self._db)(self._db, is_blocking)
         fence = self._fence = FenceSteps(self._core, self._claim, self._idle, stack.query, is_blocking)
         try:
             caller = threading.get_ident() if is_blocking else asyncio.current_task()
             self._refuse_nesting(caller, self._db)
-            tx: T_co = await stack.begin(self._ends)
+            tx = await stack.begin(self._ends)
             if stack.source is not self._db:
                 self._refuse_nesting(caller, stack.source)
             await fence.raise_fence(stack.restore_later)
             await fence.mark_transaction()
             await stack.after_fence()
             fence.require_no_risk()
+            handle: T_co = stack.handle(tx, self._require_open)
         except BaseException as failure:
             await self._roll_back(failure)
             raise
-        return tx
+        return handle
+
+    def _require_open(self) -> None:
+        if self._has_work_ended:
+            raise Error(LATE_CALL)
+        self._fence.require_no_risk()
 
     def _refuse_nesting(self, caller: object, db: object) -> None:
         # On a second connection of a pool, the caller would wait for its own fence.
@@ -94,10 +103,20 @@ class Transaction(Generic[T_co]):
             # These statements may have waited for a long time.
             self._fence.require_no_risk()
         except BaseException as failure:
-            await self._roll_back(failure)
+            await self._fail(failure)
             raise
         with postponing_cancellation():
             await self._ends.aclose()
+
+    async def _fail(self, failure: BaseException) -> None:
+        try:
+            if clock() - self._began >= self._fence.idle and may_report_closed_connection(failure):
+                # If the transaction is still open, the error concerns another connection.
+                await self._fence.require_marked_transaction()
+        except Error:
+            explain_idle_timeout(failure, self._fence.idle)
+        finally:
+            await self._roll_back(failure)
 
     async def _roll_back(self, failure: BaseException) -> None:
         try:
@@ -124,7 +143,9 @@ class Transaction(Generic[T_co]):
     async def __aexit__(
         self, kind: type[BaseException] | None, failure: BaseException | None, trace: TracebackType | None
     ) -> None:
-        await (self._commit() if failure is None else self._roll_back(failure))
+        self._has_work_ended = True
+        self._stack.after_work(has_failed=failure is not None)
+        await (self._commit() if failure is None else self._fail(failure))
 
     def __del__(self) -> None:
         if not self._is_used:

@@ -4,6 +4,7 @@ import os
 from contextlib import closing
 
 import pytest
+from library_cases import Cases
 from stacks import Database, run_sql
 
 URLS = os.environ["LEASE_TEST_DATABASES"].split()
@@ -29,3 +30,14 @@ def database(server):
 def hold(client):
     with client.lock("account", ttl=60) as hold:
         yield hold
+
+
+@pytest.fixture
+def run_case(database, leasehold_sandbox, until):
+    def run(library, name):
+        case = getattr(Cases(database, leasehold_sandbox, until), name)
+        if not library.supports(database):
+            pytest.skip("the driver is for another database")
+        library.run(database, case)
+
+    return run

@@ -41,12 +41,20 @@ class Database:
             "mariadb": "SELECT @@idle_write_transaction_timeout",
             "mysql": "SELECT @@wait_timeout",
         }[parts.scheme]
+        self.session_query = "SELECT pg_backend_pid()" if self.is_postgres else "SELECT connection_id()"
         self.admin = self.connect(autocommit=True)
         self.default_idle = run_sql(self.admin, self.idle_query)
 
     @property
     def balance(self):
         return run_sql(self.admin, "SELECT balance FROM python_account WHERE id = 1")[0][0]
+
+    def open_sessions(self):
+        table = "pid FROM pg_stat_activity" if self.is_postgres else "id FROM information_schema.processlist"
+        return {row[0] for row in run_sql(self.admin, f"SELECT {table}")}
+
+    def end_session(self, session):
+        run_sql(self.admin, f"SELECT pg_terminate_backend({session})" if self.is_postgres else f"KILL {session}")
 
     def connect(self, autocommit=False):
         if not self.is_postgres:
@@ -87,11 +95,21 @@ def _queue_pool(connection):
         yield sqlalchemy.pool.QueuePool(lambda: connection, pool_size=1, max_overflow=0, timeout=5), connection
 
 
+class _CurrentConnection:
+    """Stands for the only connection of a pool of psycopg2, which is replaced after failed work."""
+
+    def __init__(self, pool):
+        self._pool = pool
+
+    def __getattr__(self, name):
+        self._pool.putconn(connection := self._pool.getconn())
+        return getattr(connection, name)
+
+
 def pool_of_psycopg2_or_pymysql(database):
     if database.is_postgres:
         pool = psycopg2.pool.ThreadedConnectionPool(1, 1, database.url)
-        pool.putconn(connection := pool.getconn())
-        yield pool, connection
+        yield pool, _CurrentConnection(pool)
         pool.closeall()
     else:
         yield from _queue_pool(database.connect())

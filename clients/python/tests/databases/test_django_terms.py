@@ -15,8 +15,7 @@ def terms(database, client, monkeypatch):
     sessions = Queue()
 
     def work(hold):
-        query = "SELECT pg_backend_pid()" if database.is_postgres else "SELECT connection_id()"
-        sessions.put(run_sql(django.db.connections["default"], query)[0][0])
+        sessions.put(run_sql(django.db.connections["default"], database.session_query)[0][0])
         hold.wait_for_risk()
 
     # The collector would hide a leak.
@@ -26,16 +25,11 @@ def terms(database, client, monkeypatch):
     gc.enable()
 
 
-def open_sessions(database):
-    table = "pid FROM pg_stat_activity" if database.is_postgres else "id FROM information_schema.processlist"
-    return {row[0] for row in run_sql(database.admin, f"SELECT {table}")}
-
-
 def test_a_term_works_after_the_database_has_ended_the_former_session(database, client, terms, until):
     first = terms()
     # A restart does the same to the session, but other suites share this server.
-    run_sql(database.admin, f"SELECT pg_terminate_backend({first})" if database.is_postgres else f"KILL {first}")
-    until(lambda: first not in open_sessions(database))
+    database.end_session(first)
+    until(lambda: first not in database.open_sessions())
     client.hand_over("job")
     assert terms() != first
 
@@ -48,4 +42,4 @@ def test_a_hundred_terms_leak_no_connection(database, client, terms, until):
         ended.add(terms())
         client.hand_over("job")
     assert len(ended) == 100
-    until(lambda: not ended & open_sessions(database))
+    until(lambda: not ended & database.open_sessions())

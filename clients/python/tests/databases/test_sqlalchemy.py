@@ -8,17 +8,12 @@ from unittest import mock
 
 import pytest
 import sqlalchemy
-from sqlalchemy import Column, Integer, orm
+from models import Account
+from sqlalchemy import orm
 from sqlalchemy.ext.asyncio import AsyncSession
 from stacks import DEPOSIT, run_sql
 
 import leasehold.aio
-
-
-class Account(orm.declarative_base()):
-    __tablename__ = "python_account"
-    id = Column(Integer, primary_key=True)
-    balance = Column(Integer)
 
 
 @pytest.fixture
