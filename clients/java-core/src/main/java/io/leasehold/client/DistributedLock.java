@@ -149,7 +149,7 @@ public final class DistributedLock implements Lock {
   private boolean lockLocally(long nanos) throws InterruptedException {
     WorkScope.Step<Boolean, InterruptedException> attempt =
         () -> local.tryLock(nanos, TimeUnit.NANOSECONDS);
-    return nanos == 0 || local.isHeldByCurrentThread() ? attempt.run() : WorkScope.await(attempt);
+    return (nanos == 0 || local.isHeldByCurrentThread()) ? attempt.run() : WorkScope.await(attempt);
   }
 
   /** Waits for an acquisition, and throws {@code X} on an interrupt. */
