@@ -7,22 +7,25 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from ._attempts import SILENCE_SECONDS
-from ._cluster import Cluster, encode
+from ._cluster import encode
 from ._errors import LockLost
 from ._http import Json
 from ._leases import Lease, State
+from ._members import log
 from ._scopes import Scope, Stop, open_scopes
 from ._tasks import spawn
 from ._threads import Result
 
 if TYPE_CHECKING:
+    from ._locks import Locks
     from ._runs import NamedRun
 
 
 class BaseClaim(ABC):
     """Holds a lock or a plain lease. Any thread may create it and read it; its coroutines run on the client's."""
 
-    def __init__(self, cluster: Cluster, subject: str) -> None:
+    def __init__(self, locks: "Locks", subject: str) -> None:
+        self.locks = locks
         # Names it in messages, such as "lock nightly".
         self.subject = subject
         # The work that it guards; a list needs no lock.
@@ -40,9 +43,9 @@ class BaseClaim(ABC):
         self.stop_request = ""
         # Completes when the work must first stop: see is_safe.
         self.risk: Result[None] = Result()
-        self._cluster = cluster
+        self._cluster = locks.cluster
         self._lease: Lease | None = None
-        self._is_request_reported = False
+        self._has_warned_of_refusal = False
         self._marks: list[int] = []
         self._putting = asyncio.Lock()
         self._release: asyncio.Task[None] | None = None
@@ -67,6 +70,11 @@ class BaseClaim(ABC):
     @property
     def guards_work(self) -> bool:
         return not self.is_released and any(scope.is_open for scope in self.scopes + self.enclosing)
+
+    @property
+    def is_closed(self) -> bool:
+        """Whether the close of its client has stopped it. A term is stopped through its leadership instead."""
+        return bool(self.stop_request) and not self.is_term
 
     @property
     def is_safe(self) -> bool:
@@ -105,6 +113,9 @@ class BaseClaim(ABC):
         self.enclosing = open_scopes()
         for scope in self.enclosing:
             scope.listeners.add(self._wake)
+        if (stop := self._inherited_stop()) and not stop.claim._has_warned_of_refusal:
+            stop.claim._has_warned_of_refusal = True
+            log.warning("%s is refused, because stopped work cannot take it: %s", self.subject, stop.reason)
 
     def report(self, reason: str = "") -> LockLost:
         """Return the error for work that learns of its stop. That work may end early, so its runs are not recorded."""
@@ -116,14 +127,15 @@ class BaseClaim(ABC):
         return LockLost(reason)
 
     def mark_runs(self, reason: str) -> None:
-        self._is_request_reported = bool(self.stop_request)
+        if self.is_abandoned:
+            self.locks.is_close_reported = True
         for run in list(self.reachable_runs):
             run.reported_stop = run.reported_stop or reason
 
     @property
     def has_failed_work(self) -> bool:
         """Whether the end of a block raises LockLost: after a loss, or a close for which it may have ended early."""
-        return not self.is_released and (self.state == "lost" or (self.is_abandoned and self._is_request_reported))
+        return not self.is_released and (self.state == "lost" or (self.is_abandoned and self.locks.is_close_reported))
 
     def mark(self) -> int:
         return self._lease.risks if self._lease else 0

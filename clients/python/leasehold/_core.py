@@ -15,7 +15,7 @@ from ._errors import Error
 from ._http import Json
 from ._leases import Leases
 from ._locks import Locks
-from ._scopes import leave_scopes
+from ._scopes import leave_scopes, open_scopes
 from ._settings import Duration, Options, Settings
 from ._tasks import clock, spawn
 from ._threads import Inbox, Loop, Result, is_last_thread, start_thread
@@ -131,16 +131,26 @@ class Core:
             claim.inherit_stops()
             yield
         except BaseException:
+            self.report_close()
             self.release(claim)
             raise
+
+    def report_close(self) -> None:
+        """Note that the close, if any, has ended the caller's wait. A leader's wait reports only its own stop."""
+        if self.is_closing and not any(scope.claim.is_term and scope.stop for scope in open_scopes()):
+            self.locks.is_close_reported = True
+
+    def require_open(self) -> None:
+        if self.is_closing or self.locks.is_closed:
+            self.locks.is_close_reported = True
+            _closed()
 
     def open(self, resource: Resource) -> Result[None]:
         """Open an observer or a registration. If this fails or is cancelled, it is ended."""
 
         async def open_() -> None:
             try:
-                if self.locks.is_closed:
-                    _closed()
+                self.require_open()
                 await self.cluster.connect()
                 await resource.open()
             except BaseException:
@@ -287,6 +297,10 @@ class BaseView(Generic[T]):
     def _other_than(self, seen: list[T]) -> Result[list[T]]:
         core, observer = self._here()
         return core.submit(lambda: observer.other_than(seen), list)
+
+    def _end_loop(self) -> None:
+        if not self._is_closed:
+            self._opened[0].report_close()
 
     def _close(self) -> Result[None]:
         self._is_closed = True

@@ -29,9 +29,13 @@ class Guard:
     def state(self) -> State:
         """The state by the local clock: "alive", "at_risk" or "lost".
 
-        A lease is at risk when no renewal has succeeded for two thirds of its TTL. Stop the work then.
+        A lease is at risk when no renewal has succeeded for two thirds of its TTL. Stop the work then. Once the
+        client is closed, the state is "lost", except for the hold of ``lead``.
         """
-        return self._claim.state
+        state = "lost" if self._claim.is_closed else self._claim.state
+        if state != "alive" and not self._claim.is_released:
+            self._claim.report()
+        return state
 
     def put(self, key: str, value: str) -> Any:
         """Write a key. In a coroutine under ``@client.locked``, await the result."""
@@ -52,7 +56,7 @@ class Guard:
         if claim.is_released:
             scope.close()
             raise LockLost(f"{claim.subject} is lost: it was released")
-        if self.state != "alive" or claim.is_abandoned:
+        if self._claim.state != "alive" or claim.is_abandoned:
             loss = claim.report()
             self._end_work(scope)
             raise loss
@@ -69,7 +73,7 @@ class Guard:
 
     def __del__(self) -> None:
         # The work may go on without this object, so the lock stays.
-        if not self._claim.is_released and not self._claim.uses and self.state != "lost":
+        if not self._claim.is_released and not self._claim.uses and self._claim.state != "lost":
             text = f"{self._claim.subject} was dropped without a release, and stays held until its client is closed"
             warnings.warn(text, ResourceWarning, stacklevel=2, source=self)
 

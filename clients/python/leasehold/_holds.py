@@ -10,8 +10,9 @@ from ._fence import Fence
 from ._guards import AsyncGuard, BlockingGuard, Guard
 from ._locks import Claim, HandOver
 from ._runs import NamedRun, RecordedRun, current_run
-from ._scopes import postponing_cancellation, unless_stopped, unless_stopped_async
+from ._scopes import unless_stopped, unless_stopped_async
 from ._settings import Duration, seconds_of
+from ._shield import finish_despite_stops
 from ._sql import Connection
 from ._stacks import TransactionAdapter
 from ._transactions import Engine, Pool, Session, Transaction
@@ -112,12 +113,11 @@ class BaseHold(Guard):
             with named.warning_on_failure():
                 await require_awaitable(work(), "use async def, or call run_once")
                 named.require_recordable()
-                with postponing_cancellation():
-                    await self._core.submit(named.record)
+                await finish_despite_stops(self._core.submit(named.record))
         return None
 
     def __repr__(self) -> str:
-        return f"<Hold {self.name!r} token={self.token} {self.state}>"
+        return f"<Hold {self.name!r} token={self.token} {self._claim.state}>"
 
 
 class Hold(BaseHold, BlockingGuard):
@@ -129,7 +129,7 @@ class Hold(BaseHold, BlockingGuard):
 
     def wait_for_hand_over(self, timeout: Duration | None = None) -> HandOver | None:
         """Wait for a hand-over request. Return None after ``timeout`` seconds, or once the work must stop for good."""
-        if self.state == "lost" or self._claim.notice.wait(None if timeout is None else seconds_of(timeout)):
+        if self._claim.state == "lost" or self._claim.notice.wait(None if timeout is None else seconds_of(timeout)):
             self._claim.report(self._claim.hand_over_reason)
         return self.hand_over
 
@@ -143,7 +143,7 @@ class AsyncHold(BaseHold, AsyncGuard):
 
     async def wait_for_hand_over(self) -> HandOver | None:
         """Wait for a request to release the lock. Return None once the work must stop for good."""
-        if self.state != "lost":
+        if self._claim.state != "lost":
             await self._claim.notice
         self._claim.report(self._claim.hand_over_reason)
         return self.hand_over

@@ -78,8 +78,7 @@ class BaseLeadership(ABC):
     def __init__(self, core: Core, new_claim: Callable[[], Claim], work: object) -> None:
         if not callable(work) or inspect.isgeneratorfunction(work) or inspect.isasyncgenfunction(work):
             raise TypeError("the work must be a function that takes the hold, and no generator")
-        if core.is_closing:
-            raise Error("the client is closed")
+        core.require_open()
         self._core = core
         self._new_claim = new_claim
         self._claim = new_claim()
@@ -93,10 +92,10 @@ class BaseLeadership(ABC):
 
     @property
     def is_leader(self) -> bool:
-        """Whether the work runs, and has not been asked to stop."""
+        """Whether the work runs, and has not been asked to stop. After False, a run in progress is not recorded."""
         claim = self._claim
         is_leader = bool(claim.uses) and claim.is_safe
-        if not is_leader and self._is_called_by_work:
+        if not is_leader and claim.uses:
             claim.report()
         return is_leader
 

@@ -230,7 +230,7 @@ class Claim(BaseClaim):
     def __init__(self, locks: "Locks", mode: Mode, name: str, ttl: Duration, value: str = "", permits: int = 0) -> None:
         if not name:
             raise ValueError("a lock needs a name")
-        super().__init__(locks.cluster, f"lock {name}")
+        super().__init__(locks, f"lock {name}")
         self.name = name
         self.runs: dict[str, object] = {}
         # The callers and databases of the open fenced transactions.
@@ -246,7 +246,6 @@ class Claim(BaseClaim):
             "value": encode(value.encode()),
             "permits": str(permits),
         }
-        self._locks = locks
         self._permits = permits
         self._entry: _Entry | None = None
         self._max_hold = math.inf
@@ -293,12 +292,12 @@ class Claim(BaseClaim):
         """Return the name with its namespace, unless others may hold it at the same time."""
         if self._request["mode"] in ("READ", "PERMIT"):
             raise ValueError(f"this needs an exclusive lock, but other holders share {self.name}")
-        return self._locks.cluster.key(self.name)
+        return self.locks.cluster.key(self.name)
 
     async def if_held(self, conditions: list[Json], operations: list[Json]) -> bool:
         """Run a transaction that may be repeated. Return whether the lock was held and the conditions were met."""
         held = {"key": self._entry and self._entry.key, "target": "CREATE", "create_revision": str(self.token)}
-        answer = await self._locks.cluster.call("/v3/kv/txn", {"compare": [held, *conditions], "success": operations})
+        answer = await self.locks.cluster.call("/v3/kv/txn", {"compare": [held, *conditions], "success": operations})
         return bool(answer.get("succeeded"))
 
     def _check_key(self, key: str) -> None:
@@ -333,7 +332,7 @@ class Claim(BaseClaim):
         # Stopped work that retries in a loop must not flood the cluster.
         if any(scope.claim.risk.done() for scope in self.enclosing) and (stop := self._inherited_stop()):
             raise self.report(stop.reason)
-        cluster, begun = self._locks.cluster, clock()
+        cluster, begun = self.locks.cluster, clock()
         limit = math.inf if wait is None else wait
         if not cluster.is_connected:
             await self._connect(limit)
@@ -341,16 +340,16 @@ class Claim(BaseClaim):
         answer_due = max(begun + limit, clock() + (1 if limit else cluster.settings.timeout))
         if self.is_released:
             return
-        self._locks.claims.add(self)
+        self.locks.claims.add(self)
         entry = first = self._join(wait)
         joined, burst = clock(), 0
         while entry.state != "HELD" or entry.lease.state != "alive":
             remaining = (begun + limit if entry.state == "QUEUED" else answer_due) - clock()
             if entry is first and not entry.state:
-                burst = max(burst, len(self._locks.unanswered))
-                turn = max(entry.sent_at or max(joined, self._locks.last_sent_at), self._locks.batches.resent_at)
+                burst = max(burst, len(self.locks.unanswered))
+                turn = max(entry.sent_at or max(joined, self.locks.last_sent_at), self.locks.batches.resent_at)
                 remaining = max(remaining, turn + min(burst * _BURST_SECONDS_EACH, SILENCE_SECONDS) - clock())
-            if self._locks.is_closed or self.is_released:
+            if self.locks.is_closed or self.is_released:
                 raise Error("the client is closed")
             if entry.refusal:
                 raise entry.refusal
@@ -370,7 +369,7 @@ class Claim(BaseClaim):
 
     async def _connect(self, wait: float) -> None:
         """Connect for as long as the caller waits, and long enough to pass a silent member. A try has the timeout."""
-        cluster = self._locks.cluster
+        cluster = self.locks.cluster
         deadline = clock() + max(wait, min(SILENCE_SECONDS, cluster.settings.timeout))
         if not wait:
             await cluster.connect()
@@ -382,7 +381,7 @@ class Claim(BaseClaim):
 
     def _join(self, wait: float | None) -> _Entry:
         request = {**self._request, "wait_millis": 0 if wait == 0 else -1}
-        self._entry = _Entry(self._locks, request, self._locks.cluster.key(self.name))
+        self._entry = _Entry(self.locks, request, self.locks.cluster.key(self.name))
         self._lease = self._entry.lease
         return self._entry
 
@@ -407,7 +406,7 @@ class Claim(BaseClaim):
     async def _leave(self) -> None:
         if self._entry:
             await self._entry.leave()
-        self._locks.forget(self)
+        self.locks.forget(self)
 
 
 class Locks:
@@ -427,6 +426,8 @@ class Locks:
         # The entries by their latest attempt.
         self.attempts: dict[int, _Entry] = {}
         self.is_closed = False
+        # Whether a caller has learned of the close that may work for any job, such as a thread of a pool.
+        self.is_close_reported = False
         # The IDs of the leases of released locks, the newest first. A restore may bring them back.
         self.ended_leases: deque[int] = deque(maxlen=_RELEASED_MAX)
         self._stream: _Stream | None = None

@@ -16,8 +16,7 @@ class LeaseClaim(BaseClaim):
     """Grants a plain lease, and revokes it at the release."""
 
     def __init__(self, locks: Locks, ttl: Duration) -> None:
-        super().__init__(locks.cluster, "the lease")
-        self._locks = locks
+        super().__init__(locks, "the lease")
         self._requested_ttl = ttl_seconds(ttl)
 
     async def grant(self) -> None:
@@ -26,11 +25,11 @@ class LeaseClaim(BaseClaim):
         spawn(self._guard(await self._cluster.in_time(self._grant())))
 
     async def _grant(self) -> RenewedLease:
-        while not self._locks.is_closed and not self.is_released:
-            self._locks.claims.add(self)
-            lease = self._lease = RenewedLease(self._locks.leases, self._requested_ttl)
+        while not self.locks.is_closed and not self.is_released:
+            self.locks.claims.add(self)
+            lease = self._lease = RenewedLease(self.locks.leases, self._requested_ttl)
             # A restore may keep the lease without its keys, so the lease is lost in another incarnation.
-            await self._locks.leases.grant(lease, self._cluster.members.incarnation)
+            await self.locks.leases.grant(lease, self._cluster.members.incarnation)
             while lease.state == "at_risk":
                 await lease.wait()
             if lease.state == "alive":
@@ -50,10 +49,10 @@ class LeaseClaim(BaseClaim):
     async def _leave(self) -> None:
         if self._lease:
             self.lose("it was released")
-            self._locks.ended_leases.appendleft(self.lease_id)
+            self.locks.ended_leases.appendleft(self.lease_id)
             with suppress(TimeoutError):
-                await within(self.ttl, self._locks.revoke([self.lease_id]))
-        self._locks.forget(self)
+                await within(self.ttl, self.locks.revoke([self.lease_id]))
+        self.locks.forget(self)
 
 
 class _BaseLease(Guard):
@@ -67,7 +66,7 @@ class _BaseLease(Guard):
         return self.id
 
     def __repr__(self) -> str:
-        return f"<Lease {self.id:x} {self.state}>"
+        return f"<Lease {self.id:x} {self._claim.state}>"
 
 
 class Lease(_BaseLease, BlockingGuard):

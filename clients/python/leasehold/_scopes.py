@@ -11,7 +11,7 @@ from contextvars import ContextVar
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
 from ._errors import Error, LockLost
-from ._threads import Result, inbox_of
+from ._threads import Inbox, Result, inbox_of
 
 if TYPE_CHECKING:
     from ._claims import BaseClaim
@@ -75,12 +75,22 @@ class TaskScope(Scope):
     """Cancels its task when the work must stop. Its own methods run on the task's event loop."""
 
     def __init__(self, claim: BaseClaim) -> None:
+        loop = asyncio.get_running_loop()
+        # The enclosing work that the close of the same client will cancel.
+        self._outer: list[TaskScope] = [
+            it
+            for it in open_task_scopes()
+            if it.claim.locks is claim.locks and it._inbox.loop is loop and not it.cancellations
+        ]
+        self._inner: set[TaskScope] = set()
+        for outer in self._outer:
+            outer._inner.add(self)
         super().__init__(claim)
-        self.cancellations = 0
+        self.cancellations: int = 0
         # The tasks within it that are committing, rolling back or recording.
         self.finishing: list[object] = []
         self._task = asyncio.current_task()
-        self._inbox = inbox_of(asyncio.get_running_loop())
+        self._inbox: Inbox = inbox_of(loop)
         self._is_due = False
         self.listeners.add(lambda _: self._inbox.put(self.cancel_once))
         if stop := self.stop:
@@ -99,10 +109,24 @@ class TaskScope(Scope):
         if self._is_due:
             self._inbox.put(self._cancel_if_due)
 
+    def close(self) -> None:
+        super().close()
+        for outer in self._outer:
+            outer._inner.discard(self)
+        for inner in list(self._inner):
+            inner.resume()
+
+    @property
+    def _is_left_to_outer_work(self) -> bool:
+        """Whether the close arrives through the enclosing work. A second cancellation would interrupt the clean-up."""
+        if not self._outer or not self.claim.is_closed or self.claim.state != "alive":
+            return False
+        return any(outer.is_open for outer in self._outer) or getattr(self._task, "cancelling", int)() > 0
+
     def _cancel_if_due(self) -> None:
         # Work whose lock is at risk has no time to wait for another task.
         is_postponed = self.owner in self.finishing or (self.finishing and self.claim.state == "alive")
-        if self._task and self._is_due and self.is_open and not is_postponed:
+        if self._task and self._is_due and self.is_open and not is_postponed and not self._is_left_to_outer_work:
             self._is_due = False
             self.cancellations += self._task.cancel()
             self.claim.mark_runs(self.claim.stop_reason())
@@ -121,22 +145,12 @@ def leave_scopes() -> None:
     _scopes.set(())
 
 
+def open_task_scopes() -> list[TaskScope]:
+    return [scope for scope in open_scopes() if isinstance(scope, TaskScope)]
+
+
 def stopped_task_scopes() -> list[TaskScope]:
-    return [scope for scope in open_scopes() if isinstance(scope, TaskScope) and scope.stop]
-
-
-@contextmanager
-def postponing_cancellation() -> Iterator[None]:
-    """Keep a stop from cancelling a commit, rollback or record. The program's own cancellations get through."""
-    scopes, task = [scope for scope in open_scopes() if isinstance(scope, TaskScope)], caller()
-    for scope in scopes:
-        scope.finishing.append(task)
-    try:
-        yield
-    finally:
-        for scope in scopes:
-            scope.finishing.remove(task)
-            scope.resume()
+    return [scope for scope in open_task_scopes() if scope.stop]
 
 
 @contextmanager

@@ -14,8 +14,8 @@ from ._fence import FenceSteps
 from ._idle import explain_idle_timeout, may_report_closed_connection
 from ._locks import Claim
 from ._members import log
-from ._scopes import postponing_cancellation
 from ._settings import Duration
+from ._shield import finish_despite_stops
 from ._stacks import ENCLOSING, LATE_CALL, AdapterStack, DjangoStack, Stack, TransactionAdapter
 from ._tasks import clock, run_blocking
 
@@ -105,8 +105,7 @@ class Transaction(Generic[T_co]):
         except BaseException as failure:
             await self._fail(failure)
             raise
-        with postponing_cancellation():
-            await self._ends.aclose()
+        await finish_despite_stops(self._ends.aclose())
 
     async def _fail(self, failure: BaseException) -> None:
         try:
@@ -121,8 +120,7 @@ class Transaction(Generic[T_co]):
     async def _roll_back(self, failure: BaseException) -> None:
         try:
             # Even if the library suppresses the failure, the caller must learn that nothing was committed.
-            with postponing_cancellation():
-                await self._ends.__aexit__(type(failure), failure, failure.__traceback__)
+            await finish_despite_stops(self._ends.__aexit__(type(failure), failure, failure.__traceback__))
         except Exception as e:
             log.warning("the rollback failed, which is harmless only if the connection has ended: %r", e)
         # A pause ends both the lock and the connection, and callers handle the former.

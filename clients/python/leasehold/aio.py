@@ -138,6 +138,7 @@ class View(BaseView[T], _Closing):
         seen: list[T] = []
         while seen := await unless_stopped_async(self._other_than(seen)):
             yield seen[0]
+        self._end_loop()
 
     async def close(self) -> None:
         await self._close()

@@ -92,6 +92,7 @@ class View(BaseView[T], _Closing):
             # The loop over a closed view ends without an error.
             if not self._is_closed and not self._opened[0].is_closing:
                 raise
+        self._end_loop()
 
     def close(self) -> None:
         self._close().wait(END_SECONDS)

@@ -7,8 +7,9 @@ import sqlite3
 import threading
 import weakref
 from concurrent.futures import Future
-from contextlib import closing, suppress
+from contextlib import closing, nullcontext, suppress
 from queue import Queue
+from types import SimpleNamespace
 
 import pytest
 
@@ -100,7 +101,7 @@ CALLS = {
 
 
 @pytest.mark.parametrize("call", CALLS)
-def test_a_run_commits_and_is_recorded_unless_a_call_has_reported_the_stop(client, until, caplog, call):
+def test_a_run_commits_and_is_recorded_unless_a_call_has_reported_the_stop(client, caplog, call):
     own, step = leasehold.connect(allow_unfenced_databases=True), Step()
 
     def pay(hold, order):
@@ -118,12 +119,55 @@ def test_a_run_commits_and_is_recorded_unless_a_call_has_reported_the_stop(clien
         db.execute("CREATE TABLE paid (amount int)")
         leadership = own.lead("job", work)
         assert step.begun.wait(30)
-        closed = in_thread(own.close)
-        until(lambda: not leadership.is_leader)
+        own.close(timeout=0)
         step.may_end.set()
-        closed.result(30)
+        assert leadership.wait(30)
         assert is_recorded(client) == bool(db.execute("SELECT * FROM paid").fetchall()) == (call == "none")
     assert ("is not recorded: the work under lock job must stop" in caplog.text) == (call != "none")
+
+
+POOL_CALLS = {
+    "is_leader": lambda it: it.leadership.is_leader,
+    "lock": lambda it: it.client.lock("other"),
+    "lease": lambda it: it.client.lease(),
+    "register": lambda it: it.client.register("service", "one", "address"),
+    "lead": lambda it: it.client.lead("other", print),
+    "view": lambda it: list(it.view),
+    "require": lambda it: it.order.require(),
+    "state": lambda it: it.order.state,
+}
+
+
+@pytest.mark.parametrize("call", POOL_CALLS)
+def test_a_run_is_not_recorded_after_another_thread_has_learned_of_the_close(client, call):
+    own, step = leasehold.connect(), Step()
+    leadership = own.lead("job", lambda hold: hold.run_once("run", step))
+    assert step.begun.wait(30)
+    order = own.lock("order")
+    opened = SimpleNamespace(client=own, leadership=leadership, order=order, view=own.view("keys/"))
+    with suppress(leasehold.Error), order if call in ("require", "state") else nullcontext():
+        own.close(timeout=0)
+        POOL_CALLS[call](opened)
+    step.may_end.set()
+    assert leadership.wait(30) and not is_recorded(client)
+
+
+@pytest.mark.parametrize("take", [lambda it: it.lock("job"), lambda it: it.lease()])
+def test_the_state_reports_the_close(client, take):
+    with pytest.raises(leasehold.LockLost, match="closed"), take(client) as guard:
+        client.close(timeout=0)
+        assert guard.state == "lost"
+
+
+def test_stopped_work_that_asks_for_locks_is_warned_once(client, caplog):
+    def work(_):
+        client.close()
+        for _ in range(2):
+            with suppress(leasehold.LockLost):
+                client.lock("flush")
+
+    assert client.lead("job", work).wait(30)
+    assert caplog.text.count("lock flush is refused") == 1
 
 
 def test_a_closed_client_renews_records_and_then_releases(client):
@@ -143,7 +187,7 @@ def test_the_renewals_after_a_close_have_a_limit(client, until, monkeypatch):
     own = leasehold.connect()
     with pytest.raises(leasehold.LockLost, match="closed"), own.lock("job", ttl=600) as hold:
         own.close()
-        until(lambda: hold.state == "lost")
+        until(lambda: hold._claim.state == "lost")
         assert client.holder("job")
 
 

@@ -7,6 +7,7 @@ from contextlib import asynccontextmanager, closing, suppress
 import pytest
 
 import leasehold.aio
+from leasehold._runs import NamedRun
 
 pytestmark = pytest.mark.usefixtures("leasehold_sandbox")
 
@@ -89,6 +90,106 @@ def test_a_stop_waits_for_a_commit_or_rollback(fails):
 
     run(scenario)
     assert events == ["worked", "ended"]
+
+
+@pytest.mark.parametrize("start", [lambda it: it, asyncio.gather], ids=["same task", "child task"])
+def test_a_close_does_not_cancel_the_clean_up_under_an_inner_lock(start):
+    async def scenario(own):
+        cleaned = []
+
+        async def order():
+            async with own.lock("order") as hold:
+                try:
+                    await leadership.close()
+                    await asyncio.Event().wait()
+                finally:
+                    await own.close()
+                    await hold.put("key", "value")
+                    cleaned.append(True)
+
+        leadership = own.lead("job", lambda _: start(order()))
+        await leadership
+        assert cleaned
+
+    run(scenario)
+
+
+def test_a_close_cancels_a_task_that_outlives_the_leader():
+    async def scenario(own):
+        tasks = []
+
+        async def order():
+            async with own.lock("order"):
+                await own.close()
+                await asyncio.Event().wait()
+
+        async def work(_):
+            tasks.append(asyncio.create_task(order()))
+            try:
+                await asyncio.Event().wait()
+            finally:
+                await own.get("key")
+
+        await own.lead("job", work)
+        with pytest.raises(leasehold.LockLost, match="closed"):
+            await tasks[0]
+
+    run(scenario)
+
+
+@pytest.mark.parametrize("by_program", [False, True])
+def test_only_the_program_cancels_the_rollback_of_a_child_task(leasehold_sandbox, by_program):
+    events = []
+
+    async def scenario(own):
+        sibling = asyncio.create_task(asyncio.Event().wait())
+
+        @asynccontextmanager
+        async def begin():
+            with closing(sqlite3.connect(":memory:")) as db:
+                try:
+                    yield db
+                finally:
+                    leasehold_sandbox.lose("job")
+                    await asyncio.wait([sibling])
+                    events.append("sibling stopped")
+                    if by_program:
+                        asyncio.current_task().cancel()
+                    await own.get("key")
+                    events.append("rolled back")
+
+        async def child(hold):
+            with suppress(leasehold.LockLost):
+                async with hold.transaction(leasehold.TransactionAdapter(begin, lambda db, it: list(db.execute(it)))):
+                    raise KeyError
+            await asyncio.Event().wait()
+
+        with pytest.raises(leasehold.LockLost):
+            async with own.lock("job") as hold:
+                await asyncio.gather(child(hold), sibling, return_exceptions=True)
+
+    run(scenario)
+    assert events == (["sibling stopped"] if by_program else ["sibling stopped", "rolled back"])
+
+
+def test_a_risk_cancels_no_record_in_a_child_task(client, monkeypatch):
+    record = NamedRun.record
+
+    async def record_at_risk(named):
+        lease = named._claim._lease
+        lease._sent -= 0.7 * lease.ttl
+        lease.changed.notify()
+        await record(named)
+
+    async def scenario(own):
+        with pytest.raises(leasehold.LockLost, match="at risk"):
+            async with own.lock("job", ttl=600) as hold:
+                await asyncio.create_task(hold.run_once_async("run", lambda: asyncio.sleep(0)))
+                await asyncio.Event().wait()
+
+    monkeypatch.setattr(NamedRun, "record", record_at_risk)
+    run(scenario)
+    assert client.get("job.once/runs")
 
 
 def test_only_the_holding_task_is_refused_its_lock():
