@@ -167,7 +167,7 @@ export interface Client extends AsyncDisposable {
    * code still uses it. In a signal handler, stop that code before you close the client.
    */
   close(options?: CloseOptions): Promise<void>;
-  /** Lets `close` serve as a callback, whatever arguments that gets. */
+  /** Lets `close` serve as a callback, such as a signal handler. A number is refused as its first argument. */
   close(): Promise<void>;
 }
 
@@ -176,18 +176,18 @@ export interface Client extends AsyncDisposable {
  * and the work has ended, or until a close has timed out.
  */
 export interface Leadership extends PromiseLike<void>, AsyncDisposable {
-  /** Whether the work runs, and has not been asked to stop. */
+  /** Whether the work runs, and has not been asked to stop. After false, a run in progress is not recorded. */
   readonly isLeader: boolean;
   /** Asks the work to stop, and resigns once it has ended. Waits for that, unless the work itself is the caller. */
   close(options?: CloseOptions): Promise<void>;
-  /** Lets `close` serve as a callback, whatever arguments that gets. */
+  /** Lets `close` serve as a callback, such as a signal handler. A number is refused as its first argument. */
   close(): Promise<void>;
 }
 
 /** A lease for your own keys. The client renews it until you release it. */
 export interface Lease extends AsyncDisposable {
   readonly id: bigint;
-  /** The current state, computed from the local clock without a request. */
+  /** The current state, computed from the local clock without a request. It is "lost" once the client is closed. */
   readonly state: State;
   /** Aborts with LockLost when the lease is at risk, lost or released. */
   readonly signal: AbortSignal;
@@ -215,7 +215,7 @@ export interface Hold extends AsyncDisposable {
   readonly name: string;
   /** The fencing token. Each later holder has a larger one. */
   readonly token: bigint;
-  /** The current state, computed from the local clock without a request. */
+  /** The current state by the local clock. Once the client is closed, it is "lost", except for the hold of `lead`. */
   readonly state: State;
   /**
    * Aborts with LockLost when the lock is at risk, lost or released, when a leader is asked to hand over, at a close,

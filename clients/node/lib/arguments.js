@@ -1,5 +1,6 @@
 // Checks what callers pass.
 "use strict";
+const { warn } = require("./errors.js");
 
 /**
  * Throws for an option that would otherwise be ignored.
@@ -42,10 +43,16 @@ function checkResult(result) {
 }
 
 /**
- * Returns the timeout of a close. Programs pass `close` as a callback, so any other argument is ignored.
+ * Returns the timeout of a close. Programs pass `close` as a callback, so other arguments than numbers are ignored.
  * @param {unknown} options
  */
 function timeoutOf(options) {
+  if (typeof options === "number") {
+    const advice = `close takes no number; for a timeout in seconds, call close({ timeout: ${options} })`;
+    // A listener for "exit" or "beforeExit" gets the exit code, and must still close.
+    if (options !== Number(process.exitCode ?? 0)) throw new TypeError(advice);
+    warn(advice);
+  }
   const { timeout = Infinity } = Object(options);
   if (typeof timeout !== "number" || !(timeout >= 0))
     throw new RangeError(`timeout must be 0 or more seconds: ${timeout}`);

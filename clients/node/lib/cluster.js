@@ -77,10 +77,11 @@ class Cluster {
   constructor(settings) {
     this.settings = settings;
     this.members = new Members(settings);
-    this.calls = new Pool(settings, CALLS_MAX);
-    this.renewals = new Pool(settings, 2);
-    this.#logins = new Pool(settings, 1);
-    this.#streams = new Pool(settings, 1);
+    const { connector } = this.members;
+    this.calls = new Pool(connector, CALLS_MAX);
+    this.renewals = new Pool(connector, 2);
+    this.#logins = new Pool(connector, 1);
+    this.#streams = new Pool(connector, 1);
     const labels = { host: os.hostname(), process: `${process.pid}`, service: process.env["OTEL_SERVICE_NAME"] };
     this.#headers = {
       "grpc-metadata-hasleader": "true",

@@ -1,7 +1,7 @@
 // Guards work with a lease: the part that holds and plain leases share.
 "use strict";
 const { SILENCE_SECONDS } = require("./attempts.js");
-const { LockLost, withoutAbortError } = require("./errors.js");
+const { LockLost, warn, withoutAbortError } = require("./errors.js");
 const { openScopes, reportStops, Scope } = require("./scopes.js");
 const { StopSignal } = require("./signals.js");
 const { afterInput, keepProcess, within } = require("./time.js");
@@ -13,6 +13,11 @@ const { afterInput, keepProcess, within } = require("./time.js");
  * @property {() => import("./leases.js").Lease} lease
  * @property {() => Promise<void>} leave ends it in the cluster
  * @property {() => void} [changed] runs at each check, and may call `stop`
+ */
+
+/**
+ * @typedef {object} Close the close of a client, which all its guards share
+ * @property {boolean} isReported whether a caller has learned of it that may work for any job, such as a listener
  */
 
 /** Delivers each stop to the work under a lease, and releases the lease after the last work. */
@@ -39,7 +44,9 @@ class Guard {
   #subject;
   /** @type {Error | undefined} */
   #stopRequest;
-  #isRequestReported = false;
+  /** @type {Close | undefined} */
+  #close;
+  #hasWarnedOfRefusal = false;
   /** @param {Error} stop */
   #inherit = (stop) => this.stopped.abort(stop);
   /** @type {Promise<void> | undefined} */
@@ -58,6 +65,19 @@ class Guard {
 
   get state() {
     return this.#subject.lease().state();
+  }
+
+  /** Returns the state for the program, to which a close appears as a loss, except in the hold of `lead`. */
+  reportState() {
+    const state = this.#close && !this.isTerm ? "lost" : this.state;
+    const stop = state !== "alive" && !this.isReleased && this.ownStop();
+    if (stop) this.report(stop);
+    return state;
+  }
+
+  /** The request to stop, if the work can have learned of the close in another context. */
+  get reportedClose() {
+    return this.#close?.isReported ? this.#stopRequest : undefined;
   }
 
   get isReleased() {
@@ -123,7 +143,7 @@ class Guard {
 
   /** @param {Error} stop */
   markRuns(stop) {
-    this.#isRequestReported = this.#stopRequest !== undefined;
+    if (this.#close && this.isAbandoned) this.#close.isReported = true;
     for (const run of this.reachableRuns) run.reportedStop ??= stop;
   }
 
@@ -147,12 +167,21 @@ class Guard {
     this.#deliver();
   }
 
-  stopForClose() {
+  /** @param {Close} close */
+  stopForClose(close) {
+    this.#close = close;
     this.isAbandoned = !this.isTerm && !this.enclosing.some((scope) => scope.guard?.isTerm);
     this.stop(new LockLost(`the work under ${this.#subject.title} must stop: the client is closed`));
     this.allowExit();
     // Wakes a wait for the lock.
     this.#subject.lease().changed.notify();
+  }
+
+  /** @param {string} title names what its stopped work has asked for */
+  warnOfRefusal(title) {
+    if (this.#hasWarnedOfRefusal) return;
+    this.#hasWarnedOfRefusal = true;
+    warn(`${title} is refused, because stopped work cannot take it: ${this.ownStop()?.message}`);
   }
 
   require() {
@@ -180,7 +209,7 @@ class Guard {
 
   /** Returns the error for the end of a block: after a loss, or a close for which it may have ended early. */
   #failureOfWork() {
-    const hasFailed = this.state === "lost" || (this.isAbandoned && this.#isRequestReported);
+    const hasFailed = this.state === "lost" || (this.isAbandoned && this.reportedClose);
     return hasFailed && !this.isReleased ? this.ownStop() : undefined;
   }
 

@@ -71,7 +71,7 @@ class Hold {
     const cancel = waitUnanswered < Infinity ? timeout(Math.min(waitUnanswered, 1), expire) : () => {};
     signal?.addEventListener("abort", wake);
     try {
-      for (let entry = this.#entry; entry.state !== "HELD" || this.state !== "alive"; entry = this.#entry) {
+      for (let entry = this.#entry; entry.state !== "HELD" || this.guard.state !== "alive"; entry = this.#entry) {
         burst = Math.max(burst, this.#queues.unanswered.size);
         const turn = Math.max(entry.sentAt || Math.max(joined, this.#queues.lastSentAt), this.#queues.batches.resentAt);
         const busyUntil =
@@ -85,7 +85,7 @@ class Hold {
           throw new NotAcquired(`lock ${this.name} was not free within ${wait} s${problems && `; ${problems}`}`);
         }
         if (remaining <= 0 && isOverdue) cluster.giveUp();
-        if (this.state === "lost") {
+        if (this.guard.state === "lost") {
           void entry.leave();
           this.#entry = new Entry(this.#queues, this.#request);
         } else {
@@ -128,7 +128,7 @@ class Hold {
   }
 
   get state() {
-    return this.#entry.lease.state();
+    return this.guard.reportState();
   }
 
   get signal() {

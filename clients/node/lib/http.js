@@ -1,6 +1,6 @@
 // Sends requests to the JSON gateway.
 "use strict";
-const { http, net, tls } = require("./node.js");
+const { http } = require("./node.js");
 const { timeout } = require("./time.js");
 
 /**
@@ -24,18 +24,12 @@ class Pool {
   #agent;
 
   /**
-   * @param {import("./settings.js").Settings} settings
+   * @param {import("./connector.js").Connector} connector
    * @param {number} size
    */
-  constructor(settings, size) {
+  constructor(connector, size) {
     this.#agent = new http.Agent({ keepAlive: true, maxFreeSockets: size });
-    /** @param {import("node:http").ClientRequestArgs & {servername?: string}} options the name is that of Host */
-    this.#agent.createConnection = ({ host, port, servername }) => {
-      const address = { host: String(host), port: Number(port) };
-      const secureContext = settings.tls();
-      const socket = secureContext ? tls.connect({ ...address, secureContext, servername }) : net.connect(address);
-      return socket.setNoDelay();
-    };
+    this.#agent.createConnection = connector.connect;
   }
 
   /**

@@ -10,7 +10,7 @@ const { Lease, Leases, millis, wholeSeconds } = require("./leases.js");
 const { os } = require("./node.js");
 const { Queues } = require("./queue.js");
 const { runName } = require("./schedule.js");
-const { reportStops, requireNoStop, scopeOf, unlessStopped } = require("./scopes.js");
+const { openScopes, reportStops, requireNoStop, scopeOf, unlessStopped, warnIfStopped } = require("./scopes.js");
 const { Settings } = require("./settings.js");
 const { clock, keepProcess, requireRealTimers, Signal, within } = require("./time.js");
 const { findHolder, valuesOf, leaderOf, Registration, View } = require("./views.js");
@@ -69,6 +69,8 @@ class Client {
   #opened = new Set();
   /** @type {Promise<void> | undefined} */
   #closing;
+  /** @type {import("./guard.js").Close} */
+  #sharedClose = { isReported: false };
 
   /** @param {Cluster} cluster */
   constructor(cluster) {
@@ -105,6 +107,7 @@ class Client {
 
   /** @type {Api["lease"]} */
   lease = async (ttl) => {
+    warnIfStopped("the lease");
     this.#requireOpen();
     /** @type {PlainLease} */
     const lease = new PlainLease(this.#queues, wholeSeconds(ttl), () => this.#forget(lease.guard));
@@ -213,7 +216,8 @@ class Client {
   async #close(awaited) {
     const deadline = clock() + WORK_SECONDS;
     const guards = new Set(this.#guards);
-    for (const guard of guards) guard.stopForClose();
+    for (const guard of guards) guard.stopForClose(this.#sharedClose);
+    for (const opened of this.#opened) if (opened instanceof View) opened.loopEnded = () => this.#reportClose();
     const ended = Promise.all(Array.from(this.#opened, (opened) => opened.close()));
     await Promise.all([this.#releaseIdle(guards), ended, ...awaited]);
     await within(deadline - clock(), this.#outlast(guards), () => {});
@@ -225,6 +229,7 @@ class Client {
    */
   async #outlast(guards) {
     const deadline = clock() + GRACE_SECONDS;
+    this.#cluster.members.connector.allowExit();
     await this.#releaseIdle(guards);
     while (guards.size && clock() < deadline) {
       await this.#released.wait(GRACE_CHECK_SECONDS);
@@ -245,7 +250,14 @@ class Client {
   }
 
   #requireOpen() {
+    this.#reportClose();
     if (this.#closing) throw reportStops() ?? new Refused("the client is closed");
+  }
+
+  /** Notes that the caller learns of the close, if any. A leader's call reports only its own stop. */
+  #reportClose() {
+    if (!this.#closing || openScopes().some((scope) => scope.guard?.isTerm && scope.stop)) return;
+    this.#sharedClose.isReported = true;
   }
 
   /** @param {string} name */
@@ -274,6 +286,7 @@ class Client {
     if (typeof maxHold !== "number" || !(maxHold > 0))
       throw new RangeError(`maxHold must be more than 0 seconds: ${maxHold}`);
     signal?.throwIfAborted();
+    warnIfStopped(`lock ${name}`);
     // Stopped work gets its LockLost before a request is sent, and in place of the error of a closed client.
     await requireNoStop();
     const hold = this.#newHold(name, { ...this.#request(mode, name, ttl, wait), ...fields });
@@ -313,6 +326,7 @@ class Client {
     try {
       await unlessStopped(wait);
     } catch (error) {
+      this.#reportClose();
       void guard.release();
       throw error;
     }

@@ -94,7 +94,7 @@ class PlainLease {
     for (const deadline = clock() + cluster.settings.timeout; ; this.#lease = new Lease(this.#lease.ttl)) {
       await this.#lease.start(leases).grant(cluster, deadline - clock());
       if (this.guard.isReleased) throw new Refused("the client is closed");
-      if (this.state === "alive") break;
+      if (this.guard.state === "alive") break;
       this.#lease.end("it was granted too late");
       if (clock() >= deadline) throw new Unavailable("no member granted a lease within two thirds of its TTL");
     }
@@ -123,7 +123,7 @@ class PlainLease {
   }
 
   get state() {
-    return this.guard.state;
+    return this.guard.reportState();
   }
 
   get signal() {

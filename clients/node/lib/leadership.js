@@ -44,7 +44,7 @@ class Leadership {
 
   get isLeader() {
     const stop = this.#hold?.guard.currentStop();
-    if (stop && scopeOf(this)) this.#hold?.guard.report(stop);
+    if (stop) this.#hold?.guard.report(stop);
     return this.#hold !== undefined && !stop;
   }
 
@@ -63,6 +63,7 @@ class Leadership {
 
   #giveUp() {
     if (this.#hold) this.#warn("the close has timed out; the work still runs as the leader");
+    this.#members.connector.allowExit();
     this.#timeOut();
   }
 

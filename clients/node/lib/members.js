@@ -1,5 +1,6 @@
 // Chooses the member that gets the requests, and the incarnation that the client follows.
 "use strict";
+const { Connector } = require("./connector.js");
 const { Refused, textOf, warn } = require("./errors.js");
 const { dns } = require("./node.js");
 const { Probes } = require("./probes.js");
@@ -59,7 +60,8 @@ class Members {
   /** @param {import("./settings.js").Settings} settings */
   constructor(settings) {
     this.#settings = settings;
-    this.#probes = new Probes(settings, (member, problem) => this.note(member, problem));
+    this.connector = new Connector(settings);
+    this.#probes = new Probes(this.connector, (member, problem) => this.note(member, problem));
   }
 
   get all() {

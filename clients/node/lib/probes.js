@@ -15,7 +15,7 @@ const INCARNATION = "grpc-metadata-leasehold-history";
 const OPEN_SECONDS = 10;
 
 class Probes {
-  #settings;
+  #connector;
   #note;
   /** @type {Map<Pool, {text: string, reports: Promise<Report[]>}>} */
   #open = new Map();
@@ -23,11 +23,11 @@ class Probes {
   #delays = new Map();
 
   /**
-   * @param {import("./settings.js").Settings} settings
+   * @param {import("./connector.js").Connector} connector
    * @param {(member: Member, problem: string) => void} note
    */
-  constructor(settings, note) {
-    this.#settings = settings;
+  constructor(connector, note) {
+    this.#connector = connector;
     this.#note = note;
   }
 
@@ -37,7 +37,7 @@ class Probes {
    * @returns {Promise<Report[]>} none if the member is of no use
    */
   ask(member) {
-    const pool = new Pool(this.#settings, 1);
+    const pool = new Pool(this.#connector, 1);
     const reports = this.#probe(pool, member);
     const earlier = [...this.#open.values()]
       .filter(({ text }) => text === member.text)

@@ -69,6 +69,15 @@ function reportStops(scopes = openScopes()) {
   return outermost;
 }
 
+/**
+ * Warns once if stopped work asks for a lock or lease, since `lead` does not log the resulting error.
+ * @param {string} title
+ */
+function warnIfStopped(title) {
+  const stopped = openScopes().find((scope) => scope.stop);
+  stopped?.guard?.warnOfRefusal(title);
+}
+
 /** Throws LockLost if the enclosing work must stop. */
 async function requireNoStop() {
   const stop = reportStops();
@@ -100,4 +109,13 @@ async function unlessStopped(wait) {
   }
 }
 
-module.exports = { Scope, openScopes, scopeOf, outsideScopes, reportStops, requireNoStop, unlessStopped };
+module.exports = {
+  Scope,
+  openScopes,
+  scopeOf,
+  outsideScopes,
+  reportStops,
+  requireNoStop,
+  unlessStopped,
+  warnIfStopped,
+};

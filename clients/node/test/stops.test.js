@@ -4,6 +4,7 @@ import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
+import { Worker } from "node:worker_threads";
 import { connect, LockLost, NotAcquired } from "../lib/index.js";
 import { passThroughRisk, skipSeconds, ttl, until, warningsOf, withClient } from "./support.js";
 
@@ -92,6 +93,78 @@ withClient("a job that finishes after SIGTERM is recorded", async (client, name)
   assert.equal(await client.holder(name), null);
 });
 
+const listenerCalls = {
+  isLeader: ({ leadership }) => leadership.isLeader,
+  lock: ({ own }) => assert.rejects(own.lock("other"), /closed/),
+  require: ({ order }) => assert.throws(() => order.require(), /closed/),
+  view: ({ view }) => view[Symbol.asyncIterator]().next(),
+};
+
+for (const [title, call] of Object.entries(listenerCalls)) {
+  withClient(`a run is not recorded after ${title} has reported the close elsewhere`, async (client, name, t) => {
+    const [own, warnings] = [await connect(), warningsOf(t)];
+    const [order, view] = [await own.lock(`${name}-1`), await own.view(name)];
+    let end;
+    const leadership = own.lead(name, (hold) => hold.runOnce("run", () => new Promise((it) => (end = it))));
+    await until(() => end);
+    const closed = own.close();
+    await call({ own, leadership, order, view });
+    end();
+    await closed;
+    assert.ok(!(await isRecorded(client, name)));
+    assert.match(warnings.join(), /is not recorded/);
+  });
+}
+
+withClient("the state reports the close", async (client, name) => {
+  const work = async (hold) => {
+    await client.close({ timeout: 0 });
+    assert.equal(hold.state, "lost");
+  };
+  await assert.rejects(client.withLock(name, work), LockLost);
+});
+
+withClient("stopped work that asks for locks is warned once", async (client, name, t) => {
+  const warnings = warningsOf(t);
+  await client.lead(name, async () => {
+    await client.close();
+    await Promise.allSettled([client.lock("flush"), client.lock("flush")]);
+  });
+  assert.equal(warnings.filter((it) => it.startsWith("lock flush is refused")).length, 1);
+});
+
+withClient("close refuses a number, but serves as a listener of the process", async (client, name) => {
+  await assert.rejects(client.close(20), /close\({ timeout: 20 }\)/);
+  await assert.rejects(client.lead(name, ({ signal }) => once(signal, "abort")).close(20), TypeError);
+  await client.close.bind(client)("SIGTERM", 15);
+  await runProgram(name, `process.once("beforeExit", client.close);`);
+});
+
+withClient("connects that hang keep no closed client's process alive", async (_, name, t) => {
+  // This server never accepts, so a connect hangs once the backlog is full.
+  const server = `const server = require("node:net").createServer();
+    server.listen({ host: "127.0.0.1", port: 0, backlog: 1 }, () => {
+      require("node:worker_threads").parentPort.postMessage(server.address().port);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    });`;
+  const worker = new Worker(server, { eval: true });
+  t.after(() => worker.terminate());
+  const [port] = await once(worker, "message");
+  const program = `const { default: net } = await import("node:net");
+    const [open, sockets] = [net.connect, []];
+    const hang = () => open(${port}, "127.0.0.1").unref();
+    await Promise.all([hang(), hang()].map((socket) => new Promise((end) => socket.on("connect", end))));
+    net.connect = (address) => sockets[sockets.push(open(address)) - 1];
+    const own = await connect();
+    const hold = await own.lock(name, { ttl: 15 });
+    void hold.run(() => new Promise(() => {}));
+    net.connect = hang;
+    for (const socket of sockets) socket.destroy();
+    await Promise.all([client.close(), own.close()]);
+    process.on("exit", () => console.log(hold.guard.state));`;
+  assert.equal(await runProgram(name, program), "alive\n");
+});
+
 withClient("a closed client renews, records and then releases", async (client, name) => {
   const own = await connect();
   let end;
@@ -109,9 +182,9 @@ withClient("the renewals after a close end within a minute", async (client, name
   const own = await connect();
   const work = async (hold) => {
     await own.close({ timeout: 0 });
-    assert.equal(hold.state, "alive");
+    assert.equal(hold.guard.state, "alive");
     skipSeconds(60);
-    await until(() => hold.state === "lost");
+    await until(() => hold.guard.state === "lost");
     assert.ok(await client.holder(name));
   };
   await assert.rejects(own.withLock(name, { ttl }, work), /closed/);
