@@ -109,9 +109,9 @@ public final class NamedRun {
   }
 
   /**
-   * * Returns a run name for the minute, hour or day that contains the given time. A day is named
-   * by its local date. Read the time before you wait for the lock. If a delay could push the job
-   * past midnight, use {@link RunSchedule}.
+   * Returns a run name for the minute, hour or day that contains the given time. A day is named by
+   * its local date. Read the time before you wait for the lock. If a delay could push the job past
+   * midnight, use {@link RunSchedule}.
    */
   public static String nameOf(ChronoUnit period, ZonedDateTime time) {
     return switch (period) {

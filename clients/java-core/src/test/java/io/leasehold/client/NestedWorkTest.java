@@ -166,6 +166,26 @@ final class NestedWorkTest {
     assertThat(cluster.queue("inner/")).isEmpty();
   }
 
+  @Test
+  void workThatHasEndedStopsNoAsynchronousCall() throws Exception {
+    Hold outer =
+        new LockedCall(cluster.core, "outer", LockOptions.defaults())
+            .run(
+                hold -> {
+                  var unused =
+                      new LockedCall(cluster.core, "inner", LockOptions.defaults())
+                          .runAsync(
+                              inner -> {
+                                begun.complete(inner);
+                                return mayEnd;
+                              });
+                  return hold;
+                });
+    skipOnLoss(outer::requireHeld);
+
+    assertThat(begun.join().requireHeld()).isPositive();
+  }
+
   private void await(String way, String name) throws Exception {
     Session session = Session.open(cluster.core, Duration.ofSeconds(10), OnLoss.STAY_LOST);
     switch (way) {

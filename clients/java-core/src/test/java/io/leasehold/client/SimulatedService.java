@@ -69,7 +69,7 @@ final class SimulatedService {
       new LockedCall(user.core, name, LockOptions.defaults().ttl(TTL))
           .<Boolean, ExecutionException>run(
               hold -> step(CompletableFuture.anyOf(outerStop, track(name, hold))));
-    } catch (LeaseLostException | RefusedException e) {
+    } catch (LeaseLostException | RefusedException | InterruptedException e) {
       // The order is skipped.
     }
     step(outerStop);

@@ -5,8 +5,12 @@ import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.OneToMany;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import org.hibernate.annotations.Fetch;
+import org.hibernate.annotations.FetchMode;
 
 /** Maps an account without a version, so that only the lock protects its balance. */
 @Entity
@@ -18,6 +22,10 @@ class Account {
   private Set<Card> cards = new HashSet<>();
 
   @ElementCollection private Set<String> tags = new HashSet<>();
+
+  @ElementCollection
+  @Fetch(FetchMode.SUBSELECT)
+  List<String> owners = new ArrayList<>();
 
   int balance() {
     return balance;

@@ -21,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.hibernate.Hibernate;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
 import org.jspecify.annotations.Nullable;
@@ -382,6 +383,43 @@ final class FencedJpaIT {
           assertThat(failure == null).as("%s", failure).isEqualTo(isSaved);
         });
     assertThat(database.queryForList("SELECT id FROM card")).hasSize(isSaved ? 1 : 0);
+  }
+
+  @Test
+  void aLazyCollectionForgetsItsSizeAndItsOwnersQuery() {
+    database.execute(
+        "INSERT INTO account (id, balance) VALUES (2, 0); INSERT INTO account_owners (account_id, owners) VALUES (1, 'a')");
+    inRequest(
+        () -> {
+          assertThat(
+                  entities
+                      .createQuery("FROM Account a WHERE a.tags IS EMPTY", Account.class)
+                      .getResultList())
+              .hasSize(2);
+          assertThat(Hibernate.size(account().tags())).isZero();
+          database.execute("INSERT INTO account_tags (account_id, tags) VALUES (1, 'gold')");
+          bank.inTransaction(
+              () -> {
+                assertThat(account().tags().size()).isOne();
+                assertThat(account().owners).containsExactly("a");
+              });
+        });
+  }
+
+  @Test
+  void aReplacedCollectionMayBeReorderedIfItsOrderIsNotStored() {
+    database.execute("INSERT INTO account_owners (account_id, owners) VALUES (1, 'a'), (1, 'b')");
+    inRequest(
+        () -> {
+          List<String> owners = account().owners;
+          assertThat(owners).hasSize(2);
+          bank.inTransaction(
+              () -> {
+                Collections.reverse(owners);
+                account().deposit(1);
+              });
+        });
+    assertThat(balance()).isOne();
   }
 
   @Test

@@ -52,7 +52,8 @@ final class ShutdownIT {
   enum End {
     FINISHES,
     THROWS,
-    KEEPS_FLAG
+    KEEPS_FLAG,
+    SWALLOWS_AFTER_TIMEOUT
   }
 
   /** Has jobs with a transaction of their own, and a job that calls a transactional method. */
@@ -85,6 +86,7 @@ final class ShutdownIT {
     "FINISHES,true",
     "THROWS,true",
     "KEEPS_FLAG,true",
+    "SWALLOWS_AFTER_TIMEOUT,true",
     "FINISHES,false",
     "THROWS,false",
     "KEEPS_FLAG,false"
@@ -99,13 +101,14 @@ final class ShutdownIT {
             Thread job = paid.join();
             if (end == End.FINISHES) {
               mayEnd.countDown();
-            } else {
+            } else if (end != End.SWALLOWS_AFTER_TIMEOUT) {
               job.interrupt();
             }
-            await().until(() -> !job.isAlive());
             super.close();
+            await().until(() -> !job.isAlive());
           }
         };
+    scheduler.setTaskTerminationTimeout(end == End.SWALLOWS_AFTER_TIMEOUT ? 100 : 60_000);
     String prefix = end + "-" + isFenced + "-";
     new ApplicationContextRunner()
         .withConfiguration(
@@ -149,8 +152,9 @@ final class ShutdownIT {
     } catch (InterruptedException e) {
       if (end == End.THROWS) {
         throw e;
+      } else if (end == End.KEEPS_FLAG) {
+        Thread.currentThread().interrupt();
       }
-      Thread.currentThread().interrupt();
     }
     return true;
   }

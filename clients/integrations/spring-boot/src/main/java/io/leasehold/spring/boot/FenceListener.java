@@ -97,8 +97,16 @@ record FenceListener(AbstractPlatformTransactionManager manager, AtomicBoolean h
   /** Runs after the application's synchronizations, which may still write. */
   @Override
   public void beforeCommit(TransactionExecution status) {
-    ifTracked(status, (scope, transaction) -> transaction.requireCommittable());
-    RunningJob.requireNoInterrupt();
+    try {
+      RunningJob.requireNoInterrupt();
+      ifTracked(status, (scope, transaction) -> transaction.requireCommittable());
+      // The flush may have taken long.
+      RunningJob.requireNoInterrupt();
+    } catch (RuntimeException e) {
+      // The manager now rolls back, without that callback.
+      beforeRollback(status);
+      throw e;
+    }
     ifTracked(
         status,
         (scope, transaction) -> {
@@ -110,16 +118,21 @@ record FenceListener(AbstractPlatformTransactionManager manager, AtomicBoolean h
 
   @Override
   public void afterCommit(TransactionExecution status, @Nullable Throwable failure) {
+    RollbackShield.end();
     ifTracked(status, FenceScope::remove);
   }
 
   @Override
   public void beforeRollback(TransactionExecution status) {
+    if (FenceScope.current() != null || RunningJob.isOnThisThread()) {
+      RollbackShield.begin();
+    }
     ifTracked(status, (scope, transaction) -> transaction.beforeEnd());
   }
 
   @Override
   public void afterRollback(TransactionExecution status, @Nullable Throwable failure) {
+    RollbackShield.end();
     ifTracked(
         status,
         (scope, transaction) -> {

@@ -54,6 +54,7 @@ final class HibernateSession implements OrmSession {
   @Override
   public void refreshEntities() {
     requireNoChanges();
+    forgetCollectionShortcuts();
     List<CachedEntity> stale = new ArrayList<>();
     List<CachedEntity> deleted = new ArrayList<>();
     loadedEntities().stream()
@@ -87,6 +88,23 @@ final class HibernateSession implements OrmSession {
         stale.add(cached);
       }
     }
+  }
+
+  /**
+   * Even a collection that is not loaded can remember its size, or the query that found its owner.
+   */
+  private void forgetCollectionShortcuts() {
+    PersistenceContext context = session.getPersistenceContextInternal();
+    loadedEntities()
+        .forEach(
+            cached -> context.getBatchFetchQueue().removeSubselect(cached.entry().getEntityKey()));
+    context.forEachCollectionEntry(
+        (collection, entry) -> {
+          if (!collection.wasInitialized() && !collection.isDirty()) {
+            collection.postAction();
+          }
+        },
+        false);
   }
 
   private void requireNoChanges() {

@@ -21,8 +21,8 @@ public final class LockedAutoConfiguration {
   }
 
   @Bean
-  static SchedulerPools leaseholdSchedulerPools() {
-    return new SchedulerPools();
+  static SchedulerInterrupts leaseholdSchedulerInterrupts() {
+    return new SchedulerInterrupts();
   }
 
   @Bean

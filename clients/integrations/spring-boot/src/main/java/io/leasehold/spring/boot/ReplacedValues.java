@@ -1,7 +1,6 @@
 package io.leasehold.spring.boot;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -110,9 +109,8 @@ final class ReplacedValues implements TransactionObserver {
     }
 
     private List<?> elements() {
-      return value.get() instanceof Collection<?> elements && Hibernate.isInitialized(elements)
-          ? new ArrayList<>(elements)
-          : List.of();
+      boolean isLoaded = type instanceof CollectionType && Hibernate.isInitialized(value.get());
+      return isLoaded ? new ArrayList<>(StoredValues.elementsOf(value.get())) : List.of();
     }
 
     boolean hasChanged() {
@@ -144,13 +142,12 @@ final class ReplacedValues implements TransactionObserver {
      * elements.
      */
     private boolean isStoredByElements() {
-      if (!(type instanceof CollectionType collection && value.get() instanceof Collection<?>)) {
+      if (!(type instanceof CollectionType collection) || StoredValues.isOrdered(collection)) {
         return false;
       }
       CollectionPersister mapping =
           session.getFactory().getMappingMetamodel().getCollectionDescriptor(collection.getRole());
       return mapping.isInverse()
-          && !mapping.hasIndex()
           && difference(elements(), elementsBefore).allMatch(session::contains)
           && !(mapping.hasOrphanDelete()
               && difference(elementsBefore, elements()).anyMatch(session::contains));

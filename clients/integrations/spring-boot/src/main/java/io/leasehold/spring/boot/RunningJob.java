@@ -56,6 +56,10 @@ final class RunningJob {
     }
   }
 
+  static boolean isOnThisThread() {
+    return CURRENT.get() != null;
+  }
+
   /** Makes the test for both commit and record. Does nothing outside a job. */
   static void requireNoInterrupt() {
     RunningJob job = CURRENT.get();
@@ -63,7 +67,7 @@ final class RunningJob {
       return;
     }
     job.wasInterrupted |=
-        SchedulerPools.hasInterruptedThisThread()
+        SchedulerInterrupts.hasInterruptedThisThread()
             || (job.shutdown.hasBegun() && Thread.currentThread().isInterrupted());
     if (job.wasInterrupted) {
       throw new LeaseLostException(

@@ -5,12 +5,15 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.EntityType;
+import org.hibernate.type.ListType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.CollectionUtils;
@@ -59,17 +62,30 @@ record StoredValues(EventSource session) {
     return value;
   }
 
-  private List<?> elements(CollectionType collection, @Nullable Object value) {
+  /** Returns the elements in their order if that is stored, and otherwise counts them. */
+  private Object elements(CollectionType collection, @Nullable Object value) {
     Type element = collection.getElementType(session.getFactory());
+    Stream<List<?>> elements =
+        value instanceof Map<?, ?> map
+            ? map.entrySet().stream()
+                .map(entry -> Arrays.asList(entry.getKey(), of(element, entry.getValue())))
+            : elementsOf(value).stream().map(one -> of(element, one));
+    return isOrdered(collection)
+        ? elements.toList()
+        : elements.collect(Collectors.groupingBy(one -> one, Collectors.counting()));
+  }
+
+  static boolean isOrdered(CollectionType collection) {
+    return collection instanceof ListType || collection.isArrayType();
+  }
+
+  /** Returns the elements of a collection or array, or the values of a map. */
+  static Collection<?> elementsOf(@Nullable Object value) {
     if (value instanceof Map<?, ?> map) {
-      return map.entrySet().stream()
-          .map(entry -> Arrays.asList(entry.getKey(), of(element, entry.getValue())))
-          .toList();
+      return map.values();
+    } else if (value instanceof Collection<?> collection) {
+      return collection;
     }
-    Collection<?> all =
-        value instanceof Collection<?> own
-            ? own
-            : ObjectUtils.isArray(value) ? CollectionUtils.arrayToList(value) : List.of();
-    return all.stream().map(one -> of(element, one)).toList();
+    return ObjectUtils.isArray(value) ? CollectionUtils.arrayToList(value) : List.of();
   }
 }

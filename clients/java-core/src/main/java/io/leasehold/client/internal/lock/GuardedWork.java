@@ -180,7 +180,10 @@ public final class GuardedWork {
 
   /** As {@link #isStopped}; also true after a risk or loss that the work's own thread has found. */
   boolean mustStop() {
-    return isStopped() || (hasEndedItsHold ? held.reason() != LossReason.CLOSED : remembersRisk());
+    if (isStopped() || ended.isDone()) {
+      return isStopped();
+    }
+    return hasEndedItsHold ? held.reason() != LossReason.CLOSED : remembersRisk();
   }
 
   private boolean isOnThisThread() {
