@@ -15,11 +15,6 @@ const { afterInput, keepProcess, within } = require("./time.js");
  * @property {() => void} [changed] runs at each check, and may call `stop`
  */
 
-/**
- * @typedef {object} Close the close of a client, which all its guards share
- * @property {boolean} isReported whether a caller has learned of it that may work for any job, such as a listener
- */
-
 /** Delivers each stop to the work under a lease, and releases the lease after the last work. */
 class Guard {
   /** How many functions and blocks it guards. The last of them releases it. */
@@ -44,8 +39,8 @@ class Guard {
   #subject;
   /** @type {Error | undefined} */
   #stopRequest;
-  /** @type {Close | undefined} */
-  #close;
+  #isRequestReported = false;
+  #isClientClosed = false;
   #hasWarnedOfRefusal = false;
   /** @param {Error} stop */
   #inherit = (stop) => this.stopped.abort(stop);
@@ -69,15 +64,10 @@ class Guard {
 
   /** Returns the state for the program, to which a close appears as a loss, except in the hold of `lead`. */
   reportState() {
-    const state = this.#close && !this.isTerm ? "lost" : this.state;
+    const state = this.#isClientClosed && !this.isTerm ? "lost" : this.state;
     const stop = state !== "alive" && !this.isReleased && this.ownStop();
     if (stop) this.report(stop);
     return state;
-  }
-
-  /** The request to stop, if the work can have learned of the close in another context. */
-  get reportedClose() {
-    return this.#close?.isReported ? this.#stopRequest : undefined;
   }
 
   get isReleased() {
@@ -143,7 +133,7 @@ class Guard {
 
   /** @param {Error} stop */
   markRuns(stop) {
-    if (this.#close && this.isAbandoned) this.#close.isReported = true;
+    this.#isRequestReported = this.#stopRequest !== undefined;
     for (const run of this.reachableRuns) run.reportedStop ??= stop;
   }
 
@@ -167,9 +157,8 @@ class Guard {
     this.#deliver();
   }
 
-  /** @param {Close} close */
-  stopForClose(close) {
-    this.#close = close;
+  stopForClose() {
+    this.#isClientClosed = true;
     this.isAbandoned = !this.isTerm && !this.enclosing.some((scope) => scope.guard?.isTerm);
     this.stop(new LockLost(`the work under ${this.#subject.title} must stop: the client is closed`));
     this.allowExit();
@@ -209,7 +198,7 @@ class Guard {
 
   /** Returns the error for the end of a block: after a loss, or a close for which it may have ended early. */
   #failureOfWork() {
-    const hasFailed = this.state === "lost" || (this.isAbandoned && this.reportedClose);
+    const hasFailed = this.state === "lost" || (this.isAbandoned && this.#isRequestReported);
     return hasFailed && !this.isReleased ? this.ownStop() : undefined;
   }
 

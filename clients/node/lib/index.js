@@ -10,7 +10,7 @@ const { Lease, Leases, millis, wholeSeconds } = require("./leases.js");
 const { os } = require("./node.js");
 const { Queues } = require("./queue.js");
 const { runName } = require("./schedule.js");
-const { openScopes, reportStops, requireNoStop, scopeOf, unlessStopped, warnIfStopped } = require("./scopes.js");
+const { reportStops, requireNoStop, scopeOf, unlessStopped, warnIfStopped } = require("./scopes.js");
 const { Settings } = require("./settings.js");
 const { clock, keepProcess, requireRealTimers, Signal, within } = require("./time.js");
 const { findHolder, valuesOf, leaderOf, Registration, View } = require("./views.js");
@@ -69,8 +69,6 @@ class Client {
   #opened = new Set();
   /** @type {Promise<void> | undefined} */
   #closing;
-  /** @type {import("./guard.js").Close} */
-  #sharedClose = { isReported: false };
 
   /** @param {Cluster} cluster */
   constructor(cluster) {
@@ -216,8 +214,7 @@ class Client {
   async #close(awaited) {
     const deadline = clock() + WORK_SECONDS;
     const guards = new Set(this.#guards);
-    for (const guard of guards) guard.stopForClose(this.#sharedClose);
-    for (const opened of this.#opened) if (opened instanceof View) opened.loopEnded = () => this.#reportClose();
+    for (const guard of guards) guard.stopForClose();
     const ended = Promise.all(Array.from(this.#opened, (opened) => opened.close()));
     await Promise.all([this.#releaseIdle(guards), ended, ...awaited]);
     await within(deadline - clock(), this.#outlast(guards), () => {});
@@ -250,14 +247,7 @@ class Client {
   }
 
   #requireOpen() {
-    this.#reportClose();
     if (this.#closing) throw reportStops() ?? new Refused("the client is closed");
-  }
-
-  /** Notes that the caller learns of the close, if any. A leader's call reports only its own stop. */
-  #reportClose() {
-    if (!this.#closing || openScopes().some((scope) => scope.guard?.isTerm && scope.stop)) return;
-    this.#sharedClose.isReported = true;
   }
 
   /** @param {string} name */
@@ -326,7 +316,7 @@ class Client {
     try {
       await unlessStopped(wait);
     } catch (error) {
-      this.#reportClose();
+      if (this.#closing) reportStops();
       void guard.release();
       throw error;
     }

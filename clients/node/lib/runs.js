@@ -73,7 +73,6 @@ class NamedRun {
   /** Throws if a stop can have reached the work. This decides both its commits and its record. */
   requireRecordable() {
     this.#guard.requireNoRiskSince(this.#guard.risks);
-    this.reportedStop ??= this.#guard.reportedClose;
     if (this.reportedStop) throw this.reportedStop;
   }
 

@@ -92,8 +92,6 @@ class View extends Repeater {
   #cluster;
   #prefix;
   #summarize;
-  /** Runs in the context of each loop that a close has ended. */
-  loopEnded = () => {};
   /** @type {Map<string, import("./http.js").Entry>} */
   #entries = new Map();
   #revision = 0n;
@@ -129,7 +127,6 @@ class View extends Repeater {
       if (!this.isClosed) throw error;
     }
     reportStops();
-    this.loopEnded();
   }
 
   async open() {

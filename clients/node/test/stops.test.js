@@ -101,19 +101,21 @@ const listenerCalls = {
 };
 
 for (const [title, call] of Object.entries(listenerCalls)) {
-  withClient(`a run is not recorded after ${title} has reported the close elsewhere`, async (client, name, t) => {
-    const [own, warnings] = [await connect(), warningsOf(t)];
-    const [order, view] = [await own.lock(`${name}-1`), await own.view(name)];
-    let end;
-    const leadership = own.lead(name, (hold) => hold.runOnce("run", () => new Promise((it) => (end = it))));
-    await until(() => end);
-    const closed = own.close();
-    await call({ own, leadership, order, view });
-    end();
-    await closed;
-    assert.ok(!(await isRecorded(client, name)));
-    assert.match(warnings.join(), /is not recorded/);
-  });
+  withClient(
+    `outside its context, only its own leadership reports a close to a run: ${title}`,
+    async (client, name) => {
+      const own = await connect();
+      const [order, view] = [await own.lock(`${name}-1`), await own.view(name)];
+      let end;
+      const leadership = own.lead(name, (hold) => hold.runOnce("run", () => new Promise((it) => (end = it))));
+      await until(() => end);
+      const closed = own.close();
+      await call({ own, leadership, order, view });
+      end();
+      await closed;
+      assert.equal(Boolean(await isRecorded(client, name)), title !== "isLeader");
+    },
+  );
 }
 
 withClient("the state reports the close", async (client, name) => {

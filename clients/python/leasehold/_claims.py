@@ -45,6 +45,7 @@ class BaseClaim(ABC):
         self.risk: Result[None] = Result()
         self._cluster = locks.cluster
         self._lease: Lease | None = None
+        self._is_request_reported = False
         self._has_warned_of_refusal = False
         self._marks: list[int] = []
         self._putting = asyncio.Lock()
@@ -127,15 +128,14 @@ class BaseClaim(ABC):
         return LockLost(reason)
 
     def mark_runs(self, reason: str) -> None:
-        if self.is_abandoned:
-            self.locks.is_close_reported = True
+        self._is_request_reported = bool(self.stop_request)
         for run in list(self.reachable_runs):
             run.reported_stop = run.reported_stop or reason
 
     @property
     def has_failed_work(self) -> bool:
         """Whether the end of a block raises LockLost: after a loss, or a close for which it may have ended early."""
-        return not self.is_released and (self.state == "lost" or (self.is_abandoned and self.locks.is_close_reported))
+        return not self.is_released and (self.state == "lost" or (self.is_abandoned and self._is_request_reported))
 
     def mark(self) -> int:
         return self._lease.risks if self._lease else 0

@@ -136,17 +136,19 @@ class Core:
             raise
 
     def report_close(self) -> None:
-        """Note that the close, if any, has ended the caller's wait. A leader's wait reports only its own stop."""
-        if self.is_closing and not any(scope.claim.is_term and scope.stop for scope in open_scopes()):
-            self.locks.is_close_reported = True
+        """Note that the caller's work learns of the close, if there is one."""
+        for scope in open_scopes():
+            if self.is_closing and scope.claim.locks is self.locks:
+                scope.claim.mark_runs("the client is closed")
 
     def require_open(self) -> None:
         if self.is_closing or self.locks.is_closed:
-            self.locks.is_close_reported = True
+            self.report_close()
             _closed()
 
     def open(self, resource: Resource) -> Result[None]:
         """Open an observer or a registration. If this fails or is cancelled, it is ended."""
+        self.report_close()
 
         async def open_() -> None:
             try:

@@ -426,8 +426,6 @@ class Locks:
         # The entries by their latest attempt.
         self.attempts: dict[int, _Entry] = {}
         self.is_closed = False
-        # Whether a caller has learned of the close that may work for any job, such as a thread of a pool.
-        self.is_close_reported = False
         # The IDs of the leases of released locks, the newest first. A restore may bring them back.
         self.ended_leases: deque[int] = deque(maxlen=_RELEASED_MAX)
         self._stream: _Stream | None = None

@@ -89,8 +89,6 @@ class NamedRun:
     def _interruption(self) -> str:
         if self._claim.has_risk_since(self._claim.mark()):
             return str(self._claim.risk_error())
-        if self._claim.locks.is_close_reported:
-            return self.reported_stop or "the client is closed, and has reported that to code that may work for the run"
         is_cancelled = self._cancellations() > self._earlier_cancellations
         return self.reported_stop or ("its task was cancelled" if is_cancelled else "")
 

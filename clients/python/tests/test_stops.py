@@ -7,7 +7,7 @@ import sqlite3
 import threading
 import weakref
 from concurrent.futures import Future
-from contextlib import closing, nullcontext, suppress
+from contextlib import closing, suppress
 from queue import Queue
 from types import SimpleNamespace
 
@@ -126,30 +126,34 @@ def test_a_run_commits_and_is_recorded_unless_a_call_has_reported_the_stop(clien
     assert ("is not recorded: the work under lock job must stop" in caplog.text) == (call != "none")
 
 
-POOL_CALLS = {
+LATE_CALLS = {
     "is_leader": lambda it: it.leadership.is_leader,
     "lock": lambda it: it.client.lock("other"),
     "lease": lambda it: it.client.lease(),
     "register": lambda it: it.client.register("service", "one", "address"),
     "lead": lambda it: it.client.lead("other", print),
     "view": lambda it: list(it.view),
-    "require": lambda it: it.order.require(),
-    "state": lambda it: it.order.state,
 }
 
 
-@pytest.mark.parametrize("call", POOL_CALLS)
-def test_a_run_is_not_recorded_after_another_thread_has_learned_of_the_close(client, call):
+@pytest.mark.parametrize("call", LATE_CALLS)
+@pytest.mark.parametrize("is_inside", [False, True])
+def test_a_call_reports_the_close_only_to_its_own_run(client, call, is_inside):
     own, step = leasehold.connect(), Step()
-    leadership = own.lead("job", lambda hold: hold.run_once("run", step))
+
+    def learn():
+        with suppress(leasehold.Error):
+            LATE_CALLS[call](opened)
+
+    leadership = own.lead("job", lambda hold: hold.run_once("run", lambda: (step(), is_inside and learn())))
     assert step.begun.wait(30)
-    order = own.lock("order")
-    opened = SimpleNamespace(client=own, leadership=leadership, order=order, view=own.view("keys/"))
-    with suppress(leasehold.Error), order if call in ("require", "state") else nullcontext():
-        own.close(timeout=0)
-        POOL_CALLS[call](opened)
+    opened = SimpleNamespace(client=own, leadership=leadership, view=own.view("keys/"))
+    own.close(timeout=0)
+    if not is_inside:
+        learn()
     step.may_end.set()
-    assert leadership.wait(30) and not is_recorded(client)
+    assert leadership.wait(30)
+    assert is_recorded(client) == (not is_inside and call != "is_leader")
 
 
 @pytest.mark.parametrize("take", [lambda it: it.lock("job"), lambda it: it.lease()])
