@@ -6,6 +6,8 @@ from contextlib import AsyncExitStack, ExitStack, contextmanager, suppress
 from importlib import import_module
 from typing import Any
 
+from ._errors import Error
+from ._fence import ENDED_EARLY
 from ._handles import can_wrap, wrap
 from ._members import log
 from ._sql import (
@@ -18,7 +20,7 @@ from ._sql import (
     product_of,
     query_on,
 )
-from ._stacks import DISCARDED, ENCLOSING, Stack
+from ._stacks import DISCARDED, EARLY_COMMIT, ENCLOSING, Stack
 
 # The states of libpq within a transaction: active, idle and failed.
 _IN_TRANSACTION = (1, 2, 3)
@@ -27,8 +29,12 @@ _LENDERS = ("dedicated_connection", "get_connection", "connect")
 
 
 class DbApiStack(Stack):
+    _is_sqlite = False
+    _has_rolled_back = False
+
     async def begin(self, ends: AsyncExitStack) -> Any:
         connection = self._connection = await self._borrow(ends)
+        self._driver = driver_connection(connection)
         self._before_return = ends.enter_context(ExitStack())
         # psycopg 3 has transaction blocks, which reject a commit within them.
         self._is_psycopg = hasattr(connection, "pgconn")
@@ -46,11 +52,26 @@ class DbApiStack(Stack):
         return connection
 
     def handle(self, tx: Any, check: Callable[[], None]) -> Any:
-        return tx if tx is self._db else wrap(tx, check)
+        def check_call(method: str) -> None:
+            check()
+            # psycopg refuses an early end by itself. On SQLite, an early end is not an error.
+            if not self._is_psycopg and not self._is_sqlite:
+                self._refuse_early_end(method)
+
+        return tx if tx is self._db else wrap(tx, check_call)
+
+    def _refuse_early_end(self, method: str) -> None:
+        if method == "rollback":
+            # Work may roll back before it raises its own error.
+            self._has_rolled_back = True
+        elif self._has_rolled_back:
+            raise Error(ENDED_EARLY)
+        elif method == "commit":
+            raise Error(EARLY_COMMIT)
 
     def after_work(self, has_failed: bool) -> None:
-        if has_failed and self._connection is not self._db and not can_wrap(self._connection):
-            # Otherwise a branch could write in the transaction of the connection's next user.
+        if has_failed and self._connection is not self._db and not can_wrap(self._driver):
+            # Otherwise a branch's cursor could write in the transaction of the connection's next user.
             self._before_return.callback(self._close)
 
     def _unsupported(self) -> TypeError:
@@ -79,13 +100,14 @@ class DbApiStack(Stack):
         return connection
 
     async def _is_in_transaction(self) -> bool:
-        connection = driver_connection(self._connection)
+        connection = self._driver
         if hasattr(connection, "pgconn"):
             return connection.pgconn.transaction_status in _IN_TRANSACTION
         if hasattr(connection, "get_transaction_status"):
             return connection.get_transaction_status() in _IN_TRANSACTION
         product = await product_of(query := query_on(connection))
         if product == "SQLite":
+            self._is_sqlite = True
             # With autocommit=False, sqlite3 always has an open transaction.
             return getattr(connection, "in_transaction", False) and getattr(connection, "autocommit", None) is not False
         if product == "PostgreSQL":
@@ -93,7 +115,7 @@ class DbApiStack(Stack):
         return await is_in_mysql_transaction(query, product)
 
     def _disable_autocommit(self, ends: AsyncExitStack) -> None:
-        connection = driver_connection(self._connection)
+        connection = self._driver
         if getattr(connection, "autocommit", None) is True:
             connection.autocommit = False
             ends.callback(self._or_close, lambda: setattr(connection, "autocommit", True))

@@ -24,8 +24,11 @@ def can_wrap(target: object) -> bool:
     return not any(it.__module__ == "psycopg2.extensions" for it in type(target).__mro__)
 
 
-def wrap(target: Any, check: Callable[[], None]) -> Any:
-    """Return an object that acts as ``target``, but calls ``check`` before each method. So do its cursors."""
+def wrap(target: Any, check: Callable[[str], None]) -> Any:
+    """Return an object that acts as ``target``, but first passes each called method's name to ``check``.
+
+    Its cursors do the same.
+    """
     if not can_wrap(target):
         return target
     handle: object = object.__new__(_class_for(target.__class__))
@@ -34,7 +37,7 @@ def wrap(target: Any, check: Callable[[], None]) -> Any:
 
 
 class _Delegate:
-    def __init__(self, target: Any, check: Callable[[], None]) -> None:
+    def __init__(self, target: Any, check: Callable[[str], None]) -> None:
         self.target = target
         self._check = check
         self._is_cursor = _is_cursor(target)
@@ -46,7 +49,7 @@ class _Delegate:
 
         def start(*args: object, **options: object) -> Any:
             if self._needs_check(name):
-                self._check()
+                self._check(name)
             return value(*args, **options)
 
         def call(*args: object, **options: object) -> Any:

@@ -17,7 +17,7 @@ from ._scopes import caller
 from ._sql import execute
 from ._sqlalchemy_cache import SessionCache
 from ._sqlalchemy_writes import has_written, query, track_writes
-from ._stacks import DISCARDED, ENCLOSING, LATE_CALL, Stack
+from ._stacks import DISCARDED, EARLY_COMMIT, ENCLOSING, LATE_CALL, Stack
 
 T = TypeVar("T")
 
@@ -77,11 +77,18 @@ def _is_sessionmaker(db: object) -> bool:
 def _refuse_other_callers(session: Any) -> None:
     """Let only the current thread or task use a closed session, which would begin an unfenced transaction."""
     owner = caller()
+    connect = session.connection
 
     def refuse(*_: object) -> None:
         if caller() != owner:
             raise Error(LATE_CALL)
 
+    def connection(*args: object, **options: object) -> object:
+        refuse()
+        return connect(*args, **options)
+
+    # This method's events come only after it has begun a transaction.
+    session.connection = connection
     for name in ("do_orm_execute", "before_attach", "before_commit"):
         event.listen(session, name, refuse)
 
@@ -100,8 +107,11 @@ class SqlAlchemyStack(Stack):
         self._transaction = await self._call(self._begin)
         self._transaction.__enter__()
         if cache := self._cache:
+            ends.callback(cache.close)
             _listen(ends, self._session, "after_transaction_end", lambda *_: cache.guard())
         ends.push_async_exit(self._end)
+        if cache:
+            ends.callback(cache.before_end)
         if self._session is None:
             self._connection = self._owner
         else:
@@ -166,7 +176,7 @@ class SqlAlchemyStack(Stack):
 
     def _refuse_commit(self, session: Any) -> None:
         if not session.in_nested_transaction():
-            raise Error("the work must not commit; hold.transaction commits when its block ends")
+            raise Error(EARLY_COMMIT)
 
     async def query(self, sql: str) -> str:
         return await self._call(lambda: query(self._connection, sql))

@@ -7,7 +7,7 @@ from sqlalchemy import text
 from sqlalchemy.orm.attributes import set_committed_value
 from sqlalchemy.sql.expression import TableClause
 
-from ._sqlalchemy_collections import TakenCollections
+from ._sqlalchemy_collections import TakenCollections, track_collections
 from ._sqlalchemy_filters import FilteredRelationships
 from ._sqlalchemy_reload import reload
 
@@ -78,6 +78,11 @@ class SessionCache:
 
     def before_commit(self) -> None:
         self._collections.require_no_lost_change()
-        # The commit replaces the work's own collections, which a later transaction may still change.
-        self._collections.track(self._session.identity_map.all_states())
         self._filtered.forget_repeated()
+
+    def before_end(self) -> None:
+        # Both a commit and a rollback replace the work's own collections.
+        track_collections(self._session.identity_map.all_states())
+
+    def close(self) -> None:
+        self._collections.stop_forwarding()

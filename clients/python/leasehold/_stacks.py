@@ -17,6 +17,7 @@ from ._sql import Rows, execute, first_value
 T = TypeVar("T")
 
 ENCLOSING = "hold.transaction begins its own transaction, but an enclosing transaction is open; end that first"
+EARLY_COMMIT = "the work must not commit; hold.transaction commits when its block ends"
 LATE_CALL = "the fenced transaction has ended; wait for all tasks and threads that use it before its block ends"
 DISCARDED = "a connection is discarded, because its settings could not be restored: %r"
 
@@ -111,7 +112,7 @@ class AdapterStack(Stack):
         return self._tx
 
     def handle(self, tx: Any, check: Callable[[], None]) -> Any:
-        return wrap(tx, check)
+        return wrap(tx, lambda _: check())
 
     async def query(self, sql: str) -> str:
         rows = self._db.query(self._tx, sql)

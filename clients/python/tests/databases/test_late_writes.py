@@ -1,5 +1,6 @@
 """Tests writes that come after the work, its connection or its lock has ended."""
 
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from functools import partial
 
@@ -90,3 +91,37 @@ def test_the_caller_may_reuse_the_closed_session_of_a_sessionmaker(database, hol
     with session.begin():
         run_sql(session, DEPOSIT)
     assert database.balance == 2
+
+
+def test_another_thread_gets_no_connection_from_the_closed_session_of_a_sessionmaker(hold, engine):
+    with hold.transaction(orm.sessionmaker(engine)) as session:
+        pass
+    with session, ThreadPoolExecutor() as threads:
+        with pytest.raises(leasehold.Error, match="transaction has ended"):
+            threads.submit(session.connection).result()
+        assert not session.in_transaction()
+        assert run_sql(session.connection(), "SELECT 1") == [(1,)]
+
+
+def test_a_cursor_of_failed_work_cannot_write_in_the_next_transaction(database, hold, engine):
+    with pytest.raises(KeyError), hold.transaction(engine.pool) as tx:
+        cursor = tx.cursor()
+        raise KeyError
+    with hold.transaction(engine.pool), pytest.raises((leasehold.Error, psycopg2.InterfaceError)):
+        cursor.execute(DEPOSIT)
+    assert database.balance == 0
+
+
+def test_a_borrowed_connection_refuses_a_commit(database, hold, engine):
+    with pytest.raises(leasehold.Error, match="must not commit"), hold.transaction(engine.pool) as tx:
+        run_sql(tx, DEPOSIT)
+        tx.commit()
+    assert database.balance == 0
+
+
+def test_a_borrowed_connection_refuses_statements_after_a_rollback(database, hold, engine):
+    with pytest.raises(leasehold.Error, match="ended within its work"), hold.transaction(engine.pool) as tx:
+        tx.rollback()
+        run_sql(tx, DEPOSIT)
+        run_sql(tx, "COMMIT")
+    assert database.balance == 0

@@ -2,10 +2,11 @@
 
 import asyncio
 from contextlib import ExitStack, contextmanager
+from copy import copy
 
 import pytest
 from models import Account, Item, Order, Report, Shop, Tag
-from sqlalchemy import event, orm, select, text
+from sqlalchemy import event, exc, orm, select, text
 from sqlalchemy.ext.asyncio import AsyncSession, async_session
 from sqlalchemy.pool import NullPool
 from sqlalchemy.util import await_only
@@ -243,6 +244,62 @@ def test_changes_to_a_collection_that_was_taken_earlier_are_stored(database, hol
 
     assert column(database, "SELECT name FROM python_tag") == ["first", "other", "second"]
     assert column(database, "SELECT price FROM python_item WHERE order_id = 1") == [5, 7, 100]
+
+
+def test_an_item_that_a_back_reference_has_added_is_not_added_twice(hold, in_session):
+    @in_session
+    def _(session):
+        order = load(session)
+        items = order.items
+        with fenced(hold, session):
+            items.append(Item(price=1000, order=order))
+            assert total(order.items) == 1105
+
+
+def test_a_copy_of_a_taken_collection_changes_nothing(hold, in_session):
+    @in_session
+    def _(session):
+        order = load(session)
+        items = order.items
+        with fenced(hold, session):
+            copy(items).pop()
+            assert total(order.items) == 105
+
+
+def test_a_swap_in_a_taken_collection_keeps_both_items(database, hold, in_session):
+    run_sql(database.admin, "INSERT INTO python_tag VALUES (1, 'other')")
+
+    @in_session
+    def _(session):
+        order = load(session)
+        tags = order.tags
+        with fenced(hold, session):
+            tags[0], tags[1] = tags[1], tags[0]
+            assert sorted(tag.name for tag in order.tags) == ["old", "other"]
+
+
+def test_a_taken_collection_is_not_forwarded_after_the_block(hold, in_session):
+    @in_session
+    def _(session):
+        order = load(session)
+        tags = order.tags
+        with fenced(hold, session):
+            order.billed = 1
+        with pytest.warns(exc.SAWarning, match="invalidated"):
+            tags.pop()
+        assert len(order.tags) == 1
+
+
+def test_a_later_call_refuses_a_change_to_the_old_value_of_a_column(hold, in_session):
+    @in_session
+    def _(session):
+        order = load(session)
+        taken_before = order.notes
+        with fenced(hold, session):
+            taken_within = order.notes
+        for notes in (taken_before, taken_within):
+            with pytest.raises(leasehold.Error, match=r"Order\.notes cannot be stored"), fenced(hold, session):
+                notes.append(len(order.notes))
 
 
 def test_a_change_that_cannot_be_stored_is_refused(database, hold, in_session):
