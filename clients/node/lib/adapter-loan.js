@@ -1,6 +1,6 @@
 // Wraps a library's transaction object for the work, so that it rejects calls that might run outside the fence.
 "use strict";
-const { Loan } = require("./loan.js");
+const { isSubmittable, Loan } = require("./loan.js");
 const { refusedCall } = require("./refusal.js");
 
 /** @type {Set<string | symbol>} methods that send no statement, and that programs call after the transaction */
@@ -119,7 +119,7 @@ class AdapterLoan extends Loan {
     if (!HARMLESS.has(name) && !(name in Object.prototype)) {
       this.noteCall();
       const refusal = this.#currentRefusal();
-      if (refusal) return this.#refuse(refusal, name === "query" || name === "execute" ? args.at(-1) : undefined);
+      if (refusal) return this.#refuse(refusal, name === "query" || name === "execute" ? args : []);
     }
     const passed = NESTING.has(name) ? args.map((arg) => this.#wrapNestedWork(arg)) : args;
     const result = Reflect.apply(method, this.#unwrap(receiver), passed);
@@ -134,10 +134,11 @@ class AdapterLoan extends Loan {
 
   /**
    * @param {Error} refusal
-   * @param {unknown} callback that a driver would report to
+   * @param {unknown[]} args of a driver's query, which may end with a callback
    */
-  #refuse(refusal, callback) {
-    if (this.isSynchronous) throw refusal;
+  #refuse(refusal, args) {
+    if (this.isSynchronous || isSubmittable(args[0])) throw refusal;
+    const callback = args.at(-1);
     if (typeof callback !== "function") return refusedCall(refusal);
     return Promise.resolve().then(() => callback(refusal));
   }

@@ -1,6 +1,6 @@
 // Wraps a connection of pg or mysql2 for the work, so that no statement commits early or runs after the transaction.
 "use strict";
-const { ENDED_EARLY, Loan } = require("./loan.js");
+const { ENDED_EARLY, isSubmittable, Loan } = require("./loan.js");
 
 const NESTED =
   "hold.transaction refuses a nested transaction or a commit inside its work, and rolls back. " +
@@ -80,6 +80,7 @@ class DriverLoan extends Loan {
       this.end((this.#refusedCommit ??= new TypeError(NESTED)));
     }
     if (this.refusal) {
+      if (isSubmittable(args[0])) throw this.refusal;
       const [rejection, callback] = [Promise.reject(this.refusal), args.at(-1)];
       return typeof callback === "function" ? rejection.catch((error) => callback(error)) : rejection;
     }

@@ -11,6 +11,18 @@ const ENDED_EARLY =
 // The database's idle time begins with its last answer to the fence, shortly before the work.
 const IDLE_MARGIN_SECONDS = 0.2;
 
+/**
+ * Returns whether a value may run only once it is awaited. The queries of postgres.js are a subclass of Promise.
+ * @param {unknown} value
+ */
+const isLazy = (value) => typeof Object(value).then === "function" && Object(value).constructor?.name !== "Promise";
+
+/**
+ * Returns whether pg would return this query itself, as for a cursor or a stream. Its caller expects no promise.
+ * @param {unknown} query
+ */
+const isSubmittable = (query) => typeof Object(query).submit === "function";
+
 /** Lends a transaction to one call of the work. */
 class Loan {
   /** @type {Error | undefined} why `tx` rejects calls, once it does */
@@ -27,14 +39,17 @@ class Loan {
   }
 
   /**
-   * Runs the work, and ends the loan. A branch of a rejected Promise.all may go on after that.
+   * Runs the work and the lazy queries that it returns, and ends the loan.
+   * A branch of a rejected Promise.all may go on after that.
    * @template T
    * @param {() => T | PromiseLike<T>} work
    */
   async run(work) {
     this.#lastCallAt = clock();
     try {
-      return await work();
+      const result = await work();
+      if (!Array.isArray(result) || !result.some(isLazy)) return result;
+      return /** @type {T} */ (await Promise.all(result));
     } finally {
       this.noteCall();
       this.#lastCallAt = undefined;
@@ -81,4 +96,4 @@ class Loan {
   }
 }
 
-module.exports = { ENDED_EARLY, Loan };
+module.exports = { ENDED_EARLY, isSubmittable, Loan };

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { setTimeout } from "node:timers/promises";
+import pg from "pg";
 import postgres3 from "postgres-3";
 import { LockLost } from "../lib/index.js";
 import { describeServers, withAccount } from "./libraries/account.js";
@@ -53,7 +54,31 @@ describeServers("stalled work", 4, (server) => {
   });
 });
 
+describeServers("a returned array", 1, (server) => {
+  for (const form of [drizzleOnTx, drizzleAdapter].concat(server.isPostgres ? postgresJsAdapter : [])) {
+    withAccount(server, form, "its lazy queries run once, before the commit", async ({ fenced, write, ...it }) => {
+      const results = await fenced((tx) => [write(tx, 1), write(tx, 2)]);
+      assert.equal(await it.stored(), 2);
+      await it.store(3);
+      await Promise.all(results);
+      assert.equal(await it.stored(), 3);
+    });
+  }
+
+  withAccount(server, driverPool, "is unchanged if it has no lazy query", async ({ fenced }) => {
+    const array = [null, Promise.resolve()];
+    assert.equal(await fenced(() => array), array);
+  });
+});
+
 describeServers("a driver's tx", 1, (server) => {
+  if (server.isPostgres) {
+    withAccount(server, driverPool, "a late streaming query throws", async ({ fenced }) => {
+      const tx = await fenced((tx) => tx);
+      assert.throws(() => tx.query(new pg.Query("SELECT 1")), /has ended/);
+    });
+  }
+
   withAccount(server, drizzleOnTx, "a nested transaction stores nothing", async ({ fenced, write, stored }) => {
     const commit = (db) => db.transaction((inner) => write(inner, 2));
     const rollBack = (db) => db.transaction(async (inner) => inner.rollback());
