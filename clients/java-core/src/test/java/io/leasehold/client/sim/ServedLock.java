@@ -140,6 +140,11 @@ final class ServedLock implements SimulatedMember.Subscription {
   }
 
   @Override
+  public boolean dependsOn(ByteArray lockKey) {
+    return isWaiting() || lockKey.equals(key);
+  }
+
+  @Override
   public boolean isWatch() {
     return false;
   }

@@ -88,6 +88,11 @@ public final class SimulatedMember {
     /** Returns whether this is a watch of a key, or a waiter that the key may be ahead of. */
     boolean waitsFor(ByteArray key);
 
+    /** Returns whether the acquire or release of a key can give this something to send. */
+    default boolean dependsOn(ByteArray lockKey) {
+      return true;
+    }
+
     boolean isWatch();
 
     default boolean isWaiting() {
@@ -134,8 +139,16 @@ public final class SimulatedMember {
           .withDescription("etcdserver: lease already exists")
           .asRuntimeException();
     }
-    publish();
+    ByteArray lockKey = lockKeyOf(command);
+    publishTo(one -> lockKey == null || one.dependsOn(lockKey));
     return outcome;
+  }
+
+  private static ByteArray lockKeyOf(Command command) {
+    if (command instanceof Command.Acquire acquire) {
+      return acquire.key();
+    }
+    return command instanceof Command.Release release ? release.key() : null;
   }
 
   /** Serves one request, or one item of a batch of locks. */
@@ -235,18 +248,23 @@ public final class SimulatedMember {
   }
 
   void subscribe(Subscription subscription) {
-    subscriptions.add(subscription);
-    publish();
+    if (!endsAfterPublishing(subscription)) {
+      subscriptions.add(subscription);
+    }
   }
 
-  private void publish() {
-    subscriptions.removeIf(one -> !one.peer().isOpen() || (!isSuspended && !one.publish()));
+  private void publishTo(Predicate<Subscription> affected) {
+    subscriptions.removeIf(one -> affected.test(one) && endsAfterPublishing(one));
+  }
+
+  private boolean endsAfterPublishing(Subscription subscription) {
+    return !subscription.peer().isOpen() || (!isSuspended && !subscription.publish());
   }
 
   /** Suspends or resumes the delivery of watch events, grants and losses. */
   public synchronized void suspend(boolean is) {
     isSuspended = is;
-    publish();
+    publishTo(one -> true);
   }
 
   public synchronized int count(Predicate<Subscription> which) {
