@@ -94,7 +94,8 @@ public interface LockOperations {
    * the lock and interrupts your work before the lock is lost.
    *
    * @param wait the maximum wait, even if the cluster does not respond. With zero, the lock is
-   *     acquired only if it is free now
+   *     acquired only if it is free now. Until the client's first lock answer, any wait allows the
+   *     request timeout for that answer
    * @param ttl how long the lock outlives this process if it dies; rounded up to seconds, and
    *     raised to the cluster's minimum. Unlike Redisson's {@code leaseTime}, it does not limit how
    *     long you hold the lock; {@link Hold#atMost} does

@@ -40,6 +40,9 @@ public final class LockOptions {
   /**
    * Limits the wait for the lock. If the lock is still taken after this time, the call fails with
    * {@link NotAcquiredException}. With zero, the lock is acquired only if it is free now.
+   *
+   * <p>Until the cluster has answered a lock request of this client, any wait allows the request
+   * timeout for that answer.
    */
   public LockOptions maxWait(Duration time) {
     if (time.isNegative()) {

@@ -33,7 +33,30 @@ final class SilentClusterTest {
   }
 
   @Test
+  void onlyTheFirstLockAnswerMayOutlastAShortWait() throws Exception {
+    cluster.network.latency = Duration.ofSeconds(2);
+    var first = LeasedLocks.takeAsync(cluster.core, "first", SHORT, TTL);
+    cluster.pass(Duration.ofSeconds(5));
+    assertThat(first.get()).isPresent();
+
+    var second = LeasedLocks.takeAsync(cluster.core, "second", SHORT, TTL);
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(second.get()).isEmpty();
+  }
+
+  @Test
+  void theFirstLockAnswerIsAwaitedForTheRequestTimeout() throws Exception {
+    cluster.fallSilent();
+    var first = LeasedLocks.takeAsync(cluster.core, "first", SHORT, TTL);
+    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT.minusSeconds(1));
+    assertThat(first).isNotDone();
+    cluster.pass(Duration.ofSeconds(2));
+    assertThat(first.get()).isEmpty();
+  }
+
+  @Test
   void aLockIsTriedForNoLongerThanTheCallerAllows() throws Exception {
+    cluster.core.noteLockAnswer();
     DistributedLock lock = session.lock("l");
     cluster.fallSilent();
     assertThat(BackgroundCall.start(() -> lock.tryLock(SHORT)).get()).isFalse();
@@ -46,6 +69,7 @@ final class SilentClusterTest {
 
   @Test
   void aPermitIsTriedForNoLongerThanTheCallerAllows() throws Exception {
+    cluster.core.noteLockAnswer();
     cluster.fallSilent();
     assertThat(BackgroundCall.start(() -> session.semaphore("s", 1).tryAcquire(SHORT)).get())
         .isEmpty();

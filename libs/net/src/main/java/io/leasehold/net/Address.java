@@ -145,7 +145,7 @@ public record Address(String scheme, String host, int port) {
   }
 
   /** Returns whether {@link URI} takes a text for a host. */
-  static boolean isHostOfUri(String host) {
+  public static boolean isHostOfUri(String host) {
     try {
       return new URI("http://" + host).getHost() != null;
     } catch (URISyntaxException e) {

@@ -43,12 +43,36 @@ public class HostResolver extends NameResolverProvider {
 
   @Override
   public NameResolver newNameResolver(URI target, NameResolver.Args args) {
-    Address address = Address.parseEndpoint(target.getPath().substring(1));
+    Address address = addressOf(target);
     return Address.isHostOfUri(address.bracketedHost())
         ? Objects.requireNonNull(
                 NameResolverRegistry.getDefaultRegistry().getProviderForScheme(SCHEME))
             .newNameResolver(target, args)
         : new Lookup(address, args);
+  }
+
+  protected static Address addressOf(URI target) {
+    return Address.parseEndpoint(target.getPath().substring(1));
+  }
+
+  /** Asks the JDK for the addresses of a host, and blocks. */
+  protected static StatusOr<List<EquivalentAddressGroup>> find(Address address) {
+    try {
+      return StatusOr.fromValue(
+          Arrays.stream(InetAddress.getAllByName(address.host()))
+              .map(one -> new EquivalentAddressGroup(new InetSocketAddress(one, address.port())))
+              .toList());
+    } catch (UnknownHostException e) {
+      return unresolved(address, e);
+    }
+  }
+
+  protected static StatusOr<List<EquivalentAddressGroup>> unresolved(
+      Address address, Exception cause) {
+    return StatusOr.fromStatus(
+        Status.UNAVAILABLE
+            .withDescription("Unable to resolve host " + address.host())
+            .withCause(cause));
   }
 
   /** Asks the JDK on the channel's executor. Confined to the channel's synchronization context. */
@@ -86,7 +110,8 @@ public class HostResolver extends NameResolverProvider {
     }
 
     private void resolve() {
-      ResolutionResult result = ResolutionResult.newBuilder().setAddressesOrError(find()).build();
+      ResolutionResult result =
+          ResolutionResult.newBuilder().setAddressesOrError(find(address)).build();
       args.getSynchronizationContext()
           .execute(
               () -> {
@@ -95,20 +120,6 @@ public class HostResolver extends NameResolverProvider {
                   var unused = listener.onResult2(result);
                 }
               });
-    }
-
-    private StatusOr<List<EquivalentAddressGroup>> find() {
-      try {
-        return StatusOr.fromValue(
-            Arrays.stream(InetAddress.getAllByName(address.host()))
-                .map(one -> new EquivalentAddressGroup(new InetSocketAddress(one, address.port())))
-                .toList());
-      } catch (UnknownHostException e) {
-        return StatusOr.fromStatus(
-            Status.UNAVAILABLE
-                .withDescription("Unable to resolve host " + address.host())
-                .withCause(e));
-      }
     }
 
     @Override

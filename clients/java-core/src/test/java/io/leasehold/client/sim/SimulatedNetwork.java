@@ -13,7 +13,6 @@ import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.client.internal.ClientThreads;
-import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.Workers;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.grpc.Network;
@@ -27,9 +26,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -104,45 +101,10 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
             false);
     return new ClientContext(
         settings,
-        new Platform(time, jitter, new Timers(threads.owner), this, new ClientThreads()),
+        new Platform(
+            time, jitter, new VirtualOwner(time, threads.owner), this, new ClientThreads()),
         threads,
         leaseIds);
-  }
-
-  private final class Timers implements Owner {
-    private final Executor owner;
-    private volatile boolean isClosed;
-
-    Timers(Executor owner) {
-      this.owner = owner;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      if (!isClosed) {
-        owner.execute(task);
-      }
-    }
-
-    @Override
-    public Future<?> executeAt(long nanos, Runnable task) {
-      CompletableFuture<Void> handle = new CompletableFuture<>();
-      time.after(
-          nanos - time.nanoTime(),
-          () ->
-              execute(
-                  () -> {
-                    if (!handle.isDone()) {
-                      task.run();
-                    }
-                  }));
-      return handle;
-    }
-
-    @Override
-    public void close() {
-      isClosed = true;
-    }
   }
 
   void opened(SimulatedCall<?, ?> call) {

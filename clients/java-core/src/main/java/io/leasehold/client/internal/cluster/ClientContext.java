@@ -65,6 +65,7 @@ public final class ClientContext implements AutoCloseable {
   private final TimeOfDay wallClock = new SystemTimeOfDay();
   private final String name;
   private final boolean allowsUnfenced;
+  private final Duration requestTimeout;
   private final DroppedHolds droppedHolds = new DroppedHolds(this);
   private final Owner owner;
   private final RenewalCounters counters = new RenewalCounters();
@@ -86,6 +87,7 @@ public final class ClientContext implements AutoCloseable {
   private final OpenSessions sessions = new OpenSessions();
   private final RevokedLeases revokedLeases = new RevokedLeases(this);
   private volatile boolean isClosed;
+  private volatile boolean hasLockAnswer;
 
   /** Null for a single-cluster client. Written once, before this object is published. */
   private volatile @Nullable KeyClusters clusters;
@@ -117,6 +119,7 @@ public final class ClientContext implements AutoCloseable {
     lockResults = new PacedExecutor(callbacks.waiting(), owner, clock);
     JitterSource random = platform.jitter();
     name = settings.name();
+    requestTimeout = settings.requestTimeout();
     allowsUnfenced = settings.allowsUnfenced();
     namespace = new Namespace(Bytes.of(settings.namespace()));
     transport =
@@ -315,6 +318,19 @@ public final class ClientContext implements AutoCloseable {
 
   public LockProtocol.Service locks() {
     return locks;
+  }
+
+  /** Returns whether the cluster has ever answered an acquire of this client. */
+  public boolean hasLockAnswer() {
+    return hasLockAnswer;
+  }
+
+  public void noteLockAnswer() {
+    hasLockAnswer = true;
+  }
+
+  public Duration requestTimeout() {
+    return requestTimeout;
   }
 
   public LockTimes lockTimes() {

@@ -3,6 +3,7 @@ package io.leasehold.client.internal.grpc;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ClientInterceptor;
 import io.leasehold.api.incarnation.IncarnationPin;
+import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.time.MonotonicClock;
 import io.leasehold.net.HostResolver;
 import java.time.Duration;
@@ -12,7 +13,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Endpoints implements AutoCloseable {
   private static final long SHUT_DOWN_MILLIS = 500;
-
-  /** The maximum number of members distinguished behind one host name. */
-  private static final int MEMBERS_PER_NAME_MAX = 16;
 
   /**
    * Minimum interval between reconnects to a single address, so that failed requests cannot cause a
@@ -50,6 +50,7 @@ public final class Endpoints implements AutoCloseable {
   private final IncarnationTracker incarnation;
 
   private final MonotonicClock clock;
+  private final Owner owner;
   private final int firstMember;
   private final EndpointSelector selector;
   private final AtomicLong reconnectedNanos;
@@ -58,6 +59,9 @@ public final class Endpoints implements AutoCloseable {
   private volatile long slowUntilNanos;
   private final AtomicBoolean isUsed = new AtomicBoolean();
   private volatile Runnable firstUse = () -> {};
+
+  /** The lookups of the configured and discovered names, by the first endpoint of each. */
+  private final Map<Endpoint, NameLookup> lookups = new ConcurrentHashMap<>();
 
   /** Endpoints that are being tested. */
   @GuardedBy("this")
@@ -72,6 +76,7 @@ public final class Endpoints implements AutoCloseable {
     this.network = platform.network();
     this.incarnation = incarnation;
     this.clock = platform.clock();
+    this.owner = platform.owner();
     this.slowUntilNanos = clock.nanoTime();
     Transport.User user = settings.user();
     this.login = user == null ? null : new Login(user.name(), user.password(), clock);
@@ -81,21 +86,27 @@ public final class Endpoints implements AutoCloseable {
     this.firstMember = (int) (share * FIRST_MEMBER_MAX);
     List<Endpoint> named = new ArrayList<>();
     for (String address : new LinkedHashSet<>(settings.addresses())) {
-      named.add(connect(address, 0, members -> resolved(address, members)));
+      named.add(connectFirst(address, members -> resolved(address, members)));
     }
     selector = new EndpointSelector(named, (int) (share * named.size()), clock);
     incarnation.track(this);
   }
 
+  private Endpoint connectFirst(String address, IntConsumer counted) {
+    NameLookup lookup = new NameLookup(clock, owner, firstMember, counted);
+    Endpoint first = connect(address, 0, lookup);
+    lookups.put(first, lookup);
+    return first;
+  }
+
   /** Makes the endpoint for one of the members behind an address. It connects when it is used. */
-  private Endpoint connect(String address, int member, IntConsumer counted) {
+  private Endpoint connect(String address, int member, NameLookup lookup) {
     String name = member == 0 ? address : address + Endpoint.NUMBER + (member + 1);
     List<ClientInterceptor> interceptors = new ArrayList<>(loginFor(incarnation.pin()));
     // It runs first: a known stranger gets no login either.
     interceptors.add(new IncarnationGuard(incarnation, name));
     return new Endpoint(
-        name,
-        network.connect(address, new MemberResolver(firstMember + member, counted), interceptors));
+        name, network.connect(address, new MemberResolver(lookup, member), interceptors));
   }
 
   private List<ClientInterceptor> loginFor(IncarnationPin pin) {
@@ -117,15 +128,14 @@ public final class Endpoints implements AutoCloseable {
    * stay if the name later resolves to fewer; several then lead to the same member.
    */
   private synchronized void resolved(String address, int members) {
-    List<Endpoint> known = selector.configured();
-    int before = (int) known.stream().filter(endpoint -> endpoint.isBehind(address)).count();
-    int wanted = Math.min(members, MEMBERS_PER_NAME_MAX);
-    if (isClosed || wanted <= before) {
+    List<Endpoint> known = all().stream().filter(endpoint -> endpoint.isBehind(address)).toList();
+    if (isClosed || members <= known.size()) {
       return;
     }
+    NameLookup lookup = Objects.requireNonNull(lookups.get(known.get(0)));
     List<Endpoint> more = new ArrayList<>();
-    for (int member = before; member < wanted; member++) {
-      more.add(connect(address, member, count -> {}));
+    for (int member = known.size(); member < members; member++) {
+      more.add(connect(address, member, lookup));
     }
     selector.addConfigured(more);
   }
@@ -148,7 +158,7 @@ public final class Endpoints implements AutoCloseable {
 
   /** Returns an endpoint to test; {@link #judge} must follow. */
   synchronized Endpoint candidate(String address) {
-    Endpoint candidate = connect(address, 0, members -> {});
+    Endpoint candidate = connectFirst(address, members -> {});
     candidates.add(candidate);
     if (isClosed) {
       candidate.channel().shutdownNow();
@@ -164,6 +174,7 @@ public final class Endpoints implements AutoCloseable {
       candidate.channel().enterIdle();
       selector.addDiscovered(candidate);
     } else {
+      lookups.remove(candidate);
       candidate.channel().shutdownNow();
     }
   }
@@ -173,6 +184,7 @@ public final class Endpoints implements AutoCloseable {
     for (Endpoint endpoint : selector.discovered()) {
       if (!addresses.contains(endpoint.address())) {
         selector.removeDiscovered(endpoint);
+        lookups.remove(endpoint);
         // Calls under way may end.
         endpoint.channel().shutdown();
       }
@@ -240,6 +252,8 @@ public final class Endpoints implements AutoCloseable {
   }
 
   private boolean switchFrom(Endpoint endpoint) {
+    // In a rollout, the members that come next have new addresses too.
+    lookups.values().forEach(NameLookup::refresh);
     boolean isToReconnect =
         isLone(endpoint) && selector.current().equals(endpoint) && mayReconnect();
     if (isToReconnect) {

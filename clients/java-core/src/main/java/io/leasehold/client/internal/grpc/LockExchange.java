@@ -1,15 +1,9 @@
 package io.leasehold.client.internal.grpc;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.Status;
-import io.leasehold.api.v1.FollowedLock;
 import io.leasehold.api.v1.LockRequest;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LockResponse;
-import io.leasehold.api.v1.LockResponses;
-import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.UnavailableException;
 import io.leasehold.client.internal.Namespace;
@@ -18,7 +12,6 @@ import io.leasehold.client.internal.protocol.LockProtocol;
 import io.leasehold.client.internal.protocol.LockProtocol.Listener;
 import io.leasehold.client.internal.protocol.LockProtocol.Request;
 import io.leasehold.client.internal.protocol.LockProtocol.Ticket;
-import io.leasehold.client.internal.time.Backoff;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,20 +39,6 @@ public final class LockExchange implements LockProtocol.Service {
   private static final Logger LOG = LoggerFactory.getLogger(LockExchange.class);
   private static final String METHOD = "leasehold.v1.Locks/Exchange";
 
-  /** The interval of the one timer that checks all requests. */
-  private static final Duration TICK = Duration.ofMillis(100);
-
-  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
-
-  /**
-   * Follows no key, which a member rejects at once and without a log entry. No call has its ID. A
-   * ping would prove nothing, since a proxy answers it.
-   */
-  private static final LockRequests PROBE =
-      LockRequests.newBuilder()
-          .addRequests(LockRequest.newBuilder().setFollow(FollowedLock.getDefaultInstance()))
-          .build();
-
   /** How long the recipes are used before the service is tried again. */
   private static final long UNAVAILABLE_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -73,14 +52,10 @@ public final class LockExchange implements LockProtocol.Service {
   private final Namespace namespace;
   private final DeadlineRule rule;
   private final LongSupplier leaseIds;
-  private final SilenceLimit silence;
-  private final SilentStreams silentStreams = new SilentStreams();
+  private final LockStreamLifecycle streams;
   private final AtomicLong acquires = new AtomicLong();
 
   private final Set<LockCall> unsent = new LinkedHashSet<>();
-
-  /** The calls that the open stream may still answer, by ID, in the order of sending. */
-  private final Map<Long, LockCall> sent = new LinkedHashMap<>();
 
   /** The calls that wait for a response, in the order of their deadlines. */
   private final Set<LockCall> unanswered = new LinkedHashSet<>();
@@ -93,21 +68,12 @@ public final class LockExchange implements LockProtocol.Service {
 
   private volatile long availableNanos;
   private volatile boolean isClosed;
-  private @Nullable Stream stream;
   private String lastAddress = "";
-  private int pauses;
-  private long problemNanos;
   private long lastId;
-  private int failures;
   private boolean isFlushPlanned;
-  private boolean isTickPlanned;
-  private boolean isProbePlanned;
 
   /** The highest {@link LockCall#order} that has had a response. */
   private volatile long answeredOrder;
-
-  /** Whether nothing is sent until a back-off has passed. */
-  private boolean isPaused;
 
   public LockExchange(
       Transport transport, Namespace namespace, DeadlineRule rule, LongSupplier leaseIds) {
@@ -118,10 +84,10 @@ public final class LockExchange implements LockProtocol.Service {
     this.namespace = namespace;
     this.rule = rule;
     this.leaseIds = leaseIds;
-    this.silence = new SilenceLimit(transport.requestTimeout);
+    this.streams = new LockStreamLifecycle(transport, new StreamEvents());
     this.availableNanos = clock.nanoTime();
-    transport.endpoints.whenFailed(endpoint -> post(() -> left(endpoint)));
-    incarnations.addListener(() -> post(this::flush));
+    transport.endpoints.whenFailed(endpoint -> platform.post(() -> left(endpoint)));
+    incarnations.addListener(() -> platform.post(this::flush));
   }
 
   @Override
@@ -174,14 +140,6 @@ public final class LockExchange implements LockProtocol.Service {
     }
   }
 
-  private void post(Runnable task) {
-    try {
-      platform.network().execute(task);
-    } catch (RejectedExecutionException e) {
-      LOG.trace("the client is closed", e);
-    }
-  }
-
   private static LeaseholdException closed() {
     return new UnavailableException("the client is closed", null);
   }
@@ -194,7 +152,7 @@ public final class LockExchange implements LockProtocol.Service {
       if (!isFlushPlanned) {
         // Runs after the requests that are already queued for this thread, which join the batch.
         isFlushPlanned = true;
-        post(this::flush);
+        platform.post(this::flush);
       }
     }
   }
@@ -206,66 +164,26 @@ public final class LockExchange implements LockProtocol.Service {
     unsent.add(call);
   }
 
-  /** Resets the back-off if the last problem is long ago. */
-  private void noteProblem() {
-    long now = clock.nanoTime();
-    if (now - problemNanos > Backoff.STEADY_NANOS) {
-      failures = 0;
-      pauses = 0;
-    }
-    problemNanos = now;
-  }
-
-  private void pause() {
-    noteProblem();
-    if (!isPaused) {
-      isPaused = true;
-      long nanos = Backoff.LOCK_STREAM.pauseNanos(pauses++, platform.jitter());
-      var unused = platform.after(nanos, () -> post(this::resume));
-    }
-  }
-
-  private void resume() {
-    isPaused = false;
-    flush();
-  }
-
   private void remove(LockCall call) {
-    detach(call);
+    LockStream stream = streams.current();
+    if (stream != null) {
+      stream.detach(call);
+    }
     unsent.remove(call);
     unanswered.remove(call);
   }
 
-  /** Stops listening for the responses to a call's latest sending. */
-  private void detach(LockCall call) {
-    if (call.isAwaited && stream != null) {
-      stream.awaited--;
-    }
-    call.isInDoubt |= call.isAwaited;
-    call.isAwaited = false;
-    sent.remove(call.id);
-    call.id = 0;
-  }
-
   private void flush() {
     isFlushPlanned = false;
-    if (stream != null && stream.incarnation != incarnations.moves()) {
+    if (streams.isOutdated()) {
       drop();
     }
-    if (stream == null) {
+    if (streams.current() == null) {
       removeObsolete();
     }
-    if (unsent.isEmpty()) {
-      return;
-    }
-    planTick();
-    if (isPaused) {
-      return;
-    }
-    Stream open = stream;
+    LockStream open = unsent.isEmpty() ? null : streams.forSending();
     if (open == null) {
-      open = new Stream();
-      stream = open;
+      return;
     }
     // A request that has not left can have no effect, and the TTL of its lease has not begun.
     while (!unsent.isEmpty() && open.call.isReady()) {
@@ -282,7 +200,7 @@ public final class LockExchange implements LockProtocol.Service {
     }
   }
 
-  private void sendBatch(Stream to) {
+  private void sendBatch(LockStream to) {
     LockRequests.Builder batch = LockRequests.newBuilder();
     long now = clock.nanoTime();
     int bytes = 0;
@@ -295,22 +213,18 @@ public final class LockExchange implements LockProtocol.Service {
         continue;
       }
       unsent.remove(call);
-      call.id = ++lastId;
-      call.isAwaited = true;
-      to.awaited++;
-      sent.put(call.id, call);
+      to.attach(call, ++lastId);
       LockRequest request = call.next(call.id, now).setId(call.id).build();
       bytes += request.getSerializedSize();
       batch.addRequests(request);
     }
     if (batch.getRequestsCount() > 0) {
-      to.call.sendMessage(batch.build());
-      planProbe();
+      streams.send(to, batch.build());
     }
   }
 
-  private void received(Stream from, LockResponse response) {
-    LockCall call = sent.get(response.getId());
+  private void received(LockStream from, LockResponse response) {
+    LockCall call = from.find(response.getId());
     if (call == null) {
       return;
     }
@@ -329,36 +243,27 @@ public final class LockExchange implements LockProtocol.Service {
       answeredOrder = call.order;
     }
     transport.outage.answered(from.endpoint.address());
-    acknowledge(from, call);
+    from.acknowledge(call);
     unanswered.remove(call);
     if (!call.isOpenAfter(response.getStatus().getState())) {
-      detach(call);
+      from.detach(call);
     }
     call.answered(response.getStatus());
   }
 
-  /** Notes that the effect of a call's latest sending is known. */
-  private static void acknowledge(Stream on, LockCall call) {
-    if (call.isAwaited) {
-      call.isAwaited = false;
-      on.awaited--;
-    }
-  }
-
-  private void rejected(Stream from, LockCall call, Status status) {
+  private void rejected(LockStream from, LockCall call, Status status) {
     Status.Code code = status.getCode();
     if (Failures.isOverloaded(status) || (call.hasKey() && Failures.isOverRequestLimit(status))) {
       // Overload. A new stream would add to it, because it repeats all requests.
       note(from, status);
-      acknowledge(from, call);
-      detach(call);
+      from.acknowledge(call);
+      from.detach(call);
       enqueue(call);
-      pause();
-      planTick();
+      streams.pause();
     } else if (code == Status.Code.UNAUTHENTICATED || !Failures.isRefusal(status)) {
       ended(from, status);
     } else {
-      acknowledge(from, call);
+      from.acknowledge(call);
       remove(call);
       if (code == Status.Code.UNIMPLEMENTED) {
         availableNanos = clock.nanoTime() + UNAVAILABLE_NANOS;
@@ -372,14 +277,14 @@ public final class LockExchange implements LockProtocol.Service {
     }
   }
 
-  private void ended(Stream from, Status status) {
+  private void ended(LockStream from, Status status) {
     LOG.debug("the stream of locks to {} ended: {}", from.endpoint.address(), status);
     Status.Code code = status.getCode();
     if (code == Status.Code.UNIMPLEMENTED && !from.hasAnswered) {
-      sent.values().forEach(call -> acknowledge(from, call));
+      from.calls().forEach(from::acknowledge);
     }
     // A proxy also closes idle streams.
-    boolean hasMemberFailed = from.awaited > 0;
+    boolean hasMemberFailed = from.owesResponse();
     drop();
     boolean isRefused = !Failures.isBroken(status) && !from.hasAnswered;
     if (isRefused && code == Status.Code.UNAUTHENTICATED && Failures.isInOwnWords(status)) {
@@ -399,16 +304,12 @@ public final class LockExchange implements LockProtocol.Service {
     }
   }
 
-  /** Tries each member once without delay. */
   private void failOver() {
-    noteProblem();
-    if (++failures >= transport.endpoints.size()) {
-      pause();
-    }
+    streams.countFailure();
     flush();
   }
 
-  private void note(Stream from, Status status) {
+  private void note(LockStream from, Status status) {
     lastAddress = from.endpoint.address();
     problem =
         lastAddress
@@ -418,6 +319,7 @@ public final class LockExchange implements LockProtocol.Service {
 
   /** Fails over if the stream uses a member that other calls found unresponsive. */
   private void left(Endpoint endpoint) {
+    LockStream stream = streams.current();
     if (stream != null && stream.endpoint.equals(endpoint)) {
       drop();
       failOver();
@@ -426,15 +328,10 @@ public final class LockExchange implements LockProtocol.Service {
 
   /** Closes the stream, and queues its calls for the next one in their order. */
   private void drop() {
-    List<LockCall> again = new ArrayList<>(sent.values());
-    again.forEach(this::detach);
+    List<LockCall> again = new ArrayList<>(streams.drop());
     again.addAll(unsent);
     unsent.clear();
     again.forEach(this::enqueue);
-    if (stream != null) {
-      silentStreams.drop(stream.call, stream.isSilent);
-      stream = null;
-    }
   }
 
   private List<LockCall> removeAll() {
@@ -442,55 +339,6 @@ public final class LockExchange implements LockProtocol.Service {
     unsent.clear();
     unanswered.clear();
     return all;
-  }
-
-  private void planProbe() {
-    if (!isProbePlanned) {
-      isProbePlanned = true;
-      var unused = platform.after(PROBE_INTERVAL.toNanos(), () -> post(this::probe));
-    }
-  }
-
-  /** Asks for a response while holders or waiters depend on a stream that owes none. */
-  private void probe() {
-    isProbePlanned = false;
-    Stream open = stream;
-    if (open == null || sent.isEmpty()) {
-      return;
-    }
-    planProbe();
-    if (open.awaited == 0 && !open.isProbed) {
-      open.isProbed = true;
-      open.call.sendMessage(PROBE);
-      planTick();
-    }
-  }
-
-  private void planTick() {
-    if (!isTickPlanned) {
-      isTickPlanned = true;
-      var unused = platform.after(TICK.toNanos(), () -> post(this::tick));
-    }
-  }
-
-  private void tick() {
-    isTickPlanned = false;
-    Stream open = stream;
-
-    boolean hasRequests = open != null && (open.awaited > 0 || !unsent.isEmpty());
-    if (open != null && (hasRequests || open.isProbed)) {
-      planTick();
-      // Counted in ticks, so that a pause of this process is not taken for silence.
-      long silenceNanos = ++open.silentTicks * TICK.toNanos();
-      if (silenceNanos >= silence.nanos()
-          || (hasRequests && silenceNanos >= transport.requestTimeout.toNanos())) {
-        silence.exceeded();
-        open.isSilent = true;
-        ended(open, Status.DEADLINE_EXCEEDED.withDescription("no response in time"));
-      }
-    }
-    expire(clock.nanoTime());
-    flush();
   }
 
   private void expire(long now) {
@@ -517,65 +365,38 @@ public final class LockExchange implements LockProtocol.Service {
   /** Fails all requests, now and later. Call it while the network thread still runs. */
   public void close() {
     isClosed = true;
-    post(
+    platform.post(
         () -> {
           drop();
           removeAll().forEach(call -> call.failed(closed()));
         });
   }
 
-  /** Receives the events of one stream, which count only while it is the open one. */
-  private final class Stream extends ClientCall.Listener<LockResponses> {
-    final long incarnation = incarnations.moves();
-    final Endpoint endpoint = transport.endpoints.current();
-    final ClientCall<LockRequests, LockResponses> call =
-        endpoint.channel().newCall(LocksGrpc.getExchangeMethod(), CallOptions.DEFAULT);
-
-    /** The number of calls that wait for a first response. */
-    int awaited;
-
-    int silentTicks;
-    boolean hasAnswered;
-    boolean isProbed;
-    boolean isSilent;
-
-    Stream() {
-      // The stream grants leases, so it describes their holder.
-      Metadata headers = transport.holder.metadata();
-      headers.merge(Headers.requireLeader());
-      call.start(this, headers);
-      call.request(Integer.MAX_VALUE);
-    }
-
-    private void ifOpen(Runnable task) {
-      post(
-          () -> {
-            if (this == stream) {
-              task.run();
-            }
-          });
+  private final class StreamEvents implements LockStreamLifecycle.Listener {
+    @Override
+    public boolean hasUnsent() {
+      return !unsent.isEmpty();
     }
 
     @Override
-    public void onReady() {
-      ifOpen(LockExchange.this::flush);
+    public void writable() {
+      flush();
     }
 
     @Override
-    public void onMessage(LockResponses message) {
-      ifOpen(
-          () -> {
-            silence.respondedAfter(silentTicks * TICK.toNanos());
-            silentStreams.cancelAll();
-            silentTicks = 0;
-            isProbed = false;
-            message.getResponsesList().forEach(response -> received(this, response));
-          });
+    public void received(LockStream from, LockResponse response) {
+      LockExchange.this.received(from, response);
     }
 
     @Override
-    public void onClose(Status status, Metadata trailers) {
-      ifOpen(() -> ended(this, status));
+    public void ended(LockStream from, Status status) {
+      LockExchange.this.ended(from, status);
+    }
+
+    @Override
+    public void tick() {
+      expire(clock.nanoTime());
+      flush();
     }
   }
 }

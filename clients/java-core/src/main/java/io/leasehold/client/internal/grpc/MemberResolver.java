@@ -4,141 +4,102 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolver.Listener2;
 import io.grpc.NameResolver.ResolutionResult;
-import io.grpc.Status;
+import io.grpc.ProxiedSocketAddress;
+import io.grpc.ProxyDetector;
 import io.grpc.StatusOr;
+import io.leasehold.net.Address;
 import io.leasehold.net.HostResolver;
-import java.net.Inet6Address;
-import java.net.InetAddress;
+import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.net.URI;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.function.IntConsumer;
+import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a DNS name that covers several members to the addresses of one, and picks the same
- * member while the DNS records are unchanged. gRPC asks again whenever a connection fails. Any
- * thread.
+ * Gives a channel the addresses that a {@link NameLookup} has for one endpoint, and each change of
+ * them.
  */
 final class MemberResolver extends HostResolver {
-  private final int number;
-  private final IntConsumer counted;
+  private final NameLookup lookup;
+  private final int endpoint;
 
-  /**
-   * Creates a resolver for the member with this index, which starts at 0 and wraps around.
-   *
-   * @param counted receives the number of members behind the name, on gRPC's thread
-   */
-  MemberResolver(int number, IntConsumer counted) {
-    this.number = number;
-    this.counted = counted;
+  MemberResolver(NameLookup lookup, int endpoint) {
+    this.lookup = lookup;
+    this.endpoint = endpoint;
   }
 
   @Override
   public NameResolver newNameResolver(URI target, NameResolver.Args args) {
-    NameResolver all = super.newNameResolver(target, args);
-    return new NameResolver() {
-      @Override
-      public String getServiceAuthority() {
-        return all.getServiceAuthority();
-      }
-
-      @Override
-      public void start(Listener2 listener) {
-        all.start(new OneOfAll(listener));
-      }
-
-      @Override
-      public void refresh() {
-        all.refresh();
-      }
-
-      @Override
-      public void shutdown() {
-        all.shutdown();
-      }
-    };
+    return new Subscription(
+        addressOf(target), super.newNameResolver(target, args).getServiceAuthority(), args);
   }
 
-  /** Passes on what leads to one member. */
-  private final class OneOfAll extends Listener2 {
-    private final Listener2 listener;
+  /** Leaves the name to the JVM's proxy if it has one, as gRPC's own resolver does. */
+  private static StatusOr<List<EquivalentAddressGroup>> query(
+      Address address, ProxyDetector proxies) {
+    try {
+      ProxiedSocketAddress proxied =
+          Address.isHostOfUri(address.bracketedHost())
+              ? proxies.proxyFor(
+                  InetSocketAddress.createUnresolved(address.bracketedHost(), address.port()))
+              : null;
+      return proxied == null
+          ? find(address)
+          : StatusOr.fromValue(List.of(new EquivalentAddressGroup(proxied)));
+    } catch (IOException | RuntimeException e) {
+      return unresolved(address, e);
+    }
+  }
 
-    OneOfAll(Listener2 listener) {
-      this.listener = listener;
+  /** Serves a channel until it becomes idle. Confined to the channel's synchronization context. */
+  private final class Subscription extends NameResolver {
+    private final Address address;
+    private final String authority;
+    private final Args args;
+    private final Runnable onLookup;
+    private @Nullable Listener2 listener;
+
+    Subscription(Address address, String authority, Args args) {
+      this.address = address;
+      this.authority = authority;
+      this.args = args;
+      this.onLookup = () -> args.getSynchronizationContext().execute(this::publish);
     }
 
     @Override
-    public void onResult(ResolutionResult result) {
-      listener.onResult(chosen(result));
+    public String getServiceAuthority() {
+      return authority;
     }
 
     @Override
-    public Status onResult2(ResolutionResult result) {
-      return listener.onResult2(chosen(result));
+    public void start(Listener2 results) {
+      listener = results;
+      Executor threads = Objects.requireNonNull(args.getOffloadExecutor());
+      lookup.subscribe(
+          onLookup, new NameLookup.Source(threads, () -> query(address, args.getProxyDetector())));
+      onLookup.run();
+    }
+
+    private void publish() {
+      StatusOr<List<EquivalentAddressGroup>> result = lookup.result(endpoint);
+      if (listener != null && result != null) {
+        var unused =
+            listener.onResult2(ResolutionResult.newBuilder().setAddressesOrError(result).build());
+      }
+    }
+
+    /** Is no sign of a failure: gRPC also calls it when a request resets the channel's back-off. */
+    @Override
+    public void refresh() {
+      lookup.refreshIfOld();
     }
 
     @Override
-    public void onError(Status error) {
-      listener.onError(error);
+    public void shutdown() {
+      listener = null;
+      lookup.unsubscribe(onLookup);
     }
-
-    private ResolutionResult chosen(ResolutionResult result) {
-      StatusOr<List<EquivalentAddressGroup>> found = result.getAddressesOrError();
-      if (!found.hasValue()) {
-        return result;
-      }
-      List<EquivalentAddressGroup> all = found.getValue();
-      counted.accept(members(all));
-      return result.toBuilder()
-          .setAddressesOrError(StatusOr.fromValue(member(all, number)))
-          .build();
-    }
-  }
-
-  /**
-   * Counts the members behind the addresses; each may have one address per IP family. Returns 1 for
-   * proxied addresses.
-   */
-  static int members(List<EquivalentAddressGroup> all) {
-    int ipv6 = 0;
-    for (EquivalentAddressGroup group : all) {
-      InetAddress address = address(group);
-      if (address == null) {
-        return 1;
-      }
-      ipv6 += address instanceof Inet6Address ? 1 : 0;
-    }
-    return Math.max(1, Math.max(ipv6, all.size() - ipv6));
-  }
-
-  /** Returns the addresses of the member with this number: one, or one of each family. */
-  static List<EquivalentAddressGroup> member(List<EquivalentAddressGroup> all, int number) {
-    int members = members(all);
-    if (members == 1) {
-      return all;
-    }
-    // Name servers shuffle their answers.
-    List<EquivalentAddressGroup> sorted = new ArrayList<>(all);
-    sorted.sort(Comparator.comparing(group -> String.valueOf(address(group))));
-    int wanted = Math.floorMod(number, members);
-    int ipv4 = 0;
-    int ipv6 = 0;
-    List<EquivalentAddressGroup> chosen = new ArrayList<>();
-    for (EquivalentAddressGroup group : sorted) {
-      int position = address(group) instanceof Inet6Address ? ipv6++ : ipv4++;
-      if (position == wanted) {
-        chosen.add(group);
-      }
-    }
-    return chosen;
-  }
-
-  private static @Nullable InetAddress address(EquivalentAddressGroup group) {
-    SocketAddress address = group.getAddresses().get(0);
-    return address instanceof InetSocketAddress inet ? inet.getAddress() : null;
   }
 }

@@ -9,6 +9,7 @@ import io.leasehold.client.internal.time.SystemJitterSource;
 import io.leasehold.client.internal.time.SystemMonotonicClock;
 import java.time.Duration;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,20 @@ public record Platform(
         new OwnerThread(name, clock, threads),
         new NettyNetwork(name, threads, tls, connectTimeout),
         threads);
+  }
+
+  /** Runs a task on the network thread, unless the client is closed. */
+  void post(Runnable task) {
+    try {
+      network.execute(task);
+    } catch (RejectedExecutionException e) {
+      // Closing the client has failed all requests.
+    }
+  }
+
+  /** As {@link #post}, after a time. */
+  void postAfter(long nanos, Runnable task) {
+    var unused = after(nanos, () -> post(task));
   }
 
   /** Runs a task on the owner thread after a time. */

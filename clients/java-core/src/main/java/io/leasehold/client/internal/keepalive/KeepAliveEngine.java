@@ -3,7 +3,6 @@ package io.leasehold.client.internal.keepalive;
 import io.leasehold.client.LeaseEvent;
 import io.leasehold.client.LossReason;
 import io.leasehold.client.internal.keepalive.SlowRenewals.Attempt;
-import io.leasehold.client.internal.time.Backoff;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
@@ -22,10 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One stream carries the renewals of all leases, at most one in flight for each. A renewal is
  * sent a third of the TTL after the one before it, less a random jitter, and counts from when it
- * was <em>sent</em>. A stream that fails, or is silent although responses are due, is replaced by
- * one to another member, which resends all renewals in flight, the shortest deadline first. The
- * silent stream stays open in {@link SlowRenewals}. The stream decides how many leases share a
- * message.
+ * was <em>sent</em>. When {@link StreamLifecycle} replaces a stream, all renewals in flight are
+ * sent again, the shortest deadline first. A silent stream stays open in {@link SlowRenewals}. The
+ * stream decides how many leases share a message.
  *
  * <p>Confined to the owner thread. Reads the clock once for each call. Nothing here blocks or
  * throws.
@@ -76,23 +74,6 @@ public final class KeepAliveEngine {
   /** Delay before retrying a renewal that the cluster could not decide in time. */
   private static final long AGAIN_NANOS = Duration.ofMillis(50).toNanos();
 
-  /** The longest wait for responses before a stream is suspected of failure. */
-  private static final long SILENCE_MAX_NANOS = Duration.ofSeconds(3).toNanos();
-
-  /** A leader under load may take this long to answer. */
-  private static final long SILENCE_MIN_NANOS = Duration.ofMillis(250).toNanos();
-
-  /**
-   * The fraction of the shortest TTL allowed without a response; leaves time to try two more
-   * members.
-   */
-  private static final int SILENCE_SHARE_OF_TTL = 4;
-
-  /**
-   * Leases that come and go one at a time, as those of brief locks, must not open a stream each.
-   */
-  private static final long OPEN_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
-
   /** Renewals are sent up to this fraction of their interval early, to spread the load. */
   private static final double JITTER_SHARE = 0.2;
 
@@ -110,6 +91,7 @@ public final class KeepAliveEngine {
   private final Map<Long, KeepAliveState> leases = new HashMap<>();
   private final RenewalWheel wheel;
   private final SlowRenewals slow;
+  private final StreamLifecycle lifecycle;
   private final ArrayDeque<KeepAliveState> ready = new ArrayDeque<>();
 
   /**
@@ -118,17 +100,8 @@ public final class KeepAliveEngine {
    */
   private final Set<Long> answersAwaited = new HashSet<>();
 
-  private long streamsOpened;
-  private long streamNumber;
-  private boolean isOpen;
-  private boolean isReopening;
   private boolean isClosed;
-  private long openedNanos;
-  private long reopenNanos;
-  private int failures;
   private int inFlight;
-  private long progressNanos;
-  private long shortestTtlNanos = Long.MAX_VALUE;
   private boolean isAlarmSet;
   private long alarmNanos;
 
@@ -147,6 +120,7 @@ public final class KeepAliveEngine {
     this.alarm = alarm;
     this.audience = audience;
     this.counters = counters;
+    this.lifecycle = new StreamLifecycle(stream, random, counters);
     this.slow = new SlowRenewals(stream::close);
     this.wheel = new RenewalWheel(clock.nanoTime());
   }
@@ -164,15 +138,9 @@ public final class KeepAliveEngine {
     }
     counters.kept(leases.size());
     kept.isKept = true;
-    shortestTtlNanos = Math.min(shortestTtlNanos, kept.ttlNanos);
+    lifecycle.noteTtl(kept.ttlNanos);
     kept.nextSendNanos = kept.isConfirmed() ? kept.sentNanos + interval(kept) : now;
-    if (!isOpen && !isReopening) {
-      reopenNanos = openedNanos + OPEN_PAUSE_NANOS;
-      isReopening = true;
-      if (streamNumber == 0 || now - reopenNanos >= 0) {
-        open(now, false);
-      }
-    }
+    lifecycle.ensureOpen(now);
     if (answersAwaited.remove(kept.id)) {
       kept.isInFlight = true;
       kept.isAnothersInFlight = true;
@@ -234,9 +202,9 @@ public final class KeepAliveEngine {
     kept.isTtlKnown = isExact;
     kept.isOfFormerIncarnation = false;
     counters.answered(now - attempt.sentNanos());
-    boolean isResumed = (number != streamNumber || !isOpen) && resume(number, now);
+    boolean isResumed = !lifecycle.isCurrent(number) && resume(number, now);
     slow.closeObsolete();
-    shortestTtlNanos = Math.min(shortestTtlNanos, ttl);
+    lifecycle.noteTtl(ttl);
     kept.planRenewal(interval(kept), now);
     if (kept.isAtRisk() && now - kept.riskNanos() < 0) {
       kept.isAtRisk(false);
@@ -255,19 +223,11 @@ public final class KeepAliveEngine {
    * renewal.
    */
   private boolean resume(long number, long now) {
-    if (inFlight > 0 || (isOpen && stream.isReady()) || !slow.takeBack(number)) {
+    if (inFlight > 0 || lifecycle.isReady() || !slow.takeBack(number)) {
       return false;
     }
-    if (isOpen) {
-      stream.close(streamNumber);
-    }
     answersAwaited.clear();
-    isOpen = true;
-    isReopening = false;
-    failures = 0;
-    streamNumber = number;
-    progressNanos = now;
-    stream.resume(number);
+    lifecycle.resume(number, now);
     return true;
   }
 
@@ -299,11 +259,10 @@ public final class KeepAliveEngine {
 
   /** Records a response; returns the renewal that it belongs to, unless that is obsolete. */
   private @Nullable Attempt answered(long number, long leaseId, long now) {
-    if (number != streamNumber || !isOpen) {
+    if (!lifecycle.isCurrent(number)) {
       return slow.answered(number, leaseId);
     }
-    progressNanos = now;
-    failures = 0;
+    lifecycle.responded(now);
     KeepAliveState kept = leases.get(leaseId);
     if (kept == null || !kept.isInFlight) {
       answersAwaited.remove(leaseId);
@@ -334,7 +293,7 @@ public final class KeepAliveEngine {
 
   /** Notes that a stream can take more. */
   public void writable(long number) {
-    if (number == streamNumber && isOpen) {
+    if (lifecycle.isCurrent(number)) {
       long now = clock.nanoTime();
       pump(now);
       setAlarm(now);
@@ -344,7 +303,7 @@ public final class KeepAliveEngine {
   /** Notes that a stream has ended by itself. */
   public void ended(long number) {
     slow.close(number);
-    if (number == streamNumber && isOpen) {
+    if (lifecycle.isCurrent(number)) {
       long now = clock.nanoTime();
       streamFailed(now);
       setAlarm(now);
@@ -357,7 +316,7 @@ public final class KeepAliveEngine {
    */
   public void unsupported(long number) {
     slow.close(number);
-    if (number == streamNumber && isOpen) {
+    if (lifecycle.isCurrent(number)) {
       reopen(clock.nanoTime());
     }
   }
@@ -371,8 +330,7 @@ public final class KeepAliveEngine {
       kept.nextSendNanos = now;
       attend(kept, now);
     }
-    if (isOpen) {
-      stream.close(streamNumber);
+    if (lifecycle.isOpen()) {
       reopen(now);
     } else {
       setAlarm(now);
@@ -381,7 +339,7 @@ public final class KeepAliveEngine {
 
   private void reopen(long now) {
     queueWhatWasInFlight(now);
-    open(now, false);
+    lifecycle.reopen(now);
     pump(now);
     setAlarm(now);
   }
@@ -390,15 +348,12 @@ public final class KeepAliveEngine {
   public void wake() {
     long now = clock.nanoTime();
     if (isAlarmSet && now - alarmNanos > STALL_NANOS) {
-      // Responses that arrived during the pause have not been read yet.
-      progressNanos += now - alarmNanos;
+      lifecycle.ignorePause(now - alarmNanos);
     }
     isAlarmSet = false;
     wheel.advance(now, kept -> attend(kept, now));
-    if (isReopening && now - reopenNanos >= 0) {
-      open(now, failures > 0);
-    }
-    if (isSilent(now)) {
+    lifecycle.openIfDue(now);
+    if (isWaiting() && now - lifecycle.silenceDeadlineNanos() >= 0) {
       retireStream(now);
     }
     closeIdleStream();
@@ -431,7 +386,7 @@ public final class KeepAliveEngine {
     if (isToRenew && now - kept.nextSendNanos >= 0) {
       if (inFlight == 0 && ready.isEmpty()) {
         // The silence timeout starts only when a response is outstanding.
-        progressNanos = now;
+        lifecycle.countSilenceFrom(now);
       }
       kept.isQueued = true;
       ready.add(kept);
@@ -448,13 +403,15 @@ public final class KeepAliveEngine {
 
   /** Abandons a stream that responds for other leases but not for this one. */
   private void giveUpStreamThatForgot(KeepAliveState kept, long now) {
-    if (isOpen && kept.isInFlight && now - kept.sentNanos > silenceNanos()) {
+    if (lifecycle.isOpen()
+        && kept.isInFlight
+        && now - kept.sentNanos > lifecycle.silenceLimitNanos()) {
       retireStream(now);
     }
   }
 
   private void pump(long now) {
-    while (isOpen && !ready.isEmpty() && stream.isReady()) {
+    while (!ready.isEmpty() && lifecycle.isReady()) {
       KeepAliveState kept = ready.remove();
       boolean isDue = kept.isQueued && kept.needsRenewal();
       kept.isQueued = false;
@@ -467,33 +424,19 @@ public final class KeepAliveEngine {
       counters.sent();
       stream.renew(kept.id, kept.isTtlKnown ? kept.ttlNanos : TTL_UNKNOWN);
     }
-    if (isOpen) {
+    if (lifecycle.isOpen()) {
       stream.flush();
     }
   }
 
-  private void open(long now, boolean isElsewhere) {
-    isReopening = false;
-    isOpen = true;
-    streamNumber = ++streamsOpened;
-    openedNanos = now;
-    progressNanos = now;
-    counters.opened();
-    stream.open(streamNumber, isElsewhere);
-  }
-
   private void retireStream(long now) {
-    stream.retire();
-    slow.add(streamNumber, leases.values(), answersAwaited);
+    slow.add(lifecycle.retire(), leases.values(), answersAwaited);
     streamFailed(now);
   }
 
   private void streamFailed(long now) {
-    isOpen = false;
     queueWhatWasInFlight(now);
-    isReopening = true;
-    reopenNanos = now + backoffNanos();
-    failures++;
+    lifecycle.failOver(now);
   }
 
   private void queueWhatWasInFlight(long now) {
@@ -515,21 +458,8 @@ public final class KeepAliveEngine {
     ready.addAll(again);
   }
 
-  private long backoffNanos() {
-    return Backoff.STREAM.pauseNanos(failures, random);
-  }
-
   private boolean isWaiting() {
-    return isOpen && (inFlight > 0 || !ready.isEmpty());
-  }
-
-  private boolean isSilent(long now) {
-    return isWaiting() && now - progressNanos >= silenceNanos();
-  }
-
-  private long silenceNanos() {
-    return Math.max(
-        SILENCE_MIN_NANOS, Math.min(SILENCE_MAX_NANOS, shortestTtlNanos / SILENCE_SHARE_OF_TTL));
+    return lifecycle.isOpen() && (inFlight > 0 || !ready.isEmpty());
   }
 
   private void closeIdleStream() {
@@ -537,16 +467,10 @@ public final class KeepAliveEngine {
     if (!leases.isEmpty()) {
       return;
     }
-    if (isOpen) {
-      stream.close(streamNumber);
-    }
-    isOpen = false;
-    isReopening = false;
-    failures = 0;
+    lifecycle.close();
     inFlight = 0;
     answersAwaited.clear();
     ready.clear();
-    shortestTtlNanos = Long.MAX_VALUE;
   }
 
   private void lose(KeepAliveState kept, LossReason reason) {
@@ -570,12 +494,12 @@ public final class KeepAliveEngine {
       at = wheel.nextNanos();
       isNeeded = true;
     }
-    if (isReopening) {
-      at = isNeeded ? earlier(at, reopenNanos) : reopenNanos;
+    if (lifecycle.isPlanned()) {
+      at = isNeeded ? earlier(at, lifecycle.plannedNanos()) : lifecycle.plannedNanos();
       isNeeded = true;
     }
     if (isWaiting()) {
-      long suspect = progressNanos + silenceNanos();
+      long suspect = lifecycle.silenceDeadlineNanos();
       at = isNeeded ? earlier(at, suspect) : suspect;
       isNeeded = true;
     }

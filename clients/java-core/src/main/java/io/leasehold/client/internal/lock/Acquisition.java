@@ -57,7 +57,7 @@ public final class Acquisition implements OpenSessions.Open {
   private final CompletableFuture<Optional<HeldKey>> result = new CompletableFuture<>();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-  private final FirstResponse firstResponse = new FirstResponse();
+  private final FirstResponse firstResponse;
   private State state = State.PAUSED;
   private Round round;
   private int rounds;
@@ -76,6 +76,7 @@ public final class Acquisition implements OpenSessions.Open {
     this.lock = lock;
     this.leases = leases;
     this.timeout = timeout;
+    this.firstResponse = new FirstResponse(core, timeout);
     this.firstIncarnation = core.incarnations().moves();
     this.round = new Round();
   }
@@ -172,6 +173,9 @@ public final class Acquisition implements OpenSessions.Open {
       return;
     }
     isBusy |= outcome == Outcome.TAKEN;
+    if (state == State.ASKING && (outcome == Outcome.DONE || outcome == Outcome.TAKEN)) {
+      core.noteLockAnswer();
+    }
     if (failure != null) {
       lastFailure = failure;
     }
@@ -384,6 +388,7 @@ public final class Acquisition implements OpenSessions.Open {
 
     @Override
     public void queued() {
+      core.noteLockAnswer();
       ifCurrent(
           () -> {
             isBusy = true;

@@ -68,7 +68,7 @@ public final class ConfirmedWrites {
     Bytes name = held.name();
     if (key.startsWith(name.plus(Bytes.of("/"))) || key.equals(name.plus(RUNS_SUFFIX))) {
       throw new IllegalArgumentException(
-          "the key %s would be part of the queue or the records of lock %s; choose a key such as %s.last"
+          "the key %s would be part of the queue or the records of lock %s; choose a key such as %s.data/last"
               .formatted(key, name, name));
     }
     if (!held.core().at(key).equals(held.core())) {

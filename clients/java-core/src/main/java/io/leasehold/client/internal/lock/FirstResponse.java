@@ -1,46 +1,72 @@
 package io.leasehold.client.internal.lock;
 
-import io.leasehold.client.internal.Waits;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.protocol.LockProtocol;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends a wait that ends before the first response, so that a short wait gets a free lock. It
- * extends it again only while the client's earlier acquires are being answered. Any thread.
+ * Extends a wait that ends before the first response, so that a short wait gets a free lock.
+ *
+ * <p>It extends the wait again while the client's earlier acquires are being answered. A client
+ * that has had no answer to any acquire may still be connecting, so it allows the request timeout.
+ * Any thread.
  */
 final class FirstResponse {
-  private static final Duration EXTENSION = Duration.ofMillis(250);
+  private static final long EXTENSION_NANOS = Duration.ofMillis(250).toNanos();
 
   /** Null until the request is sent. */
   volatile LockProtocol.@Nullable Ticket ticket;
 
+  private final ClientContext core;
+  private final WaitTimeout timeout;
   private final CompletableFuture<Void> arrived = new CompletableFuture<>();
+
+  FirstResponse(ClientContext core, WaitTimeout timeout) {
+    this.core = core;
+    this.timeout = timeout;
+  }
 
   void endWait() {
     arrived.complete(null);
   }
 
   /** Blocks, and returns whether the response has come. */
-  boolean await() {
-    long before;
-    do {
-      before = backlog();
-    } while (!Waits.await(arrived, EXTENSION) && backlog() < before);
-    return arrived.isDone();
+  boolean await() throws InterruptedException {
+    while (true) {
+      BooleanSupplier extendsAgain = beginExtension();
+      try {
+        arrived.get(EXTENSION_NANOS, TimeUnit.NANOSECONDS);
+        return true;
+      } catch (TimeoutException | ExecutionException e) {
+        if (!extendsAgain.getAsBoolean()) {
+          return arrived.isDone();
+        }
+      }
+    }
   }
 
   /** As {@link #await}, as a direct future. */
-  CompletableFuture<Boolean> future(ClientContext core) {
-    long before = backlog();
-    return core.within(EXTENSION.toNanos(), arrived)
+  CompletableFuture<Boolean> future() {
+    BooleanSupplier extendsAgain = beginExtension();
+    return core.within(EXTENSION_NANOS, arrived)
         .thenCompose(
             isInTime ->
-                !isInTime && backlog() < before
-                    ? future(core)
+                !isInTime && extendsAgain.getAsBoolean()
+                    ? future()
                     : CompletableFuture.completedFuture(isInTime));
+  }
+
+  /** Returns the test that decides, at the end of an extension, whether another follows. */
+  private BooleanSupplier beginExtension() {
+    long backlogBefore = backlog();
+    long allowedNanos = core.hasLockAnswer() ? 0 : WaitTimeout.nanos(core.requestTimeout());
+    return () -> backlog() < backlogBefore || timeout.elapsedNanos() < allowedNanos;
   }
 
   private long backlog() {

@@ -66,9 +66,7 @@ public final class PendingLock {
           core.within(timeout.leftNanos(), result)
               .thenCompose(
                   isInTime ->
-                      isInTime
-                          ? CompletableFuture.completedFuture(true)
-                          : firstResponse.future(core))
+                      isInTime ? CompletableFuture.completedFuture(true) : firstResponse.future())
               .thenAccept(this::timeOut);
     }
     return result
