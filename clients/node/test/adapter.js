@@ -1,5 +1,7 @@
 // Lets the conformance suite drive this client; docs/reference/lock-protocol.md lists the commands.
+import dns from "node:dns/promises";
 import { appendFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import { connect, NotAcquired, runName } from "../lib/index.js";
@@ -14,6 +16,13 @@ const views = {};
 const blocks = [];
 let connected, database, fence, run, transaction;
 const client = () => (connected ??= connect(undefined, { discoverMembers: "ADAPTER_DISCOVERS" in process.env }));
+
+if (process.env.ADAPTER_HOSTS) {
+  dns.lookup = async () => {
+    const hosts = await readFile(process.env.ADAPTER_HOSTS, "utf8");
+    return hosts.match(/^\S+/gm).map((address) => ({ address, family: 4 }));
+  };
+}
 
 async function hold(mode, name, options) {
   const locks = await client();

@@ -3,6 +3,7 @@
 import asyncio
 import functools
 import os
+import socket
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -29,6 +30,18 @@ discover = functools.cache(lambda service: client().discover(service))
 script = adapter_script.answer
 
 
+def look_up(host, port, *options, system=socket.getaddrinfo, **named):
+    """Resolve the suite's names with the file in ADAPTER_HOSTS."""
+    if not host.endswith(".test"):
+        return system(host, port, *options, **named)
+    with open(os.environ["ADAPTER_HOSTS"], encoding="utf-8") as hosts:
+        return [found for line in hosts for found in system(line.split()[0], port, *options, **named)]
+
+
+if "ADAPTER_HOSTS" in os.environ:
+    socket.getaddrinfo = look_up
+
+
 def hold(mode, name, **options):
     if mode == "permit":
         return client().semaphore(name, 2, **options)
@@ -39,7 +52,7 @@ def hold(mode, name, **options):
 
 def acquire(mode, name, ttl, wait, priority=None):
     options = {"priority": int(priority), "priority_after": 1} if priority else {}
-    holds[name] = threads.submit(hold, mode, name, ttl=int(ttl), wait=int(wait), **options)
+    holds[name] = threads.submit(hold, mode, name, ttl=int(ttl), wait=float(wait), **options)
 
 
 def state(name):

@@ -210,12 +210,30 @@ class ConformanceIT {
           String put = "put " + lock + " " + lock;
           pair.client.hold("lock", lock, SAFE_TTL);
           assertThat(pair.client.ask("get " + lock + ".last")).isEmpty();
-          assertThat(pair.client.ask(put + "/last 1")).startsWith("error").contains(lock + ".last");
+          assertThat(pair.client.ask(put + "/last 1"))
+              .startsWith("error")
+              .contains(lock + ".data/last");
           pair.client.run(put + ".last Februar", put + ".last März");
           assertThat(observer.breakLock(lock)).isTrue();
           assertThat(pair.client.ask(put + ".last April")).matches("error.*(LockLost|LeaseLost).*");
           pair.client.run("release " + lock);
           assertThat(pair.rival.ask("get " + lock + ".last")).isEqualTo("März");
+        });
+  }
+
+  @Test
+  void theRecommendedKeyUnderANestedLockDoesNotBlockItsParent() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          String parent = pair + "-jobs";
+          String lock = parent + "/nightly";
+          pair.client.hold("lock", lock, SAFE_TTL);
+          String refusal = pair.client.ask("put %1$s %1$s/last 1".formatted(lock));
+          String recommended = refusal.substring(refusal.lastIndexOf(' ') + 1);
+          pair.client.run("put %s %s 1".formatted(lock, recommended), "release " + lock);
+          pair.rival.hold("lock", parent, SAFE_TTL);
+          pair.rival.run("release " + parent);
         });
   }
 

@@ -185,7 +185,7 @@ public final class JavaAdapter {
   }
 
   private static Duration seconds(String word) {
-    return Duration.ofSeconds(Long.parseLong(word));
+    return Duration.ofMillis(Math.round(Double.parseDouble(word) * 1000));
   }
 
   private Optional<Hold> acquire(
