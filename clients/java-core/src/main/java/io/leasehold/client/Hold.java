@@ -11,6 +11,7 @@ import io.leasehold.client.internal.protocol.WaitQueue;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -278,13 +279,7 @@ public final class Hold implements AutoCloseable {
    */
   public <T, E extends Exception> void transaction(
       TransactionAdapter<T> database, TransactionTask<T, E> work) throws SQLException, E {
-    boolean unused =
-        this.<T, Boolean, E>callInTransaction(
-            database,
-            transaction -> {
-              work.run(transaction);
-              return true;
-            });
+    database.run(List.of(this), work);
   }
 
   /**
@@ -302,7 +297,7 @@ public final class Hold implements AutoCloseable {
    */
   public <T, R, E extends Exception> R callInTransaction(
       TransactionAdapter<T> database, TransactionWork<T, R, E> work) throws SQLException, E {
-    return database.run(this, work);
+    return database.call(List.of(this), work);
   }
 
   /**

@@ -9,6 +9,7 @@ import io.leasehold.tls.ClientTls;
 import io.leasehold.tls.TlsException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +92,13 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
   public <T, E extends Exception> T callWithLock(
       String name, LockOptions options, HeldCall<T, E> work) throws E, InterruptedException {
     return new LockedCall(clusters.ofName(name), name, options).run(work);
+  }
+
+  @Override
+  public <T, E extends Exception> T callWithLocks(
+      Collection<String> names, LockOptions options, HoldsCall<T, E> work)
+      throws E, InterruptedException {
+    return new MultiLockCall(clusters::ofName, names, options).run(work);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.leasehold.client;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,7 +67,53 @@ public interface LockOperations {
       throws E, InterruptedException;
 
   /**
-   * Runs asynchronous work under a lock, with a TTL of 10 seconds and no limit on the wait. See
+   * Runs work under several locks, with a TTL of 10 seconds and no limit on the wait. See {@link
+   * #withLocks(Collection, LockOptions, HoldsTask)} for details.
+   */
+  default <E extends Exception> void withLocks(Collection<String> names, HoldsTask<E> work)
+      throws E, InterruptedException {
+    withLocks(names, LockOptions.defaults(), work);
+  }
+
+  /**
+   * Runs work like {@link #withLock(String, LockOptions, HeldTask)}, under several locks at once.
+   * All clients take the names in the order of their UTF-8 bytes, so two such calls cannot
+   * deadlock. A repeated name counts once.
+   *
+   * <p>The maximum wait applies to all locks together, and a call that fails releases the locks
+   * that it has. If a lock is lost before the work starts, the call releases the others and begins
+   * again. The work is interrupted when any lock is at risk.
+   *
+   * @throws IllegalArgumentException if there is no name, or there are more than 100
+   */
+  default <E extends Exception> void withLocks(
+      Collection<String> names, LockOptions options, HoldsTask<E> work)
+      throws E, InterruptedException {
+    callWithLocks(
+        names,
+        options,
+        holds -> {
+          work.run(holds);
+          return true;
+        });
+  }
+
+  /** Runs work like {@link #withLocks(Collection, HoldsTask)}, and returns the work's result. */
+  default <T, E extends Exception> T callWithLocks(Collection<String> names, HoldsCall<T, E> work)
+      throws E, InterruptedException {
+    return callWithLocks(names, LockOptions.defaults(), work);
+  }
+
+  /**
+   * Runs work like {@link #withLocks(Collection, LockOptions, HoldsTask)}, and returns the work's
+   * result.
+   */
+  <T, E extends Exception> T callWithLocks(
+      Collection<String> names, LockOptions options, HoldsCall<T, E> work)
+      throws E, InterruptedException;
+
+  /**
+   * * Runs asynchronous work under a lock, with a TTL of 10 seconds and no limit on the wait. See
    * {@link #withLockAsync(String, LockOptions, Function)} for details.
    */
   default <T> CompletableFuture<T> withLockAsync(

@@ -1,6 +1,8 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.keepalive.DeadlineRule;
+import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -60,5 +62,14 @@ public final class LockOptions {
       throw new IllegalArgumentException("maxHold must be positive: " + time);
     }
     return new LockOptions(ttl, maxWait, time);
+  }
+
+  WaitTimeout beginWait(MonotonicClock clock) {
+    return maxWait == null ? WaitTimeout.endless(clock) : WaitTimeout.of(clock, maxWait);
+  }
+
+  /** Applies the maximum hold, counted from now. */
+  Hold limit(Hold hold) {
+    return maxHold == null ? hold : hold.atMost(maxHold);
   }
 }

@@ -30,10 +30,7 @@ final class LockedCall {
     this.core = core;
     this.name = name;
     this.options = options;
-    timeout =
-        options.maxWait == null
-            ? WaitTimeout.endless(core.clock())
-            : WaitTimeout.of(core.clock(), options.maxWait);
+    timeout = options.beginWait(core.clock());
   }
 
   /** Runs the work on this thread. */
@@ -71,8 +68,7 @@ final class LockedCall {
       }
       return Optional.empty();
     }
-    Hold hold = Hold.withOwnLease(held);
-    return Optional.of(options.maxHold == null ? hold : hold.atMost(options.maxHold));
+    return Optional.of(options.limit(Hold.withOwnLease(held)));
   }
 
   /**

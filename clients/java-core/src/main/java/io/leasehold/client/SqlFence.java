@@ -5,6 +5,7 @@ import io.leasehold.client.internal.sql.JdbcSession;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Rejects transactions of a lock's former holders on PostgreSQL, MariaDB or MySQL. Prefer {@link
@@ -30,7 +31,7 @@ public final class SqlFence implements AutoCloseable {
    * hold's TTL as the idle timeout.
    */
   public static SqlFence raise(Hold hold, Connection connection) throws SQLException {
-    return raiseOn(connection, new Fence(hold.held(), null));
+    return raiseOn(connection, new Fence(List.of(hold.held()), null));
   }
 
   /**
@@ -46,7 +47,7 @@ public final class SqlFence implements AutoCloseable {
    */
   public static SqlFence raise(Hold hold, Connection connection, Duration idleMax)
       throws SQLException {
-    return raiseOn(connection, new Fence(hold.held(), idleMax));
+    return raiseOn(connection, new Fence(List.of(hold.held()), idleMax));
   }
 
   private static SqlFence raiseOn(Connection connection, Fence fence) throws SQLException {

@@ -98,11 +98,22 @@ public final class TransactionAdapter<T> {
     return new TransactionAdapter<>(runner, maxIdle);
   }
 
+  <E extends Exception> void run(List<Hold> holds, TransactionTask<T, E> work)
+      throws SQLException, E {
+    this.<Boolean, E>call(
+        holds,
+        transaction -> {
+          work.run(transaction);
+          return true;
+        });
+  }
+
   @SuppressWarnings(
       "unchecked") // Only the work throws a checked exception other than SQLException.
-  <R, E extends Exception> R run(Hold hold, TransactionWork<T, R, E> work) throws SQLException, E {
-    Fence fence = new Fence(hold.held(), maxIdle);
-    long unused = hold.requireHeld();
+  <R, E extends Exception> R call(List<Hold> holds, TransactionWork<T, R, E> work)
+      throws SQLException, E {
+    Fence fence = new Fence(holds.stream().map(Hold::held).toList(), maxIdle);
+    holds.forEach(Hold::requireHeld);
     try {
       return EnclosingTransactions.runAlone(() -> runner.run(fence, work));
     } catch (SQLException | RuntimeException e) {

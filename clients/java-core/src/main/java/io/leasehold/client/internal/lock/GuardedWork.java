@@ -5,6 +5,7 @@ import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LossReason;
 import io.leasehold.client.internal.CallFutures;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -99,6 +100,17 @@ public final class GuardedWork {
       throw failure;
     }
     return result;
+  }
+
+  /** Runs work that owns several holds. It gets one interrupt, however many of them are at risk. */
+  public static <T> T runUnderAll(List<HeldKey> keys, Callable<T> task) throws Exception {
+    Callable<T> nested = task;
+    for (HeldKey key : keys) {
+      key.stops().partners = keys;
+      Callable<T> inner = nested;
+      nested = () -> run(key, Kind.OWNS_HOLD, inner);
+    }
+    return nested.call();
   }
 
   /** Starts work that ends with its stage, and returns its outcome as {@link #run} does. */

@@ -19,7 +19,7 @@ public final class PendingLock {
    * How long a caller without the lock waits for the removal of its key, which others then do not
    * meet.
    */
-  private static final Duration REMOVAL_MAX = Duration.ofMillis(250);
+  public static final Duration REMOVAL_MAX = Duration.ofMillis(250);
 
   private final ClientContext core;
   private final WaitTimeout timeout;

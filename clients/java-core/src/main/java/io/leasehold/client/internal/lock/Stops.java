@@ -2,6 +2,7 @@ package io.leasehold.client.internal.lock;
 
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,9 @@ public final class Stops {
 
   /** Why all work must stop although the key is still held; null if it need not. */
   private volatile @Nullable Stop requested;
+
+  /** The keys that one call has taken together with this one. */
+  volatile List<HeldKey> partners = List.of();
 
   Stops(HeldKey held) {
     this.held = held;

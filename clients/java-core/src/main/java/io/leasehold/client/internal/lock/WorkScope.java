@@ -85,8 +85,11 @@ public final class WorkScope {
   synchronized void stop(HeldKey held, Stop reason) {
     List<GuardedWork> running =
         works.stream().filter(work -> work.held.equals(held) && !work.isStopped()).toList();
-    if (!running.isEmpty()) {
-      running.forEach(work -> work.markStopped(reason));
+    boolean isPartnerStopped =
+        works.stream()
+            .anyMatch(work -> work.isStopped() && held.stops().partners.contains(work.held));
+    running.forEach(work -> work.markStopped(reason));
+    if (!running.isEmpty() && !isPartnerStopped) {
       interrupt();
     }
   }

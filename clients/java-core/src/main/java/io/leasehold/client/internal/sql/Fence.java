@@ -5,10 +5,12 @@ import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.RefusedException;
 import io.leasehold.client.SqlFence;
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.HeldKey;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a hold's token in a transaction, and decides whether that transaction may commit. One
- * thread.
+ * Writes the tokens of one or more holds in a transaction, and decides whether that transaction may
+ * commit. One thread.
  */
 public final class Fence {
   private static final Logger LOG = LoggerFactory.getLogger(SqlFence.class);
@@ -26,12 +28,20 @@ public final class Fence {
   /** Below the limits of all databases. */
   private static final long IDLE_SECONDS_MAX = Duration.ofDays(24).toSeconds();
 
-  private final HeldKey held;
-  private final Bytes lock;
+  /** Holds a lock, its name in the table, and the mark after which a risk forbids the commit. */
+  private record Row(HeldKey held, Bytes lock, long riskMark) {
+    static Row of(HeldKey held) {
+      Bytes lock = held.core().namespace().inside(held.exclusiveName());
+      require(lock.size() <= NAME_BYTES_MAX, "a name of at most " + NAME_BYTES_MAX + " bytes");
+      return new Row(held, lock, held.stops().riskMark());
+    }
+  }
+
+  private final List<Row> rows;
+  private final ClientContext core;
   private final Duration ttl;
   private final long idleSeconds;
   private final long begunNanos;
-  private final long riskMark;
 
   /** Null until {@link #raise} has identified the database. */
   private @Nullable Dialect dialect;
@@ -39,18 +49,17 @@ public final class Fence {
   /**
    * Checks the arguments. Any risk from here on forbids the commit.
    *
+   * @param keys the holds of one call, in the order in which their rows are locked
    * @param maxIdle null for the hold's TTL
    */
-  public Fence(HeldKey held, @Nullable Duration maxIdle) {
-    this.held = held;
-    lock = held.core().namespace().inside(held.exclusiveName());
-    require(lock.size() <= NAME_BYTES_MAX, "a name of at most " + NAME_BYTES_MAX + " bytes");
-    ttl = held.core().kept().ttl(held.lease().kept());
+  public Fence(List<HeldKey> keys, @Nullable Duration maxIdle) {
+    rows = keys.stream().map(Row::of).toList();
+    core = keys.get(0).core();
+    ttl = core.kept().ttl(keys.get(0).lease().kept());
     Duration idle = maxIdle == null ? ttl : maxIdle;
     require(idle.compareTo(Duration.ZERO) > 0, "an idle time above 0");
-    begunNanos = held.core().clock().nanoTime();
+    begunNanos = core.clock().nanoTime();
     idleSeconds = Math.min(idle.minusNanos(1).toSeconds(), IDLE_SECONDS_MAX) + 1;
-    riskMark = held.stops().riskMark();
   }
 
   static void require(boolean isMet, String need) {
@@ -60,7 +69,7 @@ public final class Fence {
   }
 
   Dialect dialectOf(SqlSession session) throws SQLException {
-    return Dialect.of(session, held.core().allowsUnfenced());
+    return Dialect.of(session, core.allowsUnfenced());
   }
 
   /** Fences the session's transaction; see {@link SqlFence#raise}. */
@@ -68,16 +77,21 @@ public final class Fence {
     Dialect database = dialectOf(session);
     dialect = database;
     session.requireTransaction(database);
-    String name = database.literal(HexFormat.of().formatHex(lock.toArray()));
-    held.stops().requireSafe();
-    long token = held.fencingToken();
+    rows.forEach(row -> row.held.stops().requireSafe());
     database.mark();
+    for (Row row : rows) {
+      raise(database, row);
+    }
+  }
+
+  private void raise(Dialect database, Row row) throws SQLException {
+    String name = database.literal(HexFormat.of().formatHex(row.lock.toArray()));
+    long token = row.held.fencingToken();
     long patienceSeconds = 2 * Math.min(ttl.toSeconds(), IDLE_SECONDS_MAX);
     Future<?> warning =
-        held.core()
-            .after(
-                Duration.ofSeconds(patienceSeconds).toNanos(),
-                () -> warnOfBlocker(database, patienceSeconds));
+        core.after(
+            Duration.ofSeconds(patienceSeconds).toNanos(),
+            () -> warnOfBlocker(database, row.lock, patienceSeconds));
     long stored;
     try {
       stored = database.raise(name, token, idleSeconds);
@@ -85,11 +99,11 @@ public final class Fence {
       warning.cancel(false);
     }
     if (stored != token) {
-      throw refusal(name, stored);
+      throw refusal(row, name, stored);
     }
   }
 
-  private void warnOfBlocker(Dialect database, long seconds) {
+  private static void warnOfBlocker(Dialect database, Bytes lock, long seconds) {
     LOG.warn(
         "the fence of lock {} has waited for {} s, probably for the transaction of a former holder that is paused. {}",
         lock,
@@ -97,11 +111,12 @@ public final class Fence {
         database.blockerAdvice());
   }
 
-  private LeaseholdException refusal(String name, long stored) {
+  private static LeaseholdException refusal(Row row, String name, long stored) {
+    HeldKey held = row.held;
     String found =
         "the database has token %s for lock %s, and this hold has %s"
-            .formatted(stored, lock, held.fencingToken());
-    if (isConfirmed()) {
+            .formatted(stored, row.lock, held.fencingToken());
+    if (isConfirmed(held)) {
       return new RefusedException(
           "FAILED_PRECONDITION",
           found
@@ -113,7 +128,7 @@ public final class Fence {
     return new LeaseLostException("the lock is lost: " + found, held.reason());
   }
 
-  private boolean isConfirmed() {
+  private static boolean isConfirmed(HeldKey held) {
     try {
       return held.confirm();
     } catch (LeaseholdException e) {
@@ -122,7 +137,7 @@ public final class Fence {
   }
 
   void requireNoRisk() {
-    held.stops().requireCommittable(riskMark);
+    rows.forEach(row -> row.held.stops().requireCommittable(row.riskMark));
   }
 
   /** See {@link SqlFence#requireCommittable}. */
@@ -146,13 +161,12 @@ public final class Fence {
         Stream.of("25P03", "08000", "08003", "08006", "08S01")
             .anyMatch(state -> SqlSession.hasState(failure, state));
     if (isDisconnected
-        && Duration.ofNanos(held.core().clock().nanoTime() - begunNanos).toSeconds()
-            >= idleSeconds) {
+        && Duration.ofNanos(core.clock().nanoTime() - begunNanos).toSeconds() >= idleSeconds) {
       String advice =
           "the database ends a fenced transaction that is idle for "
               + idleSeconds
               + " s; if the work needs longer between two statements, use TransactionAdapter.withMaxIdle";
-      LOG.warn("a transaction under lock {} has lost its connection: {}", lock, advice);
+      LOG.warn("a transaction under lock {} has lost its connection: {}", rows.get(0).lock, advice);
       failure.addSuppressed(new SQLException(advice));
     }
   }
