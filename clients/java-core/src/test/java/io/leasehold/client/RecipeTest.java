@@ -196,6 +196,7 @@ final class RecipeTest {
 
   @Test
   void acquireDuringAnOutageFailsAndLeavesNoLeaseOrEntry() throws Exception {
+    cluster.core.noteLockAnswer();
     cluster.fallSilent();
     assertThat(BackgroundCall.start(() -> LeasedLocks.take(cluster.core, "l", SHORT, TTL)).get())
         .isEmpty();

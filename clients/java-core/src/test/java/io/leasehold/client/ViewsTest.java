@@ -164,6 +164,8 @@ final class ViewsTest {
     List<List<KeyEntry>> told = new CopyOnWriteArrayList<>();
     KeyCache cache = KeyCache.start(cluster.core, Bytes.of("config/"), told::add);
     assertThat(cache.get(Bytes.of("config/a"))).map(KeyEntry::value).contains(Bytes.of("1"));
+    // Otherwise the first notification could already include the change.
+    cluster.settle();
     cluster.member.put("config/a", "2");
     cluster.member.put("elsewhere", "x");
     cluster.settle();
