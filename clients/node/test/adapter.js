@@ -72,6 +72,15 @@ const commands = {
   unlead: (name) => leaderships.get(name).close(),
   put: (name, key, ...words) => holds.get(name).put(key, words.join(" ")),
   get: async (key) => (await (await client()).get(key)) ?? "",
+  async transfer(from, to, amount) {
+    const locks = await client();
+    await locks.withLocks([from, to], { ttl: 60, wait: 60 }, async (both) => {
+      for (const [account, change] of Object.entries({ [from]: -amount, [to]: +amount })) {
+        const key = `${account}.balance`;
+        await both.get(account).put(key, String(Number(await locks.get(key)) + change));
+      }
+    });
+  },
   async register(service, ttl) {
     await (await client()).register(service, NAME, `at ${NAME}`, { ttl: Number(ttl) });
   },

@@ -207,6 +207,13 @@ def put(name, key, value):
     holds[name].result().put(key, value)
 
 
+def transfer(source, target, amount):
+    with client().locks([source, target], ttl=60, wait=60) as both:
+        for account, change in ((source, -int(amount)), (target, int(amount))):
+            key = f"{account}.balance"
+            both[account].put(key, str(int(client().get(key)) + change))
+
+
 def get(key):
     return client().get(key) or ""
 

@@ -338,6 +338,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
     private double clockDrift = CLOCK_DRIFT;
     private @Nullable Executor callbacks;
     private boolean discoversMembers = true;
+    private boolean prefersLeader = true;
     private boolean allowsUnfenced;
 
     private Builder() {}
@@ -363,6 +364,15 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
      */
     public Builder discoverMembers(boolean isEnabled) {
       discoversMembers = isEnabled;
+      return this;
+    }
+
+    /**
+     * Sets whether a client that keeps taking 10 or more locks a second sends them to the cluster's
+     * leader, if that is among its endpoints; true by default.
+     */
+    public Builder preferLeader(boolean isEnabled) {
+      prefersLeader = isEnabled;
       return this;
     }
 
@@ -513,6 +523,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
           rule,
           callbacks,
           discoversMembers,
+          prefersLeader,
           allowsUnfenced);
     }
   }

@@ -31,6 +31,9 @@ final class ClientSimulationTest {
   /** A user begins about one acquisition a second, and has about ten background tasks. */
   private static final int REQUESTS_PER_SECOND_MAX = 100;
 
+  /** After a restore, a client checks its latest leases, of which only a busy one has many. */
+  private static final int RECHECKED_LEASES_MAX = 1024;
+
   /** Three members in turn, at least 160 ms apart. */
   private static final int ATTEMPTS_PER_SECOND_MAX = 20;
 
@@ -47,9 +50,15 @@ final class ClientSimulationTest {
   /** The first revision of the current incarnation. */
   private long incarnationBegin;
 
+  private boolean hasBusyClient;
+
   static LongStream seeds() {
     long first = Long.getLong("sim.seed", 1);
     return LongStream.range(first, first + Long.getLong("sim.runs", 40));
+  }
+
+  static LongStream fewerSeeds() {
+    return seeds().limit((seeds().count() + 4) / 5);
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -57,7 +66,7 @@ final class ClientSimulationTest {
   void promisesHoldAndAllRecovers(long seed) {
     Random random = new Random(seed);
     for (int number = 0; number < 3; number++) {
-      users.add(new SimulatedUser(number, random, time, member));
+      users.add(new SimulatedUser(number, random, time, member, hasBusyClient));
     }
     pass(STEPS, () -> act(random, users.get(random.nextInt(users.size()))));
     users.forEach(user -> user.faults.heal());
@@ -90,13 +99,21 @@ final class ClientSimulationTest {
         .isFalse();
   }
 
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("fewerSeeds")
+  void promisesHoldWhileABusyClientFollowsTheLeader(long seed) {
+    hasBusyClient = true;
+    promisesHoldAndAllRecovers(seed);
+    assertThat(users.get(0).network.statusCalls).as("searches for the leader").hasPositiveValue();
+  }
+
   /** Here the seed fixes the mix of faults, but not the order in which the threads wake up. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void guardedWorkStopsAndResumes(long seed) {
     Random random = new Random(seed);
     for (int number = 0; number < 2; number++) {
-      users.add(new SimulatedUser(number, random, time, member));
+      users.add(new SimulatedUser(number, random, time, member, hasBusyClient));
     }
     users.forEach(user -> services.add(new SimulatedService(user, time, random.nextLong())));
     pass(STEPS, () -> act(random, users.get(random.nextInt(users.size()))));
@@ -125,6 +142,9 @@ final class ClientSimulationTest {
   }
 
   private void act(Random random, SimulatedUser user) {
+    if (hasBusyClient) {
+      users.get(0).keepBusy();
+    }
     int lot = random.nextInt(1000);
     List<KeyEntry> keys = member.queue("");
     if (lot < 400) {
@@ -175,7 +195,9 @@ final class ClientSimulationTest {
         if (step % 50 == 0) {
           assertThat(user.faults.takeAttempts())
               .as("the attempts of each request in 5 s")
-              .hasSizeLessThan(5 * REQUESTS_PER_SECOND_MAX)
+              .hasSizeLessThan(
+                  5 * REQUESTS_PER_SECOND_MAX
+                      + (hasBusyClient && incarnationBegin > 0 ? RECHECKED_LEASES_MAX : 0))
               .allMatch(attempts -> attempts < 5 * ATTEMPTS_PER_SECOND_MAX);
         }
       }

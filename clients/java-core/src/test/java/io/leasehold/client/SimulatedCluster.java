@@ -68,9 +68,14 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   SimulatedCluster(Way way) {
+    this(way, true);
+  }
+
+  SimulatedCluster(Way way, boolean prefersLeader) {
     RecordedLogs.clear();
     network = new SimulatedNetwork(time, member, thread("network"), this::received);
     network.hasLockService = way == Way.SERVICE;
+    network.prefersLeader = prefersLeader;
     Executor owner = thread("owner");
     leaseEvents = thread("callback");
     var executors =

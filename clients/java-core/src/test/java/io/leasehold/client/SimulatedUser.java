@@ -77,7 +77,12 @@ final class SimulatedUser {
     }
   }
 
-  SimulatedUser(int number, Random random, VirtualTime time, SimulatedMember member) {
+  SimulatedUser(
+      int number,
+      Random random,
+      VirtualTime time,
+      SimulatedMember member,
+      boolean needsLockService) {
     this.random = random;
     this.time = time;
     faults = new RandomFaults(random, time);
@@ -87,7 +92,7 @@ final class SimulatedUser {
             member,
             task -> (hasStarted ? time : (Executor) Runnable::run).execute(task),
             this::sent);
-    network.hasLockService = random.nextInt(4) > 0;
+    network.hasLockService = random.nextInt(4) > 0 || needsLockService;
     core =
         network.client(
             new SimulatedNetwork.Threads(time, time, time, time),
@@ -122,6 +127,22 @@ final class SimulatedUser {
     }
   }
 
+  /** Takes brief locks at a rate that moves the lock stream, and sometimes changes the leader. */
+  void keepBusy() {
+    if (random.nextInt(50) == 0) {
+      network.elect(1 + random.nextInt(3));
+    }
+    for (String name : List.of("q/brief-1", "q/brief-2")) {
+      WaitQueue queue = WaitQueue.of(name);
+      if (busy.add(queue)) {
+        var unused =
+            new LockedCall(core, name, LockOptions.defaults())
+                .runAsync(CompletableFuture::completedFuture)
+                .whenComplete((hold, failure) -> busy.remove(queue));
+      }
+    }
+  }
+
   /** Asks for a lock in one of the ways that the public types do, and releases it later. */
   void acquire() {
     WaitQueue queue = QUEUES.get(random.nextInt(QUEUES.size()));
@@ -142,8 +163,9 @@ final class SimulatedUser {
                 WaitTimeout.of(core.clock(), wait))
             .future();
     if (!wait.isZero()) {
+      boolean isExtended = !core.hasLockAnswer() && wait.compareTo(core.requestTimeout()) < 0;
       time.after(
-          wait.plusSeconds(1).toNanos(),
+          (isExtended ? core.requestTimeout() : wait).plusSeconds(1).toNanos(),
           () -> assertThat(result).as("a wait ends on time").isDone());
     }
     // A task of its own, since a future would swallow a failed assertion.

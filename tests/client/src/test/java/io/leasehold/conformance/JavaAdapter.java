@@ -9,6 +9,7 @@ import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaderView;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LockOptions;
 import io.leasehold.client.NamedRun;
 import io.leasehold.client.Priority;
 import io.leasehold.client.ServiceInstance;
@@ -137,6 +138,7 @@ public final class JavaAdapter {
           script.answer(name, List.of(words).subList(2, words.length));
         }
       }
+      case "transfer" -> transfer(name, words[2], Integer.parseInt(words[3]));
       case "put" -> hold(name).put(words[2], words[3]);
       case "get" -> {
         return client.keys().get(name).orElse("");
@@ -158,6 +160,22 @@ public final class JavaAdapter {
       default -> throw new IllegalArgumentException("unknown command " + words[0]);
     }
     return "ok";
+  }
+
+  private void transfer(String from, String to, int amount) throws InterruptedException {
+    LockOptions options =
+        LockOptions.defaults().ttl(Duration.ofMinutes(1)).maxWait(Duration.ofMinutes(1));
+    client.withLocks(
+        List.of(from, to),
+        options,
+        holds ->
+            Map.of(from, -amount, to, amount)
+                .forEach(
+                    (account, change) -> {
+                      String key = account + ".balance";
+                      int balance = Integer.parseInt(client.keys().get(key).orElseThrow());
+                      holds.get(account).put(key, Integer.toString(balance + change));
+                    }));
   }
 
   private String once(Hold hold, String name) throws Exception {

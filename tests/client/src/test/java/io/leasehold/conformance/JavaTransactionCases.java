@@ -132,6 +132,33 @@ abstract class JavaTransactionCases {
     assertCommitted(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"-a", "-b"})
+  void aTransactionUnderSeveralLocksNeedsEachFenceAndEachLock(String suffix) throws Exception {
+    String before = Databases.execute(pool, settings());
+    String lock = name + suffix;
+    String raise = "UPDATE leasehold_fence SET token = token + %d WHERE name = '" + lock + "'";
+    HoldsTask<SQLException> work =
+        holds -> {
+          holds.transaction(pool, this::write);
+          database.execute(raise.formatted(1));
+          assertThatThrownBy(() -> holds.transaction(pool, this::write))
+              .isInstanceOf(RefusedException.class)
+              .hasMessageContaining(lock);
+          database.execute(raise.formatted(-1));
+          holds.transaction(
+              pool,
+              connection -> {
+                write(connection);
+                holds.get(lock).close();
+              });
+        };
+    assertThatThrownBy(() -> client.withLocks(List.of(name + "-b", name + "-a"), work))
+        .isInstanceOf(LeaseLostException.class);
+    assertCommitted(1);
+    assertThat(Databases.execute(pool, settings())).isEqualTo(before);
+  }
+
   @Test
   void theWorkMayCloseItsConnectionAndUseSavepoints() throws SQLException {
     String before = Databases.execute(pool, settings());

@@ -9,13 +9,14 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Relays one client's connections to the members, measures them, and lets chosen ones hang. Any
@@ -28,7 +29,7 @@ final class Tap implements AutoCloseable {
   private final List<TcpRelay> relays;
   private final List<Connection> connections = new CopyOnWriteArrayList<>();
   private final BlockingQueue<Renewal> renewals = new LinkedBlockingQueue<>();
-  private final AtomicLong bytesMoved = new AtomicLong();
+  private final Map<HostPort, Long> bytesMoved = new ConcurrentHashMap<>();
   private final AtomicBoolean hasPassedRenewal = new AtomicBoolean();
 
   /** The observed lease's ID in JSON and in protobuf. */
@@ -53,7 +54,11 @@ final class Tap implements AutoCloseable {
   }
 
   long bytesMoved() {
-    return bytesMoved.get();
+    return bytesMoved.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  long bytesMoved(MemberProcess member) {
+    return bytesMoved.getOrDefault(member.machine().client(), 0L);
   }
 
   /** Passes the next renewal of a lease. Each later renewal hangs, with its connection. */
@@ -94,7 +99,7 @@ final class Tap implements AutoCloseable {
     @Override
     public boolean passes(boolean isFromCaller, byte[] bytes, int length) {
       String text = new String(bytes, 0, Math.max(0, length), StandardCharsets.ISO_8859_1);
-      bytesMoved.addAndGet(text.length());
+      bytesMoved.merge(member, (long) text.length(), Long::sum);
       if (isFromCaller && leaseForms.stream().anyMatch(text::contains)) {
         renewals.add(new Renewal(System.nanoTime(), member));
         if (hasPassedRenewal.getAndSet(true)) {

@@ -8,6 +8,7 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.leasehold.api.v1.LockResponses;
 import io.leasehold.client.internal.protocol.LockProtocol.Listener;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,6 +19,9 @@ import java.util.Queue;
  * Carries one gRPC call between the client and a {@link SimulatedNetwork}, in order. Any thread.
  */
 public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements SimulatedMember.Peer {
+  /** The member that serves it. */
+  public final long memberId;
+
   final MethodDescriptor<Q, A> method;
   private final SimulatedNetwork network;
   private final CallOptions options;
@@ -31,14 +35,16 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
   /** Responses are held back until this instant. */
   private volatile long stalledNanos;
 
-  SimulatedCall(SimulatedNetwork network, MethodDescriptor<Q, A> method, CallOptions options) {
+  SimulatedCall(
+      SimulatedNetwork network, long memberId, MethodDescriptor<Q, A> method, CallOptions options) {
     this.network = network;
+    this.memberId = memberId;
     this.method = method;
     this.options = options;
   }
 
   static SimulatedCall<?, ?> closed() {
-    return new SimulatedCall<>(null, null, null);
+    return new SimulatedCall<>(null, 0, null, null);
   }
 
   @Override
@@ -69,9 +75,13 @@ public final class SimulatedCall<Q, A> extends ClientCall<Q, A> implements Simul
     if (!isOpen) {
       return;
     }
+    Message stamped =
+        response instanceof LockResponses locks
+            ? locks.toBuilder().setHeader(network.header(memberId)).build()
+            : response;
     Runnable arrive =
         () -> {
-          unread.add((A) response);
+          unread.add((A) stamped);
           deliver();
         };
     if (network.latency.isZero()) {

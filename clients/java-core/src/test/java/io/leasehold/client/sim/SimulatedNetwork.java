@@ -2,11 +2,13 @@ package io.leasehold.client.sim;
 
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.leasehold.api.etcdserverpb.ResponseHeader;
+import io.leasehold.api.etcdserverpb.StatusRequest;
+import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
@@ -27,13 +29,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Connects one real client to a {@link SimulatedMember}, and passes each request to a test. */
-public final class SimulatedNetwork extends ManagedChannel implements Network {
+public final class SimulatedNetwork implements Network {
   public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
   static final CallOptions.Key<Long> TIMEOUT = CallOptions.Key.create("timeout");
 
@@ -48,6 +50,9 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   /** Whether requests for progress are answered, which etcd does not always do. */
   public volatile boolean reportsProgress = true;
 
+  /** The option of the clients that are created from now on. */
+  public boolean prefersLeader = true;
+
   /** How late each response arrives. */
   public volatile Duration latency = Duration.ZERO;
 
@@ -55,6 +60,12 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   public volatile boolean isConnecting;
 
   public final AtomicInteger probes = new AtomicInteger();
+  public final AtomicInteger statusCalls = new AtomicInteger();
+
+  /** The ID of the leader. The three endpoints have the members 1 to 3. */
+  private volatile long leader;
+
+  private final AtomicLong term = new AtomicLong();
 
   volatile boolean isReady = true;
   final VirtualTime time;
@@ -98,6 +109,7 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
             new DeadlineRule(0.01),
             null,
             false,
+            prefersLeader,
             false);
     return new ClientContext(
         settings,
@@ -105,6 +117,16 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
             time, jitter, new VirtualOwner(time, threads.owner), this, new ClientThreads()),
         threads,
         leaseIds);
+  }
+
+  /** Begins a new term. All members serve the same state at once, whichever leads. */
+  public void elect(long memberId) {
+    leader = memberId;
+    term.incrementAndGet();
+  }
+
+  ResponseHeader header(long memberId) {
+    return ResponseHeader.newBuilder().setMemberId(memberId).setRaftTerm(term.get()).build();
   }
 
   void opened(SimulatedCall<?, ?> call) {
@@ -121,6 +143,10 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
     if (isProbe(message)) {
       probes.incrementAndGet();
       answerProbe(call, message);
+    } else if (message instanceof StatusRequest) {
+      statusCalls.incrementAndGet();
+      call.send(
+          StatusResponse.newBuilder().setHeader(header(call.memberId)).setLeader(leader).build());
     } else if (call.isOpen() && message instanceof LockRequests batch) {
       batches.add(batch);
       batch
@@ -175,7 +201,7 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   @Override
   public ManagedChannel connect(
       String address, HostResolver resolver, List<ClientInterceptor> interceptors) {
-    return this;
+    return new SimulatedChannel(this, address.charAt(0) - 'a' + 1);
   }
 
   @Override
@@ -189,45 +215,10 @@ public final class SimulatedNetwork extends ManagedChannel implements Network {
   }
 
   @Override
-  public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-    return new SimulatedCall<>(this, method, options);
-  }
-
-  @Override
   public void execute(Runnable task) {
     thread.execute(task);
   }
 
   @Override
   public void close() {}
-
-  @Override
-  public String authority() {
-    return "simulated";
-  }
-
-  @Override
-  public ManagedChannel shutdown() {
-    return this;
-  }
-
-  @Override
-  public ManagedChannel shutdownNow() {
-    return this;
-  }
-
-  @Override
-  public boolean isShutdown() {
-    return false;
-  }
-
-  @Override
-  public boolean isTerminated() {
-    return false;
-  }
-
-  @Override
-  public boolean awaitTermination(long timeout, TimeUnit unit) {
-    return true;
-  }
 }

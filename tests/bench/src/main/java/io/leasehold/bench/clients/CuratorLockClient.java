@@ -1,6 +1,6 @@
 package io.leasehold.bench.clients;
 
-import io.leasehold.harness.MemberProcess;
+import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
@@ -10,10 +10,10 @@ import org.apache.curator.retry.ExponentialBackoffRetry;
 public final class CuratorLockClient implements LockClient {
   private final CuratorFramework client;
 
-  CuratorLockClient(MemberProcess server) {
+  CuratorLockClient(List<String> endpoints) {
     client =
         CuratorFrameworkFactory.builder()
-            .connectString(server.endpoint())
+            .connectString(String.join(",", endpoints))
             .ensembleTracker(false)
             .retryPolicy(new ExponentialBackoffRetry(1000, 3))
             .build();

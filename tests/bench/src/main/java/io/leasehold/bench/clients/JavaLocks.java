@@ -21,17 +21,18 @@ import java.util.stream.Stream;
 /**
  * Measures the same lock workloads with Leasehold's Java client and with Curator.
  *
- * <p>A lock is faster through the leader, so all members are used equally. Each member has one
- * client. Many threads are divided among the clients, and a single thread stays with each client
- * for a third of the time.
+ * <p>Each client is given all members. Leasehold's clients then move their locks to the leader,
+ * while Curator's stay with a random server. Many threads are divided among one client for each
+ * member.
  */
 public enum JavaLocks {
   ONE_THREAD("java-1", "one thread", 1, 1),
+  AT_FOLLOWER("java-1-follower", "one thread that stays at a follower", 1, 1),
   FREE("java-64", "64 threads, 64 locks", 64, 64),
   CONTENDED("java-contended", "64 threads, one lock", 64, 1);
 
-  /** Unmeasured load on the new connections, during which members forget the previous clients. */
-  private static final Duration RAMP_UP = Duration.ofSeconds(1);
+  /** Unmeasured load on the new connections, during which Leasehold's clients find the leader. */
+  private static final Duration RAMP_UP = Duration.ofMillis(3500);
 
   private static final Duration QUEUE_MAX = Duration.ofSeconds(10);
   private static final Duration MEASURED = Duration.ofSeconds(3);
@@ -58,26 +59,41 @@ public enum JavaLocks {
   /** Returns the scenario that runs this workload on Leasehold. */
   public Scenario scenario() {
     return Scenario.leaseholdOnly(
-        scenarioName, description, bench -> measure(bench.cluster(), LeaseholdLockClient::new));
+        scenarioName,
+        description,
+        bench ->
+            measure(
+                bench.cluster(), bench.cluster().followers().get(0), 1, LeaseholdLockClient::new));
   }
 
   /** Runs this workload with Curator. */
   public ScenarioResult measure(ZooKeeperCluster cluster) {
-    return measure(cluster, CuratorLockClient::new);
+    // A single client is replaced several times, so that its random server does not decide the
+    // result.
+    int turns = this == ONE_THREAD ? 2 * cluster.members().size() : 1;
+    return measure(cluster, cluster.follower(), turns, CuratorLockClient::new);
   }
 
-  private ScenarioResult measure(Cluster<?> cluster, Function<MemberProcess, LockClient> connect) {
-    List<List<MemberProcess>> turns =
-        threads == 1
-            ? cluster.members().stream().map(List::<MemberProcess>of).toList()
-            : List.of(List.copyOf(cluster.members()));
+  private ScenarioResult measure(
+      Cluster<?> cluster,
+      MemberProcess follower,
+      int turns,
+      Function<List<String>, LockClient> connect) {
+    List<String> endpoints =
+        this == AT_FOLLOWER
+            ? List.of(follower.endpoint())
+            : cluster.members().stream().map(MemberProcess::endpoint).toList();
+    int clients = Math.min(threads, endpoints.size());
     CpuTimes before = cpuTimes(cluster);
     long count = 0;
     double seconds = 0;
     double serversSeconds = 0;
-    for (List<MemberProcess> members : turns) {
+    for (int turn = 0; turn < turns; turn++) {
       Sample sample =
-          load(cluster, members.stream().map(connect).toList(), MEASURED.dividedBy(turns.size()));
+          load(
+              cluster,
+              Stream.generate(() -> connect.apply(endpoints)).limit(clients).toList(),
+              turns);
       count += sample.locks();
       seconds += sample.seconds();
       serversSeconds += sample.serversSeconds();
@@ -100,7 +116,7 @@ public enum JavaLocks {
   }
 
   /** Loads the cluster through some clients, and closes them. */
-  private Sample load(Cluster<?> cluster, List<LockClient> clients, Duration time) {
+  private Sample load(Cluster<?> cluster, List<LockClient> clients, int turns) {
     boolean isContended = locks < threads;
     try (LockThreads load = new LockThreads(isContended)) {
       for (int i = 0; i < threads; i++) {
@@ -113,8 +129,8 @@ public enum JavaLocks {
             QUEUE_MAX,
             () -> load.hasFailed() || clients.get(0).queueLength(lockName(0)) > threads * 3 / 4);
       }
-      Conditions.letPass(RAMP_UP);
-      return sample(cluster, load, time);
+      Conditions.letPass(RAMP_UP.dividedBy(turns));
+      return sample(cluster, load, MEASURED.dividedBy(turns));
     } finally {
       clients.forEach(LockClient::close);
     }

@@ -1,23 +1,20 @@
 package io.leasehold.bench.clients;
 
-import com.google.protobuf.ByteString;
-import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.client.DistributedLock;
 import io.leasehold.client.LeaseClient;
-import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
+import java.util.List;
 
 /** Takes locks with {@link DistributedLock}. */
 final class LeaseholdLockClient implements LockClient {
   /** The same as Curator's default session timeout. */
   private static final Duration TTL = Duration.ofSeconds(60);
 
-  private final MemberProcess member;
   private final LeaseClient client;
 
-  LeaseholdLockClient(MemberProcess member) {
-    this.member = member;
-    this.client = LeaseClient.builder(member.endpoint()).discoverMembers(false).build();
+  LeaseholdLockClient(List<String> endpoints) {
+    this.client =
+        LeaseClient.builder(endpoints.toArray(String[]::new)).discoverMembers(false).build();
   }
 
   @Override
@@ -36,13 +33,7 @@ final class LeaseholdLockClient implements LockClient {
 
   @Override
   public long queueLength(String name) {
-    RangeRequest count =
-        RangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(name + "/"))
-            .setRangeEnd(ByteString.copyFromUtf8(name + "0"))
-            .setCountOnly(true)
-            .build();
-    return member.keys().range(count).getCount();
+    return client.keys().getPrefix(name + "/").size();
   }
 
   @Override

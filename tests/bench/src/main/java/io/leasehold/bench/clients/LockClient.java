@@ -1,6 +1,6 @@
 package io.leasehold.bench.clients;
 
-/** Takes locks with a system's own Java client, which is connected to exactly one member. */
+/** Takes locks with a system's own Java client. */
 interface LockClient extends AutoCloseable {
   /** Acquires and releases one lock, for one thread. */
   interface Mutex {

@@ -100,16 +100,23 @@ public final class ZooKeeperCluster extends Cluster<MemberProcess> {
   /** A server reports its mode only while it serves clients. */
   @Override
   public boolean isReady() {
+    return members().stream().allMatch(member -> report(member).contains("Mode: "));
+  }
+
+  /** Returns a server that does not lead, or else the only one. */
+  public MemberProcess follower() {
+    return members().stream()
+        .filter(member -> report(member).contains("Mode: follower"))
+        .findFirst()
+        .orElse(member(0));
+  }
+
+  /** Returns what a server says of itself; empty if it does not answer. */
+  private static String report(MemberProcess member) {
     try {
-      for (MemberProcess member : members()) {
-        if (!FourLetterWordMain.send4LetterWord(HOST, member.clientPort(), "srvr")
-            .contains("Mode: ")) {
-          return false;
-        }
-      }
-      return true;
+      return FourLetterWordMain.send4LetterWord(HOST, member.clientPort(), "srvr");
     } catch (IOException | X509Exception e) {
-      return false;
+      return "";
     }
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.leasehold.bench.clients.HeldLocksBench;
 import io.leasehold.bench.clients.KeptLeasesBench;
+import io.leasehold.bench.clients.LockFailoverBench;
 import io.leasehold.bench.clients.LocksBench;
 import io.leasehold.bench.clients.PartitionsBench;
 import io.leasehold.bench.cluster.BenchCluster;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       LocksBench.class,
       HeldLocksBench.class,
+      LockFailoverBench.class,
       PartitionsBench.class,
       KeptLeasesBench.class,
       HelpCommand.class

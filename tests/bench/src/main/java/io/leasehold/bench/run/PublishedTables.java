@@ -103,6 +103,7 @@ final class PublishedTables {
               javaRate(JavaLocks.FREE),
               javaRate(JavaLocks.CONTENDED),
               javaRate(JavaLocks.ONE_THREAD),
+              javaRate(JavaLocks.AT_FOLLOWER),
               javaCpu(JavaLocks.FREE),
               javaCpu(JavaLocks.CONTENDED),
               javaCpu(JavaLocks.ONE_THREAD)));

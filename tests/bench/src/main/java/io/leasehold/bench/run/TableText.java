@@ -5,7 +5,6 @@ import io.leasehold.bench.report.Figure;
 import io.leasehold.bench.report.Measurement;
 import io.leasehold.bench.report.MeasurementSetup;
 import io.leasehold.bench.report.Samples;
-import java.io.IOException;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -25,7 +24,8 @@ final class TableText {
   private final List<String> worse = new ArrayList<>();
 
   TableText(List<TableColumn> columns) {
-    this.columns = columns;
+    // The former release is measured only to find the rows that have become worse.
+    this.columns = columns.stream().filter(column -> column != TableColumn.FORMER).toList();
   }
 
   void addDisk(String description) {
@@ -71,7 +71,7 @@ final class TableText {
     return worse;
   }
 
-  String render(String commit, LocalDate date, int processors) throws IOException {
+  String render(String commit, LocalDate date, int processors) {
     List<String> headings = new ArrayList<>();
     for (TableColumn column : columns) {
       headings.add(column.heading(setup(column).version()));

@@ -50,9 +50,9 @@ final class TablePublisherIT {
                 "Writes", full.options() + " --rounds 1", 1, full.warmUpLoad(), full.rows()));
 
     assertThat(page)
-        .contains("Disk: ext4 with a journal, on a loop device.", "| etcd 3.", "| Leasehold 0.")
-        .containsPattern("one thread" + CELL + " \\| –" + CELL + CELL)
-        .containsPattern("puts a second" + CELL + CELL + " \\| –" + CELL);
+        .contains("Disk: ext4 with a journal, on a loop device.", "| etcd 3.")
+        .containsPattern("one thread" + CELL + " \\| –" + CELL + " \\|\n")
+        .containsPattern("puts a second" + CELL + CELL + " \\| – \\|\n");
   }
 
   private String publish(List<TableColumn> columns, TableSection section) throws Exception {

@@ -105,6 +105,7 @@ public final class ClientContext implements AutoCloseable {
       DeadlineRule rule,
       @Nullable Executor callbacks,
       boolean discoversMembers,
+      boolean prefersLeader,
       boolean allowsUnfenced) {}
 
   /**
@@ -151,7 +152,8 @@ public final class ClientContext implements AutoCloseable {
     keys = new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.FAIL);
     holderKeys = new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.CONTINUE);
     watches = new GrpcWatch(transport, namespace, callbacks);
-    locks = new LockExchange(transport, namespace, settings.rule(), leaseIds);
+    locks =
+        new LockExchange(transport, namespace, settings.rule(), leaseIds, settings.prefersLeader());
     cluster = new GrpcCluster(calls, endpoints, clock, callbacks);
     if (settings.discoversMembers()) {
       new MemberDiscovery(calls, endpoints, owner, clock, random).start();

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 
 /**
@@ -11,6 +12,15 @@ import io.grpc.ManagedChannel;
 public record Endpoint(String address, ManagedChannel channel) {
   /** Separates an address from the member number. */
   static final String NUMBER = " #";
+
+  /**
+   * Lets the next call connect again. Otherwise it fails at once, although the member may be back.
+   */
+  void retryIfFailed() {
+    if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      channel.enterIdle();
+    }
+  }
 
   /** Returns whether this is one of the members that an address resolves to. */
   boolean isBehind(String named) {

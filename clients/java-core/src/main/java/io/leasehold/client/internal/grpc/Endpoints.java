@@ -152,8 +152,13 @@ public final class Endpoints implements AutoCloseable {
 
   /** Closes the connections to all members but the one in use, once their calls have ended. */
   void disconnectUnused() {
-    Endpoint current = selector.current();
-    known().stream().filter(one -> !one.equals(current)).forEach(one -> one.channel().enterIdle());
+    known().forEach(this::disconnectIfUnused);
+  }
+
+  void disconnectIfUnused(Endpoint endpoint) {
+    if (!endpoint.equals(selector.current())) {
+      endpoint.channel().enterIdle();
+    }
   }
 
   /** Returns an endpoint to test; {@link #judge} must follow. */

@@ -2,7 +2,6 @@ package io.leasehold.client.internal.grpc;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ConnectivityState;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
@@ -26,10 +25,7 @@ public final class IncarnationProbe {
 
   /** Returns the endpoint's report; empty if it gives none in time. Never fails. */
   public static CompletableFuture<Optional<IncarnationReport>> ask(Endpoint endpoint) {
-    if (endpoint.channel().getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-      // Otherwise the call fails at once, although the member may be back.
-      endpoint.channel().enterIdle();
-    }
+    endpoint.retryIfFailed();
     CompletableFuture<Optional<IncarnationReport>> result = new CompletableFuture<>();
     ask(endpoint, true, result);
     return result;

@@ -76,7 +76,11 @@ public final class LockExchange implements LockProtocol.Service {
   private volatile long answeredOrder;
 
   public LockExchange(
-      Transport transport, Namespace namespace, DeadlineRule rule, LongSupplier leaseIds) {
+      Transport transport,
+      Namespace namespace,
+      DeadlineRule rule,
+      LongSupplier leaseIds,
+      boolean prefersLeader) {
     this.transport = transport;
     this.platform = transport.platform;
     this.clock = platform.clock();
@@ -84,7 +88,7 @@ public final class LockExchange implements LockProtocol.Service {
     this.namespace = namespace;
     this.rule = rule;
     this.leaseIds = leaseIds;
-    this.streams = new LockStreamLifecycle(transport, new StreamEvents());
+    this.streams = new LockStreamLifecycle(transport, prefersLeader, new StreamEvents());
     this.availableNanos = clock.nanoTime();
     transport.endpoints.whenFailed(endpoint -> platform.post(() -> left(endpoint)));
     incarnations.addListener(() -> platform.post(this::flush));
@@ -149,6 +153,9 @@ public final class LockExchange implements LockProtocol.Service {
       call.failed(closed());
     } else if (call.id == 0 && !call.endIfObsolete(incarnations.moves())) {
       enqueue(call);
+      if (call.order != 0 && !call.hasKey()) {
+        streams.countAcquire();
+      }
       if (!isFlushPlanned) {
         // Runs after the requests that are already queued for this thread, which join the batch.
         isFlushPlanned = true;
@@ -286,7 +293,8 @@ public final class LockExchange implements LockProtocol.Service {
     // A proxy also closes idle streams.
     boolean hasMemberFailed = from.owesResponse();
     drop();
-    boolean isRefused = !Failures.isBroken(status) && !from.hasAnswered;
+    // If the leader refuses a stream that has moved, the usual member still serves it.
+    boolean isRefused = !Failures.isBroken(status) && !from.hasAnswered && !from.hasMoved;
     if (isRefused && code == Status.Code.UNAUTHENTICATED && Failures.isInOwnWords(status)) {
       removeAll().forEach(call -> call.failed(Failures.refusal(status)));
     } else if (isRefused) {

@@ -19,6 +19,9 @@ final class LockStream {
   final long incarnation;
   final ClientCall<LockRequests, LockResponses> call;
 
+  /** Whether it has left the member of the client's other calls for the leader. */
+  final boolean hasMoved;
+
   /** By ID, in the order of sending. */
   private final Map<Long, LockCall> sent = new LinkedHashMap<>();
 
@@ -32,9 +35,10 @@ final class LockStream {
   boolean isProbed;
   boolean isSilent;
 
-  LockStream(Endpoint endpoint, long incarnation) {
+  LockStream(Endpoint endpoint, long incarnation, boolean hasMoved) {
     this.endpoint = endpoint;
     this.incarnation = incarnation;
+    this.hasMoved = hasMoved;
     this.call = endpoint.channel().newCall(LocksGrpc.getExchangeMethod(), CallOptions.DEFAULT);
   }
 

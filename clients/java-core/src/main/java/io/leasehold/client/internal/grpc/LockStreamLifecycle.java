@@ -12,6 +12,7 @@ import io.leasehold.client.internal.protocol.LockProtocol.Listener;
 import io.leasehold.client.internal.time.Backoff;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,12 @@ final class LockStreamLifecycle {
   /** The interval of the one timer that checks all requests. */
   private static final Duration TICK = Duration.ofMillis(100);
 
+  /**
+   * If the leader hangs, its followers know a successor sooner than the usual limit of silence
+   * ends.
+   */
+  private static final long LEADER_SILENCE_NANOS = Duration.ofSeconds(1).toNanos();
+
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
   /**
@@ -59,6 +66,12 @@ final class LockStreamLifecycle {
   private final SilenceLimit silence;
   private final SilentStreams silentStreams = new SilentStreams();
 
+  /** Null if the stream stays with the client's other calls. */
+  private final @Nullable LeaderSearch search;
+
+  /** The leader's endpoint, while the current stream's last responses are awaited before a move. */
+  private @Nullable Endpoint destination;
+
   private @Nullable LockStream current;
   private int failures;
   private int pauses;
@@ -67,36 +80,59 @@ final class LockStreamLifecycle {
   private boolean isTickPlanned;
   private boolean isProbePlanned;
 
-  LockStreamLifecycle(Transport transport, Listener listener) {
+  LockStreamLifecycle(Transport transport, boolean prefersLeader, Listener listener) {
     this.transport = transport;
     this.platform = transport.platform;
     this.listener = listener;
     this.silence = new SilenceLimit(transport.requestTimeout);
+    this.search = prefersLeader ? new LeaderSearch(transport, this::moveTo) : null;
   }
 
   @Nullable LockStream current() {
     return current;
   }
 
-  /** Returns whether the current stream must be replaced although it works. */
-  boolean isOutdated() {
-    return current != null && current.incarnation != transport.incarnations().moves();
+  void countAcquire() {
+    if (search != null) {
+      search.countAcquire();
+    }
   }
 
-  /** Returns the stream for waiting requests, and opens it if needed; null during a back-off. */
+  private void moveTo(Endpoint leader) {
+    destination = leader;
+    listener.writable();
+  }
+
+  /** Returns whether the current stream must be replaced although it works. */
+  boolean isOutdated() {
+    if (current == null) {
+      return false;
+    }
+    boolean canMove = destination != null && !current.owesResponse();
+    return canMove || current.incarnation != transport.incarnations().moves();
+  }
+
+  /**
+   * Returns the stream for waiting requests, and opens it if needed; null during a back-off or
+   * before a move.
+   */
   @Nullable LockStream forSending() {
     planTick();
     if (isPaused) {
       return null;
     }
     if (current == null) {
-      open(transport.endpoints.current());
+      open();
     }
-    return current;
+    return destination == null ? current : null;
   }
 
-  private void open(Endpoint endpoint) {
-    LockStream stream = new LockStream(endpoint, transport.incarnations().moves());
+  private void open() {
+    Endpoint usual = transport.endpoints.current();
+    Endpoint endpoint = Objects.requireNonNullElse(destination, usual);
+    destination = null;
+    LockStream stream =
+        new LockStream(endpoint, transport.incarnations().moves(), !endpoint.equals(usual));
     current = stream;
     // The stream grants leases, so it describes their holder.
     Metadata headers = transport.holder.metadata();
@@ -125,6 +161,7 @@ final class LockStreamLifecycle {
 
   /** Counts a failed stream. Each member is tried once before the first pause. */
   void countFailure() {
+    destination = null;
     noteProblem();
     if (++failures >= transport.endpoints.size()) {
       pause();
@@ -201,9 +238,12 @@ final class LockStreamLifecycle {
     planTick();
     // Counted in ticks, so that a pause of this process is not taken for silence.
     long silenceNanos = ++stream.silentTicks * TICK.toNanos();
-    if (silenceNanos >= silence.nanos()
+    long limitNanos = stream.hasMoved ? LEADER_SILENCE_NANOS : silence.nanos();
+    if (silenceNanos >= limitNanos
         || (hasRequests && silenceNanos >= transport.requestTimeout.toNanos())) {
-      silence.exceeded();
+      if (!stream.hasMoved) {
+        silence.exceeded();
+      }
       stream.isSilent = true;
       listener.ended(stream, Status.DEADLINE_EXCEEDED.withDescription("no response in time"));
     }
@@ -214,7 +254,13 @@ final class LockStreamLifecycle {
     silentStreams.cancelAll();
     stream.silentTicks = 0;
     stream.isProbed = false;
+    if (search != null) {
+      search.responded(message.getHeader());
+    }
     message.getResponsesList().forEach(response -> listener.received(stream, response));
+    if (destination != null) {
+      listener.writable();
+    }
   }
 
   /** Receives gRPC's events of one stream, which count only while it is the current one. */

@@ -45,6 +45,7 @@ final class KeyClustersTest {
                       new DeadlineRule(0.01),
                       null,
                       false,
+                      false,
                       false));
           cores.put(prefix, core);
           return core;

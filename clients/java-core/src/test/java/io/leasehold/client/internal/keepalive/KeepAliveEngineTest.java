@@ -105,7 +105,8 @@ final class KeepAliveEngineTest {
   private KeptLease keepWithThreeOpenRenewals() {
     world.isAnswering = false;
     KeptLease lease = world.keep(1, TTL);
-    world.run(Duration.ofSeconds(8));
+    // The first renewal is due after 3 seconds, and another member is asked each second.
+    world.run(Duration.ofMillis(5300));
     assertThat(world.sent).hasSize(3);
     return lease;
   }
