@@ -45,7 +45,8 @@ final class NamesConformanceIT {
 
   @BeforeAll
   static void start() {
-    cluster = LoopbackCluster.start(home.resolve("cluster"), "256m", 5);
+    cluster =
+        LoopbackCluster.start(home.resolve("cluster"), "256m", 5, "--host-whitelist", Pods.NAME);
   }
 
   private static List<HostPort> members(int count) {

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * thread.
  */
 final class Pods implements AutoCloseable {
-  private static final String NAME = "members.leasehold.test";
+  static final String NAME = "members.leasehold.test";
 
   private final Path hosts;
   private final int port;
