@@ -132,6 +132,15 @@ need_sqlalchemy_2() {
     "$LEASE_TEST_SQLALCHEMY_2"
 }
 
+# need_newest_runtimes PACKAGE...: provides the newest Python with pytest and further packages, outside PATH.
+need_newest_runtimes() {
+  local PATH=$PATH
+  # Without the lower bound, a package that lags behind could select a Python without deferred annotations.
+  from_conda 'python>=3.14' pytest "$@" || { failed+=("no newest Python or Node"); return; }
+  export LEASE_TEST_NEWEST=${unpacked[-1]}/env/bin
+  "$LEASE_TEST_NEWEST/python" --version
+}
+
 need_fault_injection() {
   need gcc gcc "faults of clocks, disks and packets"
   [ -e /usr/include/dlfcn.h ] || install_package libc6-dev "faults of clocks and disks" || failed+=("no libc6-dev")
@@ -184,6 +193,7 @@ install_for_tools() {
       failed+=("no $package")
   done
   need_node
+  [ -n "${LEASE_TEST_NEWEST:-}" ] || need_newest_runtimes
   (cd clients/node && npm install --no-audit --no-fund) || failed+=("npm install")
 }
 
@@ -199,6 +209,7 @@ install_for_containers() {
 }
 
 install_for_long() {
+  need_newest_runtimes nodejs freezegun
   install_for_tools
   need_packaging
   need_daemon nginx "the tests behind a load balancer"

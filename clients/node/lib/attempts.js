@@ -13,13 +13,14 @@ const { clock, timeout } = require("./time.js");
 /** A member that does not answer for this long counts as failed. */
 const SILENCE_SECONDS = 3;
 
-// A ninth of the TTL apart, so many renewals fill the time until a lease is lost.
+// The most attempts that stay open. A renewal starts after 3/9 of the TTL and is repeated every 1/9, so six
+// attempts start before the lease is lost.
 const OPEN_MAX = 6;
 
 // After this long, the caller decides whether it still needs an answer.
 const ROUND_SECONDS = 20;
 
-/** Holds the open attempts of a request. Those that are newer than the answered one run on until the close. */
+/** Holds the open attempts of a request. An answer cancels older attempts; newer ones run until the close. */
 class Attempts {
   #members;
   /** @type {Set<AbortController>} the oldest first */
@@ -43,13 +44,20 @@ class Attempts {
     const silence = `no answer within ${patience.toFixed(1)} s`;
     let [started, failed, isOver] = [0, 0, false];
     let cancelTimer = () => {};
+    let stopListening = () => {};
     return new Promise((resolve, reject) => {
       const start = async (member = members.current) => {
+        cancelTimer();
+        stopListening();
         if (started && clock() >= end) return reject(new Unavailable(silence, { cause: new Error(silence) }));
         const number = ++started;
         cancelTimer = timeout(patience, () => {
           members.failed(member, silence);
           void start();
+        });
+        stopListening = members.onChange(() => {
+          // The name no longer has this address, so an answer is unlikely.
+          if (!members.has(member)) void start();
         });
         try {
           resolve(await this.#run(attempt, member));
@@ -64,6 +72,7 @@ class Attempts {
       void start(first);
     }).finally(() => {
       isOver = true;
+      stopListening();
       cancelTimer();
     });
   }

@@ -194,7 +194,7 @@ class Cluster {
   }
 
   /**
-   * Yields the messages of the stream that opens first until it is silent for some seconds, or throws Unavailable.
+   * Opens a stream, and yields its messages until it is silent for `seconds`. Throws Unavailable if it breaks.
    * @template {object} Request
    * @param {string} path
    * @param {() => Request} newRequest
@@ -257,7 +257,10 @@ class Cluster {
     const { error } = message;
     if (!error) {
       this.members.answered();
-      return message.result ?? message;
+      const result = message.result ?? message;
+      // A watch reports its refusal in an ordinary message.
+      if (result.cancel_reason && !result.compact_revision) throw this.#failure(headers, 0, result.cancel_reason);
+      return result;
     }
     const [code = 0, text = ""] = typeof error === "string" ? [message.code, error] : [error.grpc_code, error.message];
     throw this.#failure(headers, code, text);

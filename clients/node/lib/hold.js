@@ -15,6 +15,9 @@ const { Transaction } = require("./transaction.js");
 
 /** @typedef {import("../index.js").Hold} Api */
 
+// Even a shorter wait allows this long for the first answer to its acquire.
+const ANSWER_SECONDS_MIN = 1;
+
 // In a burst of acquires, each adds this to the time that a first answer may take.
 const BURST_SECONDS_EACH = 0.01;
 
@@ -56,8 +59,7 @@ class Hold {
   async acquire(wait, signal, maxHold = Infinity) {
     if (wait === Infinity) this.#warnOfDeadlock();
     const [{ cluster }, begun] = [this.#queues, clock()];
-    // A short wait still gets the first answer.
-    const waitUnanswered = wait ? Math.max(wait, 1) : cluster.settings.timeout;
+    let waitUnanswered = Math.max(wait, this.#answerSeconds(wait));
     const wake = () => this.#entry.lease.changed.notify();
     const first = this.#entry;
     let [burst, joined] = [0, begun];
@@ -68,7 +70,7 @@ class Hold {
       isOverdue = true;
       wake();
     };
-    const cancel = waitUnanswered < Infinity ? timeout(Math.min(waitUnanswered, 1), expire) : () => {};
+    const cancel = waitUnanswered < Infinity ? timeout(Math.min(waitUnanswered, ANSWER_SECONDS_MIN), expire) : () => {};
     signal?.addEventListener("abort", wake);
     try {
       for (let entry = this.#entry; entry.state !== "HELD" || this.guard.state !== "alive"; entry = this.#entry) {
@@ -87,6 +89,7 @@ class Hold {
         if (remaining <= 0 && isOverdue) cluster.giveUp();
         if (this.guard.state === "lost") {
           void entry.leave();
+          waitUnanswered = Math.max(wait, this.#answerSeconds(wait));
           this.#entry = new Entry(this.#queues, this.#request);
         } else {
           await entry.lease.wait(remaining > 0 ? remaining : Infinity);
@@ -98,6 +101,16 @@ class Hold {
     }
     this.#entry.lease.limit(maxHold);
     void this.guard.monitor();
+  }
+
+  /**
+   * Returns how long even a short wait allows for an answer. A client's first acquire also opens connections.
+   * @param {number} wait
+   */
+  #answerSeconds(wait) {
+    const { cluster, hasAnswer } = this.#queues;
+    if (!wait) return cluster.settings.timeout;
+    return hasAnswer ? ANSWER_SECONDS_MIN : Math.max(ANSWER_SECONDS_MIN, cluster.settings.timeout);
   }
 
   /** Only warns, because the enclosing work need not await this call. */
@@ -164,7 +177,9 @@ class Hold {
     checkName(key, "a key");
     const { name } = this;
     if (key.startsWith(`${name}/`) || key === `${name}.once/runs`) {
-      throw new TypeError(`key ${key} belongs to the queue or the runs of lock ${name}; use one such as ${name}.last`);
+      throw new TypeError(
+        `key ${key} belongs to the queue or the runs of lock ${name}; use one such as ${name}.data/last`,
+      );
     }
     this.#writer ??= new Writer(this.#queues.cluster, this.guard, async (condition, put) => {
       if (await this.#entry.ifHeld([condition], [{ request_put: put }])) return true;

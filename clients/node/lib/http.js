@@ -16,6 +16,7 @@ const { timeout } = require("./time.js");
  *   responses: {status?: LockStatus, error?: string, error_code?: number}[], not_found: string[], undecided: string[],
  *   kvs: Entry[], count: string, more: boolean, canceled: boolean, events: {type?: string, kv: Entry}[],
  *   is_told: boolean, succeeded: boolean, TTL: string, members: {isLearner?: boolean, clientURLs?: string[]}[],
+ *   watch_id: string, cancel_reason: string, compact_revision: string,
  * }>} Message the fields that this client reads, of all responses
  */
 
@@ -37,12 +38,16 @@ class Pool {
    * @param {Target} target
    * @param {string} path
    * @param {Headers} headers
-   * @param {object} body
+   * @param {object | object[]} body a stream may take several requests
    * @param {number} [silence] for a stream: the seconds after a message that end it
    * @returns {AsyncGenerator<[Message, import("node:http").IncomingHttpHeaders]>}
    */
   async *post({ member: { endpoint, address }, signal }, path, headers, body, silence) {
     signal?.throwIfAborted();
+    const content = [body]
+      .flat()
+      .map((message) => JSON.stringify(message))
+      .join("\n");
     const request = http.request({
       agent: this.#agent,
       host: address,
@@ -63,7 +68,7 @@ class Pool {
     try {
       /** @type {import("node:http").IncomingMessage} */
       const response = await new Promise((resolve, reject) =>
-        request.on("response", resolve).on("error", reject).end(JSON.stringify(body)),
+        request.on("response", resolve).on("error", reject).end(content),
       );
       // Behind a load balancer, the next connection may reach another member.
       if (response.statusCode !== 200) request.shouldKeepAlive = false;

@@ -1,10 +1,10 @@
 // Chooses the member that gets the requests, and the incarnation that the client follows.
 "use strict";
+const { Addresses } = require("./addresses.js");
 const { Connector } = require("./connector.js");
-const { Refused, textOf, warn } = require("./errors.js");
-const { dns } = require("./node.js");
+const { Refused, warn } = require("./errors.js");
 const { Probes } = require("./probes.js");
-const { clock, Signal, sleep, within } = require("./time.js");
+const { clock, Signal, sleep } = require("./time.js");
 
 /**
  * @typedef {import("./http.js").Member} Member
@@ -19,24 +19,20 @@ const SILENT = "no answer";
 // Outlasts an election, during which a healthy cluster shows no leader either.
 const LEADERLESS_SECONDS = 2;
 
+// The client warns of an outage after each member has failed this often, or after failures for this long.
+const [OUTAGE_ROUNDS, OUTAGE_SECONDS] = [4, 5];
+
 /** @type {(report: Report, incarnation: string) => boolean} */
 const succeeds = (report, incarnation) => incarnation.split("-").some((id) => report.predecessors.includes(id));
 
-/** @param {Endpoint} endpoint */
-async function resolve(endpoint) {
-  const found = await within(3, dns.lookup(endpoint.host, { all: true }), () => {
-    throw new Error("the lookup takes too long");
-  });
-  return found.map(({ address }) => {
-    return { endpoint, address, text: endpoint.text + (address === endpoint.host ? "" : ` (${address})`) };
-  });
-}
+/** @type {(members: Member[], member: Member) => boolean} */
+const includes = (members, member) => members.some(({ text }) => text === member.text);
 
 class Members {
   incarnation = "";
   /** @type {Endpoint[]} what the members advertise. From here it may lead nowhere, or to another cluster */
   advertised = [];
-  /** @type {Member[]} those of them that are in use, because no configured one works */
+  /** @type {Member[]} the advertised members that are in use because no configured member works */
   spares = [];
   lostOne = new Signal();
   isClosed = false;
@@ -44,8 +40,12 @@ class Members {
   onMove = () => {};
   #settings;
   #probes;
-  /** @type {Map<string, Member[]>} */
-  #addresses = new Map();
+  #addresses = new Addresses(
+    () => this.#updateConfigured(),
+    (endpoint, problem) => this.note(endpoint, problem),
+  );
+  /** @type {Set<() => void>} */
+  #listeners = new Set();
   /** @type {Map<string, {problem: string, time: number}>} */
   #problems = new Map();
   /** @type {Member[]} */
@@ -54,6 +54,8 @@ class Members {
   #seeking = new Map();
   #index = 0;
   #failures = 0;
+  #failingSince = 0;
+  #hasWarned = false;
   #isSurveying = false;
   #candidate = { incarnation: "", since: 0 };
 
@@ -92,6 +94,7 @@ class Members {
 
   answered() {
     this.#failures = 0;
+    this.#hasWarned = false;
   }
 
   /**
@@ -105,24 +108,60 @@ class Members {
   }
 
   /**
-   * Moves on to the next member. After a round of failures, looks for new addresses and another incarnation.
+   * Uses the next member, and looks up all names. After a round of failures, looks for another incarnation.
    * @param {Member} member
    * @param {string} problem
    */
   failed(member, problem) {
     this.note(member, problem);
+    this.#addresses.refresh(this.#settings.endpoints);
     if (member.text !== this.current.text || this.isClosed) return;
     const position = this.#index % this.all.length;
     // A spare's address may be another cluster's by the time it answers again.
     this.spares = this.spares.filter(({ text }) => text !== member.text);
     this.#index = position < this.#configured.length ? position + 1 : position;
     this.lostOne.notify();
+    if (!this.isFailing) this.#failingSince = clock();
     if (++this.#failures >= this.#configured.length) this.#seekSpares();
     if (this.#failures >= this.all.length && !this.#isSurveying) {
       this.#isSurveying = true;
       void this.#survey().finally(() => (this.#isSurveying = false));
     }
-    if (this.#failures === 4 * this.all.length) warn(`no member serves requests: ${this.problems()}`);
+    const isOutage =
+      this.#failures >= OUTAGE_ROUNDS * this.all.length || clock() - this.#failingSince >= OUTAGE_SECONDS;
+    if (isOutage && !this.#hasWarned) {
+      this.#hasWarned = true;
+      warn(`no member serves requests: ${this.problems()}`);
+    }
+  }
+
+  /** @param {Member} member */
+  has(member) {
+    return includes(this.all, member);
+  }
+
+  /**
+   * Calls a listener whenever a lookup changes the addresses. Returns how to remove the listener.
+   * @param {() => void} listener
+   */
+  onChange(listener) {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** Keeps the current member if its address remains. New addresses come next, since a rollout ends old ones. */
+  #updateConfigured() {
+    const found = this.#addresses.of(this.#settings.endpoints);
+    const added = found.filter((member) => !includes(this.#configured, member));
+    if (!this.incarnation) {
+      this.#configured = found;
+    } else if (added.length || found.length < this.#configured.length) {
+      const [current, position] = [this.current, this.#index % this.all.length];
+      const former = [...this.#configured.slice(position), ...this.#configured.slice(0, position)];
+      this.#configured = [...former.slice(0, 1), ...added, ...former.slice(1)].filter((it) => includes(found, it));
+      this.#index = this.#indexOf(current);
+      for (const listener of [...this.#listeners]) listener();
+    }
   }
 
   /** @param {number} refusals */
@@ -137,7 +176,14 @@ class Members {
 
   /** Waits until the client has chosen its first incarnation. */
   async join() {
-    for (await this.#survey(); !this.incarnation && !this.isClosed; await this.#survey()) await sleep(0.1);
+    this.#updateConfigured();
+    this.#addresses.refresh(this.#settings.endpoints);
+    await this.#survey();
+    while (!this.incarnation && !this.isClosed) {
+      this.#addresses.refresh(this.#settings.endpoints);
+      await sleep(0.1);
+      await this.#survey();
+    }
     this.#probes.cancel();
   }
 
@@ -165,8 +211,10 @@ class Members {
 
   /** @param {Endpoint} endpoint */
   async #trySpare(endpoint) {
-    for (const member of await resolve(endpoint).catch(() => [])) {
-      if (this.spares.some(({ text }) => text === member.text)) continue;
+    this.#addresses.refresh([endpoint]);
+    await this.#addresses.wait([endpoint]);
+    for (const member of this.#addresses.of([endpoint])) {
+      if (this.has(member)) continue;
       if ((await this.serves(member)) && this.isFailing) {
         this.spares.push(member);
         this.#index = this.#configured.length;
@@ -176,6 +224,7 @@ class Members {
 
   /** Returns to the configured members if one of them works again. */
   async leaveSpares() {
+    this.#addresses.refresh(this.#settings.endpoints);
     const usable = (await this.#askConfigured()).find(this.#isUsable);
     if (usable) [this.spares, this.#index] = [[], this.#indexOf(usable.member)];
   }
@@ -184,12 +233,11 @@ class Members {
   #indexOf = (member) =>
     Math.max(
       0,
-      this.#configured.findIndex(({ text }) => text === member.text),
+      this.all.findIndex(({ text }) => text === member.text),
     );
 
   async #askConfigured() {
-    await Promise.all(this.#settings.endpoints.map((endpoint) => this.#resolve(endpoint)));
-    this.#configured = [...this.#addresses.values()].flat();
+    await this.#addresses.wait(this.#settings.endpoints);
     if (this.isClosed) return [];
     return (await Promise.all(this.#configured.map((member) => this.#probes.ask(member)))).flat();
   }
@@ -239,17 +287,9 @@ class Members {
     return isCertain || clock() - this.#candidate.since >= LEADERLESS_SECONDS ? choice : null;
   }
 
-  /** @param {Endpoint} endpoint */
-  async #resolve(endpoint) {
-    try {
-      this.#addresses.set(endpoint.text, await resolve(endpoint));
-    } catch (error) {
-      this.note(endpoint, `the name has no address: ${textOf(error)}`);
-    }
-  }
-
   close() {
     this.isClosed = true;
+    this.#addresses.close();
     this.#probes.cancel();
   }
 }

@@ -23,10 +23,12 @@ const UNREACHED_SECONDS = 1;
 class Queues {
   /** @type {Map<number, Entry>} the entries by their latest attempt */
   attempts = new Map();
-  // The cluster remembers no failed try with the number 1, so a late copy of it could take the lock.
+  // Attempts start at 2. The cluster forgets a failed attempt 1, so a late copy could still take the lock.
   lastAttempt = 1;
   /** @type {Set<Entry>} */
   unanswered = new Set();
+  /** Whether any acquire of this client has been answered. */
+  hasAnswer = false;
   /** When an entry has last sent its first acquire. */
   lastSentAt = 0;
   /** @type {bigint[]} the leases of released locks, the newest first. A restore may bring them back */
@@ -73,7 +75,7 @@ class Queues {
   }
 }
 
-/** Reads the grants and losses of all locks from one member. It ends when it is silent, or of no use. */
+/** Reads the grants and losses of all locks from one member. It ends when it is silent or no longer needed. */
 class Stream {
   /** @type {Origin | undefined} set once it is open */
   origin;
@@ -97,15 +99,14 @@ class Stream {
     if (cluster.members.isFailing) await cluster.members.pause();
     try {
       for await (const [origin, message] of cluster.stream("/leasehold/v1/locks/follow", newRequest, SILENCE_SECONDS)) {
-        const isNeeded =
-          (attempts.size || unanswered.size) && cluster.members.all.some(({ text }) => text === origin.member.text);
+        const isNeeded = (attempts.size || unanswered.size) && cluster.members.has(origin.member);
         if (this.isEnded || (this.origin && !isNeeded && !message.responses)) return;
         this.origin = origin;
         this.changed.notify();
         for (const { status, error } of message.responses ?? []) {
           const entry = attempts.get(Number(status?.attempt));
           if (entry && error) return;
-          // Only its own copy supersedes the latest attempt, and that copy waits in its place.
+          // SUPERSEDED means that a copy of this attempt has arrived. That copy keeps waiting.
           if (status?.state !== "SUPERSEDED") entry?.told(status ?? {}, origin.incarnation);
         }
       }
@@ -233,6 +234,7 @@ class Entry {
    */
   told({ state = "", token = "0", ttl, hand_over = {}, warning }, incarnation) {
     this.#queues.unanswered.delete(this);
+    this.#queues.hasAnswer = true;
     if (warning) warn(`a candidate waits, and ${warning}`);
     if (state === "HAND_OVER") {
       this.handOver = hand_over;

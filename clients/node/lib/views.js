@@ -1,8 +1,8 @@
 // Reads holders, observes leaders, instances and keys, and registers instances.
 "use strict";
 const { SILENCE_SECONDS } = require("./attempts.js");
-const { decode, encode, expectUnavailable, under } = require("./cluster.js");
-const { Refused, warn } = require("./errors.js");
+const { decode, encode, under } = require("./cluster.js");
+const { Refused, Unavailable, warn } = require("./errors.js");
 const { util } = require("./node.js");
 const { reportStops, unlessStopped } = require("./scopes.js");
 const { keepProcess, Signal } = require("./time.js");
@@ -12,8 +12,14 @@ const { keepProcess, Signal } = require("./time.js");
  * @typedef {ReadonlyMap<string, import("./http.js").Entry>} Entries by the part of the key after the prefix
  */
 
-// A quiet watch cannot be told from a member that hangs, so the keys are read again after this long.
+// A quiet watch looks the same as a member that hangs, so the watch is reopened after this long.
 const QUIET_SECONDS = 5;
+
+// A watch that could not catch up gets twice the time on the next member, up to this limit.
+const CATCH_UP_SECONDS_MAX = 60;
+
+// The watch ID of the answer to a progress request.
+const PROGRESS_ID = "-1";
 
 /**
  * @param {Cluster} cluster
@@ -58,16 +64,17 @@ class Repeater {
   #allowExit = () => {};
 
   /**
-   * @param {string} what is refused if a step is
+   * @param {string} what names the step in the warning about a refusal
+   * @param {number} pause the seconds to wait after a refusal
    * @param {() => Promise<void>} step
    */
-  async repeat(what, step) {
+  async repeat(what, pause, step) {
     if (!this.isClosed) this.#allowExit = keepProcess();
     while (!this.isClosed) {
       await step().catch(async (error) => {
         if (!(error instanceof Refused) || this.isClosed) return;
         warn(`the cluster refuses ${what}: ${error.message}`);
-        await this.changed.wait(QUIET_SECONDS);
+        await this.changed.wait(pause);
       });
     }
   }
@@ -94,7 +101,11 @@ class View extends Repeater {
   #summarize;
   /** @type {Map<string, import("./http.js").Entry>} */
   #entries = new Map();
+  /** The entries include all changes up to this revision. */
   #revision = 0n;
+  /** The incarnation of that revision; empty if the keys must be read again. */
+  #incarnation = "";
+  #quietSeconds = QUIET_SECONDS;
 
   /**
    * @param {Cluster} cluster
@@ -131,33 +142,75 @@ class View extends Repeater {
 
   async open() {
     await this.#read();
-    void this.repeat(`to show the keys under ${this.#prefix}`, async () => {
-      await this.#watch().catch(expectUnavailable);
-      await this.#cluster.members.pause();
-      if (!this.isClosed) await this.#read();
-    });
+    void this.repeat(`to show the keys under ${this.#prefix}`, QUIET_SECONDS, () => this.#follow());
+  }
+
+  async #follow() {
+    const { members } = this.#cluster;
+    try {
+      if (this.#incarnation !== members.incarnation) await this.#read();
+      await this.#watch();
+    } catch (error) {
+      if (!(error instanceof Unavailable)) {
+        // Without a watch, only a read can update the view.
+        this.#incarnation = "";
+        throw error;
+      }
+    }
+    await members.pause();
   }
 
   /** @param {import("./http.js").Entry} entry */
   #name = (entry) => decode(entry.key).slice(this.#prefix.length);
 
   async #read() {
+    const { incarnation } = this.#cluster.members;
     const { kvs, header } = await this.#cluster.call("/v3/kv/range", under(this.#prefix));
     this.#entries = new Map(kvs?.map((entry) => [this.#name(entry), entry]));
     this.#revision = BigInt(header?.revision ?? 0);
+    this.#incarnation = incarnation;
     this.changed.notify();
   }
 
+  /** Applies the changes after the view's revision, until the watch is quiet or cannot continue from there. */
   async #watch() {
-    const request = { create_request: { ...under(this.#prefix), start_revision: `${this.#revision + 1n}` } };
-    for await (const [, message] of this.#cluster.stream("/v3/watch", () => request, QUIET_SECONDS)) {
-      if (message.canceled || this.isClosed) return;
-      for (const { type, kv } of message.events ?? []) {
-        if (type === "DELETE") this.#entries.delete(this.#name(kv));
-        else this.#entries.set(this.#name(kv), kv);
+    const watch = { ...under(this.#prefix), start_revision: `${this.#revision + 1n}` };
+    const requests = [{ create_request: watch }, { progress_request: {} }];
+    let member;
+    let hasCaughtUp = false;
+    for await (const [origin, message] of this.#cluster.stream("/v3/watch", () => requests, this.#quietSeconds)) {
+      member = origin.member;
+      if (message.canceled || origin.incarnation !== this.#incarnation || this.isClosed) {
+        this.#incarnation = "";
+        return;
       }
-      this.changed.notify();
+      if (message.events) {
+        this.#apply(message.events);
+      } else if (message.watch_id === PROGRESS_ID) {
+        // Unlike the confirmation of the watch, this answer follows all events up to its revision.
+        const revision = BigInt(message.header?.revision ?? 0);
+        if (revision > this.#revision) this.#revision = revision;
+        hasCaughtUp = true;
+        if (this.#quietSeconds > QUIET_SECONDS) {
+          this.#quietSeconds = QUIET_SECONDS;
+          return;
+        }
+      }
     }
+    if (member && !hasCaughtUp) {
+      this.#cluster.members.failed(member, "its watch is silent");
+      this.#quietSeconds = Math.min(2 * this.#quietSeconds, CATCH_UP_SECONDS_MAX);
+    }
+  }
+
+  /** @param {NonNullable<import("./http.js").Message["events"]>} events */
+  #apply(events) {
+    for (const { type, kv } of events) {
+      if (type === "DELETE") this.#entries.delete(this.#name(kv));
+      else this.#entries.set(this.#name(kv), kv);
+      this.#revision = BigInt(kv.mod_revision);
+    }
+    this.changed.notify();
   }
 }
 
@@ -185,7 +238,7 @@ class Registration extends Repeater {
 
   async open() {
     await this.#ensure();
-    void this.repeat("a registration", async () => {
+    void this.repeat("a registration", 1, async () => {
       if (this.#isWritten) await this.#lease?.wait();
       if (!this.isClosed) await this.#ensure();
     });

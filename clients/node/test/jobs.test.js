@@ -60,7 +60,7 @@ withClient("maxHold stops the work, and the lock stays until the work has ended"
 });
 
 withClient("a hold writes lasting keys in order, but none in its queue", async (client, name) => {
-  const [hold, key] = [await client.lock(name), `${name}.last`];
+  const [hold, key] = [await client.lock(name), `${name}.data/last`];
   assert.equal(await client.get(key), null);
   await Promise.all(["1", "2", "3", "4", "fünf"].map((value) => hold.put(key, value)));
   for (const own of [`${name}/last`, `${name}/a/b`, `${name}.once/runs`]) {

@@ -27,7 +27,7 @@ function serve(proxy, request, response) {
   if (Array.isArray(action)) return response.writeHead(action[0]).end(JSON.stringify(action[1]));
   const passed = http.request({ host, port, path, method, headers }, async (answer) => {
     await setTimeout(action * 1000);
-    pipeline(answer, response.writeHead(answer.statusCode, answer.headers), () => {});
+    if (!response.destroyed) pipeline(answer, response.writeHead(answer.statusCode, answer.headers), () => {});
   });
   response.on("close", () => response.writableEnded || passed.destroy());
   request.pipe(passed).on("error", () => response.destroy());
@@ -62,7 +62,7 @@ test("the first attempt and the five newest stay open", async (t) => {
   const started = [];
   const attempt = ({ signal }) =>
     new Promise((resolve) => started.push({ signal, resolve }) === 10 && started[0].resolve("first"));
-  const members = { failed() {}, prefer() {} };
+  const members = { failed() {}, prefer() {}, onChange: () => () => {} };
   assert.equal(await new Attempts(members).firstAnswer(attempt, { patience: 0.01 }), "first");
   const stillOpen = started.flatMap(({ signal }, i) => (signal.aborted ? [] : i));
   assert.deepEqual(stillOpen, [0, 5, 6, 7, 8, 9]);
@@ -102,7 +102,7 @@ describe("behind a proxy", { concurrency: 4 }, () => {
     assert.notEqual(hold.state, "alive");
   });
 
-  withProxy("silence does not replace the error of a proxy", {}, async (proxy, client, name) => {
+  withProxy("silence does not replace the error of a proxy", { timeout: 5 }, async (proxy, client, name) => {
     proxy.rule = (call) => call === "follow" && (proxy.seen.follow === 1 ? [503, "no upstream"] : HANG);
     await assert.rejects(client.lock(name, { wait: 5 }), /503.*no upstream.*no answer within/);
   });
@@ -168,6 +168,7 @@ describe("behind a proxy", { concurrency: 4 }, () => {
   });
 
   withProxy("a wait names the refusal that it has repeated", {}, async (proxy, client, name) => {
+    await client.withLock(name, () => {});
     for (const [text, cause] of [
       ["too many requests", /too many requests/],
       ["no such Follow stream", /before 0.5/],
@@ -184,7 +185,15 @@ describe("behind a proxy", { concurrency: 4 }, () => {
     assert.equal(proxy.seen.follow, 1);
   });
 
+  withProxy("only the first short wait allows the timeout for its answer", {}, async (proxy, client, name) => {
+    proxy.rule = (call) => call === "acquire" && 1.5;
+    await client.withLock(name, { wait: 0.01 }, () => {});
+    proxy.rule = (call) => call === "acquire" && 5;
+    await assert.rejects(client.lock(name, { wait: 0.01 }), Unavailable);
+  });
+
   withProxy("overlapping waits end in time while the member hangs", {}, async (proxy, client, name) => {
+    await client.withLock(name, () => {});
     proxy.rule = () => HANG;
     const begun = performance.now();
     await Promise.all(Array.from({ length: 8 }, () => assert.rejects(client.lock(name, { wait: 1 }), Unavailable)));

@@ -16,7 +16,8 @@ Attempt = Callable[[Member], Coroutine[object, None, T]]
 # A member that does not answer for this long counts as failed.
 SILENCE_SECONDS = 3.0
 
-# A ninth of the TTL apart, so many renewals fill the time until a lease is lost.
+# The most attempts that stay open. A renewal starts after 3/9 of the TTL and is repeated every 1/9, so six
+# attempts start before the lease is lost.
 _OPEN_MAX = 6
 
 # After this long, the caller decides whether it still needs an answer.
@@ -24,7 +25,7 @@ _ROUND_SECONDS = 20
 
 
 class Attempts(Generic[T]):
-    """Holds the open attempts of a request. Those that are newer than the answered one run on until the close."""
+    """Holds the open attempts of a request. An answer cancels older attempts; newer ones run until the close."""
 
     def __init__(self, members: Members) -> None:
         self._members = members
@@ -43,8 +44,13 @@ class Attempts(Generic[T]):
             latest, due = self._start(attempt, member), clock() + patience
             awaited = awaited.intersection(self._open) | {latest}
             while True:
-                done, _ = await asyncio.wait(awaited, timeout=due - clock(), return_when=asyncio.FIRST_COMPLETED)
-                if not done:
+                change = members.next_change()
+                events: list[asyncio.Future[T] | asyncio.Future[None]] = [*awaited, change]
+                await asyncio.wait(events, timeout=due - clock(), return_when=asyncio.FIRST_COMPLETED)
+                done = [task for task in awaited if task.done()]
+                if not done and not change.done():
+                    if not latest.done():
+                        members.failed(member, f"no answer within {patience:.1f} s")
                     break
                 for task in done:
                     awaited.remove(task)
@@ -53,8 +59,9 @@ class Attempts(Generic[T]):
                     del self._open[task]
                 if latest in done:
                     due = clock() + members.pause_seconds(repeats)
-            if not latest.done():
-                members.failed(member, f"no answer within {patience:.1f} s")
+                if change.done() and member not in members.all:
+                    # The name no longer has this address, so an answer is unlikely.
+                    break
             member, repeats = None, repeats + 1
         raise Unavailable from TimeoutError()
 

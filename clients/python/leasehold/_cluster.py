@@ -172,17 +172,20 @@ class Cluster:
             return error
 
     async def stream(
-        self, path: str, new_request: Callable[[], Json], seconds: float
+        self, path: str, new_request: Callable[[], Json], seconds: float, *further: Json
     ) -> AsyncGenerator[tuple[Origin, Json], None]:
-        """Yield the messages of the stream that opens first until it is silent for a time, or raise Unavailable."""
-        opened = await self._open_stream(path, new_request)
+        """Open a stream with one or more requests, and yield its messages until it is silent for ``seconds``.
+
+        Raise Unavailable if the stream breaks.
+        """
+        opened = await self._open_stream(path, new_request, *further)
         with closing(opened.connection), self._using(opened.origin.member):
             yield opened.origin, opened.first
             with suppress(TimeoutError):
                 while True:
                     yield opened.origin, self._result(opened.headers, await within(seconds, _next(opened.later)))
 
-    async def _open_stream(self, path: str, new_request: Callable[[], Json]) -> _Opened:
+    async def _open_stream(self, path: str, new_request: Callable[[], Json], *further: Json) -> _Opened:
         unused: list[Connection] = []
 
         async def open_(member: Member) -> _Opened:
@@ -190,7 +193,7 @@ class Cluster:
             with self._using(member):
                 connection = await Connection.open(member, self.settings)
                 try:
-                    messages = (await connection.post(path, headers, request)).messages()
+                    messages = (await connection.post(path, headers, request, *further)).messages()
                     first = self._result(headers, await _next(messages))
                 except BaseException:
                     connection.close()
@@ -224,6 +227,9 @@ class Cluster:
         if error is None:
             self.members.answered()
             result: Json = message.get("result", message)
+            if "cancel_reason" in result and "compact_revision" not in result:
+                # A watch reports its refusal in an ordinary message.
+                raise self.failure(headers, 0, result["cancel_reason"])
             return result
         if isinstance(error, dict):
             raise self.failure(headers, error.get("grpc_code", 0), error.get("message", ""))

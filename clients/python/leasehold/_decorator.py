@@ -2,6 +2,7 @@
 
 import functools
 import inspect
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import AsyncContextDecorator, ContextDecorator, contextmanager, suppress
 from contextvars import ContextVar
@@ -53,6 +54,15 @@ def _finished(result: object) -> object:
     return result
 
 
+def _signature(function: Callable[..., object]) -> inspect.Signature:
+    """Return a function's signature, even if its annotations name a class that is not defined yet."""
+    if sys.version_info >= (3, 14):
+        from annotationlib import Format
+
+        return inspect.signature(function, annotation_format=Format.FORWARDREF)
+    return inspect.signature(function)
+
+
 class BaseClient:
     def __init__(self, cores: Cores) -> None:
         self._cores = cores
@@ -74,7 +84,7 @@ class BaseClient:
         def decorate(function: F) -> F:
             if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
                 raise TypeError(_GENERATOR)
-            signature = inspect.signature(function)
+            signature = _signature(function)
 
             def claim(args: tuple[object, ...], kwargs: dict[str, object]) -> tuple[Core, Claim]:
                 bound, core = signature.bind(*args, **kwargs), self._cores.get()

@@ -2,12 +2,10 @@
 
 import asyncio
 import json
-import socket
 from collections.abc import AsyncIterator, Mapping
 from typing import Any, NamedTuple
 
 from ._settings import Endpoint, Settings
-from ._threads import Result, original, start_thread
 
 Json = dict[str, Any]
 
@@ -23,25 +21,6 @@ class Member(NamedTuple):
 
     def __str__(self) -> str:
         return f"{self.endpoint}" + ("" if self.address == self.endpoint.host else f" ({self.address})")
-
-
-async def resolve(endpoint: Endpoint) -> list[Member]:
-    """Look up an endpoint's addresses. asyncio's own lookup fails once the program's main thread has ended."""
-    found: Result[list[Member] | Exception] = Result()
-
-    def look_up() -> None:
-        outcome: list[Member] | Exception
-        try:
-            addresses = original("socket", "getaddrinfo")(*endpoint, socket.AF_UNSPEC, socket.SOCK_STREAM)
-            outcome = [Member(endpoint, str(address[4][0])) for address in addresses]
-        except FAILURES as e:
-            outcome = e
-        found.finish(lambda: outcome)
-
-    start_thread("leasehold-dns", look_up)
-    if isinstance(members := await found, Exception):
-        raise members
-    return members
 
 
 class Response:
@@ -119,8 +98,8 @@ class Connection:
         streams = await asyncio.open_connection(member.address, port, ssl=tls, server_hostname=host if tls else None)
         return cls(member, *streams)
 
-    async def post(self, path: str, headers: Mapping[str, str], body: Json) -> Response:
-        content = json.dumps(body)
+    async def post(self, path: str, headers: Mapping[str, str], *requests: Json) -> Response:
+        content = "\n".join(map(json.dumps, requests))
         fields = {"Host": self.member.endpoint, "Content-Type": "application/json", "Content-Length": len(content)}
         head = "".join(f"{name}: {value}\r\n" for name, value in {**fields, **headers}.items())
         self._writer.write(f"POST {path} HTTP/1.1\r\n{head}\r\n{content}".encode())

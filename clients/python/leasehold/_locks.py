@@ -29,6 +29,9 @@ _KEYS = {"READ": "/read/{:x}-0", "WRITE": "/write/{:x}-0", "PERMIT": "/{:x}-0"}
 # How many released locks are remembered. An older one that a restore brings back expires with its TTL.
 _RELEASED_MAX = 1024
 
+# Even a shorter wait allows this long for the first answer to its acquire.
+_ANSWER_SECONDS_MIN = 1
+
 # In a burst of acquires, each adds this to the time that a first answer may take.
 _BURST_SECONDS_EACH = 0.01
 
@@ -52,7 +55,7 @@ class HandOver:
 
 
 class _Stream:
-    """Reads the grants and losses of all locks from one member. It ends when it is silent, or of no use."""
+    """Reads the grants and losses of all locks from one member. It ends when it is silent or no longer needed."""
 
     def __init__(self, locks: "Locks") -> None:
         self.origin: Origin | None = None
@@ -82,7 +85,7 @@ class _Stream:
                         entry = locks.attempts.get(int(response.get("status", {}).get("attempt", 0)))
                         if entry and "error" in response:
                             return
-                        # Only its own copy supersedes the latest attempt, and that copy waits in its place.
+                        # SUPERSEDED means that a copy of this attempt has arrived. That copy keeps waiting.
                         if entry and response["status"].get("state") != "SUPERSEDED":
                             entry.told(response["status"], origin.incarnation)
                     if "responses" not in message and (not locks.claims or origin.member not in members.all):
@@ -179,6 +182,7 @@ class _Entry:
     def told(self, status: Json, incarnation: str) -> None:
         """Take an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise."""
         self._locks.unanswered.discard(self)
+        self._locks.has_answer = True
         state = status.get("state", "")
         if status.get("warning"):
             log.warning("a candidate waits, and %s", status["warning"])
@@ -302,7 +306,7 @@ class Claim(BaseClaim):
 
     def _check_key(self, key: str) -> None:
         super()._check_key(key)
-        advice = f"use a key such as {self.name}.last"
+        advice = f"use a key such as {self.name}.data/last"
         if key.startswith(f"{self.name}/"):
             raise ValueError(f"the key {key} would stay in the queue of lock {self.name} for ever; {advice}")
         if key == f"{self.name}.once/runs":
@@ -336,8 +340,8 @@ class Claim(BaseClaim):
         limit = math.inf if wait is None else wait
         if not cluster.is_connected:
             await self._connect(limit)
-        # A short wait still gets the first answer.
-        answer_due = max(begun + limit, clock() + (1 if limit else cluster.settings.timeout))
+        connected = clock()
+        answer_due = max(begun + limit, connected + self._answer_seconds(limit))
         if self.is_released:
             return
         self.locks.claims.add(self)
@@ -361,23 +365,32 @@ class Claim(BaseClaim):
                 raise cluster.unavailable()
             if entry.lease.state == "lost":
                 spawn(entry.leave())
+                answer_due = max(begun + limit, connected + self._answer_seconds(limit))
                 entry = self._join(wait)
             else:
                 await entry.lease.wait(remaining)
         entry.lease.limit(self._max_hold)
         spawn(self._guard(entry.lease))
 
-    async def _connect(self, wait: float) -> None:
-        """Connect for as long as the caller waits, and long enough to pass a silent member. A try has the timeout."""
-        cluster = self.locks.cluster
-        deadline = clock() + max(wait, min(SILENCE_SECONDS, cluster.settings.timeout))
+    def _answer_seconds(self, wait: float) -> float:
+        """Return how long even a short wait allows for an answer. A client's first acquire also opens connections."""
+        timeout = self._cluster.settings.timeout
         if not wait:
-            await cluster.connect()
-        while not cluster.is_connected:
+            return timeout
+        return _ANSWER_SECONDS_MIN if self.locks.has_answer else max(_ANSWER_SECONDS_MIN, timeout)
+
+    async def _connect(self, wait: float) -> None:
+        """Connect for as long as the caller waits, and at least for the timeout. Warn if that takes long."""
+        cluster = self._cluster
+        deadline = clock() + max(wait, cluster.settings.timeout)
+        if not wait:
+            return await cluster.connect()
+        while True:
+            with suppress(Unavailable, TimeoutError):
+                return await within(min(deadline - clock(), SILENCE_SECONDS), cluster.connect())
             if clock() >= deadline:
                 raise cluster.unavailable()
-            with suppress(Unavailable, TimeoutError):
-                await within(min(deadline - clock(), cluster.settings.timeout), cluster.connect())
+            cluster.members.warn_of_outage()
 
     def _join(self, wait: float | None) -> _Entry:
         request = {**self._request, "wait_millis": 0 if wait == 0 else -1}
@@ -419,9 +432,11 @@ class Locks:
         self.claims: set[BaseClaim] = set()
         self.released = Signal()
         self.unanswered: set[_Entry] = set()
+        # Whether any acquire of this client has been answered.
+        self.has_answer = False
         # When an entry has last sent its first acquire.
         self.last_sent_at = 0.0
-        # The cluster remembers no failed try with the number 1, so a late copy of it could take the lock.
+        # Attempts start at 2. The cluster forgets a failed attempt 1, so a late copy could still take the lock.
         self.counter = itertools.count(2)
         # The entries by their latest attempt.
         self.attempts: dict[int, _Entry] = {}

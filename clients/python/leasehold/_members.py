@@ -4,13 +4,13 @@ import asyncio
 import logging
 import random
 from collections.abc import Callable
-from contextlib import suppress
 
+from ._addresses import Addresses
 from ._errors import Refused
-from ._http import FAILURES, Member, resolve
+from ._http import Member
 from ._probes import Probes, Report
 from ._settings import Endpoint, Settings
-from ._tasks import Signal, clock, spawn, within
+from ._tasks import Signal, clock, spawn
 
 # For this long, errors name a problem. Behind a load balancer, an answer to another request does not disprove it.
 _PROBLEM_SECONDS = 10
@@ -18,6 +18,9 @@ _SILENT = "no answer"
 
 # Outlasts an election, during which a healthy cluster shows no leader either.
 _LEADERLESS_SECONDS = 2
+
+# The client warns of an outage after each member has failed this often, or after failures for this long.
+_OUTAGE_ROUNDS, _OUTAGE_SECONDS = 4, 5
 
 log = logging.getLogger("leasehold")
 
@@ -27,18 +30,20 @@ class Members:
         self.incarnation = ""
         # The addresses that the members advertise. From here they may lead nowhere, or to another cluster.
         self.advertised: list[Endpoint] = []
-        # Those of them that are in use, because no configured one works.
+        # The advertised members that are in use because no configured member works.
         self.spares: list[Member] = []
         self.lost_one = Signal()
-        # Those of the same client before a fork.
+        # In a forked child, the members that the parent's client knew.
         self.inherited: Members | None = None
         self._configured: list[Member] = []
         # Runs when the client has chosen an incarnation, or moved to another.
         self.on_move: Callable[[], object] = lambda: None
         self._settings = settings
-        self._addresses: dict[Endpoint, list[Member]] = {}
+        self._addresses = Addresses(self._update_configured, self.note)
+        self._next_change: asyncio.Future[None] | None = None
         self._index = 0
         self._failures = 0
+        self._failing_since = 0.0
         self._problems: dict[tuple[str, bool], tuple[str, float]] = {}
         self._probes = Probes(settings, self.note)
         self._surveying: asyncio.Task[None] | None = None
@@ -71,15 +76,16 @@ class Members:
         self._has_warned = False
 
     def prefer(self, member: Member) -> None:
-        """Use a member that was the first of several to answer, even if it has counted as failed meanwhile."""
+        """Use a member that has answered, even if it has counted as failed meanwhile."""
         if member not in self.all and member.endpoint in self.advertised:
             self.spares.append(member)
         if member in self.all:
             self._index = self.all.index(member)
 
     def failed(self, member: Member, problem: str) -> None:
-        """Move on to the next member. After a round of failures, look for new addresses and another incarnation."""
+        """Use the next member, and look up all names. After a round of failures, look for another incarnation."""
         self.note(member, problem)
+        self._addresses.refresh(self._settings.endpoints)
         if member != self.current:
             return
         self._index = self.all.index(member) + 1
@@ -87,15 +93,41 @@ class Members:
             # Its address may be another cluster's by the time it answers again.
             self.spares.remove(member)
             self._index -= 1
+        if not self.is_failing:
+            self._failing_since = clock()
         self._failures += 1
         self.lost_one.notify()
         if self._failures >= len(self._configured):
             self._seek_spares()
         if self._failures >= len(self.all) and (not self._surveying or self._surveying.done()):
             self._surveying = spawn(self._survey())
-        if self._failures >= 4 * len(self.all) and not self._has_warned:
+        if self._failures >= _OUTAGE_ROUNDS * len(self.all) or clock() - self._failing_since >= _OUTAGE_SECONDS:
+            self.warn_of_outage()
+
+    def warn_of_outage(self) -> None:
+        """Log the recent problems, once for each outage."""
+        if not self._has_warned:
             self._has_warned = True
             log.warning("no member serves requests: %s", self.problems())
+
+    def next_change(self) -> "asyncio.Future[None]":
+        """Return a future that completes when a lookup changes the addresses."""
+        if not self._next_change or self._next_change.done():
+            self._next_change = asyncio.get_running_loop().create_future()
+        return self._next_change
+
+    def _update_configured(self) -> None:
+        """Keep the current member if its address remains. New addresses come next, since a rollout ends old ones."""
+        found = self._addresses.of(self._settings.endpoints)
+        if not self.incarnation:
+            self._configured = found
+        elif set(found) != set(self._configured):
+            current, position = self.current, self._index % len(self.all)
+            former = self._configured[position:] + self._configured[:position]
+            added = [member for member in found if member not in former]
+            self._configured = [member for member in former[:1] + added + former[1:] if member in found]
+            self._index = self.all.index(current) if current in self.all else 0
+            self.next_change().set_result(None)
 
     def pause_seconds(self, refusals: int) -> float:
         return min(0.02 * (1 + self._failures + refusals), 0.3) * random.uniform(0.5, 1.5)
@@ -106,13 +138,17 @@ class Members:
 
     async def join(self) -> None:
         """Wait until the client has chosen its first incarnation."""
+        endpoints = self._settings.endpoints
+        parent = self.inherited if self.inherited and self.inherited._settings.endpoints == endpoints else None
+        if parent:
+            self._addresses.known = parent._addresses.known | self._addresses.known
+        self._update_configured()
+        self._addresses.refresh(endpoints)
         await self._survey()
-        parent = self.inherited
-        is_same = parent and parent._settings.endpoints == self._settings.endpoints
-        if parent and is_same and not self.incarnation and not await self._ask_configured():
+        if parent and not self.incarnation and not await self._ask_configured():
             self.incarnation, self.advertised = parent.incarnation, parent.advertised
-            self._configured = self._configured or parent._configured
         while not self.incarnation:
+            self._addresses.refresh(endpoints)
             await asyncio.sleep(0.1)
             await self._survey()
 
@@ -126,15 +162,17 @@ class Members:
             self._seeking[endpoint] = spawn(self._try_spare(endpoint))
 
     async def _try_spare(self, endpoint: Endpoint) -> None:
-        with suppress(*FAILURES):
-            for member in await within(3, resolve(endpoint)):
-                if member not in self.all and await self.serves(member) and self.is_failing:
-                    self.spares.append(member)
-                    self._index = len(self._configured)
+        self._addresses.refresh([endpoint])
+        await self._addresses.wait([endpoint])
+        for member in self._addresses.of([endpoint]):
+            if member not in self.all and await self.serves(member) and self.is_failing:
+                self.spares.append(member)
+                self._index = len(self._configured)
         del self._seeking[endpoint]
 
     async def leave_spares(self) -> None:
         """Return to the configured members if one of them works again."""
+        self._addresses.refresh(self._settings.endpoints)
         for member, report in (await self._ask_configured()).items():
             if (
                 self.spares
@@ -145,9 +183,8 @@ class Members:
                 self.spares, self._index = [], self._configured.index(member)
 
     async def _ask_configured(self) -> dict[Member, Report]:
-        await asyncio.gather(*map(self._resolve, self._settings.endpoints))
-        members = list(dict.fromkeys(member for found in self._addresses.values() for member in found))
-        self._configured = members
+        await self._addresses.wait(self._settings.endpoints)
+        members = self._configured
         # A name may have addresses that never answer, such as localhost's for IPv6.
         answers = zip(members, await asyncio.gather(*map(self._probes.ask, members)), strict=True)
         return {member: report for member, report in answers if report}
@@ -170,7 +207,7 @@ class Members:
             if any(report.incarnation != chosen for report in reports.values()):
                 log.warning("the client uses incarnation %s, but %s", chosen, found)
             self.incarnation, self.advertised = chosen, []
-            self._index = list(map(reports.get, self.all)).index(led[chosen])
+            self.prefer(next(member for member, report in reports.items() if report == led[chosen]))
             self.on_move()
 
     def _choose(self, reports: dict[Member, Report], led: dict[str, Report]) -> str:
@@ -192,9 +229,3 @@ class Members:
                 other == choice or (choice in led and led[choice].succeeds(other)) for other in incarnations
             )
         return choice if is_certain or clock() - self._candidate[1] >= _LEADERLESS_SECONDS else ""
-
-    async def _resolve(self, endpoint: Endpoint) -> None:
-        try:
-            self._addresses[endpoint] = await within(3, resolve(endpoint))
-        except FAILURES as e:
-            self.note(endpoint, f"the name has no address: {e}")

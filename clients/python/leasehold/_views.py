@@ -19,8 +19,14 @@ from ._tasks import Signal, spawn, within
 
 T = TypeVar("T")
 
-# A quiet watch cannot be told from a member that hangs, so the keys are read again after this long.
+# A quiet watch looks the same as a member that hangs, so the watch is reopened after this long.
 _QUIET_SECONDS = 5
+
+# A watch that could not catch up gets twice the time on the next member, up to this limit.
+_CATCH_UP_SECONDS_MAX = 60
+
+# The watch ID of the answer to a progress request.
+_PROGRESS_ID = "-1"
 
 
 @dataclass(frozen=True)
@@ -108,8 +114,13 @@ class Observer(Generic[T]):
         self._cluster = cluster
         self._prefix = cluster.key(prefix)
         self._summarize = summarize
-        # Replaced, never changed.
+        # Each change replaces the dictionary, because other threads may be reading it.
         self._entries: dict[str, Json] = {}
+        # The entries include all changes up to this revision.
+        self._revision = 0
+        # The incarnation of that revision; empty if the keys must be read again.
+        self._incarnation = ""
+        self._quiet_seconds = _QUIET_SECONDS
         self._changed = Signal()
         self._task: asyncio.Task[None] | None = None
 
@@ -118,11 +129,15 @@ class Observer(Generic[T]):
         return self._summarize(self._entries)
 
     async def open(self) -> None:
-        self._task = spawn(self._follow(await self._cluster.in_time(self._read())))
+        await self._cluster.in_time(self._read())
+        self._task = spawn(self._follow())
         self._task.add_done_callback(lambda _: self._changed.notify())
 
     async def other_than(self, seen: list[T]) -> list[T]:
-        """Wait for a value that is not in a list, and return it in a list; an empty one after the close."""
+        """Wait until the value differs from the previous result, ``seen``, which is empty at first.
+
+        Return ``[value]``, or ``[]`` once the view is closed. The list is needed because None is a valid value.
+        """
         while self._task and not self._task.done():
             if (current := self.current) not in seen:
                 return [current]
@@ -133,37 +148,61 @@ class Observer(Generic[T]):
         if self._task:
             self._task.cancel()
 
-    async def _read(self) -> int:
+    async def _read(self) -> None:
+        incarnation = self._cluster.members.incarnation
         answer = await self._cluster.call("/v3/kv/range", under(self._prefix))
         self._entries = {_name(self._prefix, entry): entry for entry in answer.get("kvs", [])}
+        self._incarnation, self._revision = incarnation, int(answer["header"]["revision"])
         self._changed.notify()
-        return int(answer["header"]["revision"])
 
-    async def _follow(self, revision: int) -> None:
+    async def _follow(self) -> None:
+        members = self._cluster.members
         while True:
             try:
+                if self._incarnation != members.incarnation:
+                    await self._read()
                 with suppress(Unavailable):
-                    await self._watch(revision)
-                await self._cluster.members.pause()
-                revision = await self._read()
+                    await self._watch()
+                await members.pause()
             except Refused as e:
                 log.warning("the cluster refuses to show the keys under %s: %s", self._prefix.decode(), e)
+                # Without a watch, only a read can update the view.
+                self._incarnation = ""
                 await asyncio.sleep(_QUIET_SECONDS)
 
-    async def _watch(self, revision: int) -> None:
-        request = {"create_request": {**under(self._prefix), "start_revision": str(revision + 1)}}
-        async with aclosing(self._cluster.stream("/v3/watch", lambda: request, _QUIET_SECONDS)) as messages:
-            async for _, message in messages:
-                if message.get("canceled"):
+    async def _watch(self) -> None:
+        """Apply the changes after the view's revision, until the watch is quiet or cannot continue from there."""
+        request = {"create_request": {**under(self._prefix), "start_revision": str(self._revision + 1)}}
+        messages = self._cluster.stream("/v3/watch", lambda: request, self._quiet_seconds, {"progress_request": {}})
+        has_caught_up = False
+        async with aclosing(messages):
+            async for origin, message in messages:
+                if message.get("canceled") or origin.incarnation != self._incarnation:
+                    self._incarnation = ""
                     return
-                entries = dict(self._entries)
-                for event in message.get("events", []):
-                    name = _name(self._prefix, event["kv"])
-                    entries[name] = event["kv"]
-                    if event.get("type") == "DELETE":
-                        del entries[name]
-                self._entries = entries
-                self._changed.notify()
+                if events := message.get("events"):
+                    self._apply(events)
+                elif message.get("watch_id") == _PROGRESS_ID:
+                    # Unlike the confirmation of the watch, this answer follows all events up to its revision.
+                    self._revision = max(self._revision, int(message["header"]["revision"]))
+                    has_caught_up = True
+                    if self._quiet_seconds > _QUIET_SECONDS:
+                        self._quiet_seconds = _QUIET_SECONDS
+                        return
+        if not has_caught_up:
+            self._cluster.members.failed(origin.member, "its watch is silent")
+            self._quiet_seconds = min(2 * self._quiet_seconds, _CATCH_UP_SECONDS_MAX)
+
+    def _apply(self, events: list[Json]) -> None:
+        entries = dict(self._entries)
+        for event in events:
+            name = _name(self._prefix, event["kv"])
+            if event.get("type") == "DELETE":
+                entries.pop(name, None)
+            else:
+                entries[name] = event["kv"]
+        self._entries, self._revision = entries, int(events[-1]["kv"]["mod_revision"])
+        self._changed.notify()
 
 
 class Registrar:
@@ -188,7 +227,7 @@ class Registrar:
             lease = self._lease = Lease(self._leases, self._ttl)
             await self._leases.grant(lease)
         elif (await call("/v3/kv/range", {**self._key, "count_only": True})).get("count"):
-            # Also if another instance has written it: the two would overwrite each other for ever.
+            # A key that another instance has written stays, or the two would overwrite each other for ever.
             return lease
         await call("/v3/kv/put", {**self._key, "value": self._value, "lease": str(lease.id)})
         return lease

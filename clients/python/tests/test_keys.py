@@ -61,7 +61,7 @@ def test_a_put_in_an_outage_ends_with_its_lock(client):
 def test_the_locks_own_keys_are_refused(client):
     with client.lock("job") as hold:
         for key in ("job/last", "job/a/b", "job.once/runs"):
-            with pytest.raises(ValueError, match=r"job\.last"):
+            with pytest.raises(ValueError, match=r"job\.data/last"):
                 hold.put(key, "")
 
 

@@ -59,7 +59,7 @@ class SlowAnswersTest(unittest.IsolatedAsyncioTestCase):
                 answers[0].set_result("first")
             return await answers[-1]
 
-        self.assertEqual(await Attempts(mock.Mock()).first_answer(attempt, 0.05), "first")
+        self.assertEqual(await Attempts(mock.Mock(next_change=asyncio.Future)).first_answer(attempt, 0.05), "first")
         self.assertEqual(still_open, [0, 5, 6, 7, 8, 9])
 
     async def test_the_answer_to_an_older_renewal_shortens_no_lease(self):

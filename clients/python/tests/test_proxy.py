@@ -107,6 +107,7 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_wait_names_the_refusal_that_it_has_repeated(self):
         client = await self.connect(self.proxy)
+        await (await client.lock(self.name)).release()
         for text, cause in ("too many requests", "too many requests"), ("no such Follow stream", "before 0.5"):
             refusal = (400, {"error": f"leasehold: {text}", "code": 9})
             self.proxy.rule = {"acquire": refusal, "batch": refusal}.get
@@ -122,14 +123,27 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
 
     async def test_overlapping_waits_end_in_time_while_the_member_hangs(self):
         client = await self.connect(self.proxy)
+        await (await client.lock(self.name)).release()
         self.proxy.rule = lambda call: HANG
         begun = time.monotonic()
         ends = await asyncio.gather(*(client.lock(self.name, wait=1) for _ in range(8)), return_exceptions=True)
         self.assertLess(time.monotonic() - begun, 2.5)
         self.assertEqual(set(map(type, ends)), {leasehold.Unavailable})
 
-    async def test_a_short_wait_of_a_lazy_client_does_not_last_for_its_timeout(self):
+    async def test_only_the_first_short_wait_allows_the_timeout_for_its_answer(self):
+        client = await self.connect(self.proxy)
+        self.proxy.rule = {"acquire": 1.5}.get
+        await (await client.lock(self.name, wait=0.01)).release()
+        self.proxy.rule = {"acquire": 5}.get
+        with self.assertRaises(leasehold.Unavailable):
+            await client.lock(self.name, wait=0.01)
+
+    async def test_each_call_of_a_lazy_client_reports_a_wrong_endpoint(self):
         self.proxy.rule = lambda call: BAD_GATEWAY
-        async with leasehold.aio.connect(await self.endpoint(self.proxy), lazy=True, timeout=60) as client:
-            with self.assertRaisesRegex(leasehold.Unavailable, "502"):
-                await asyncio.wait_for(client.lock(self.name, wait=1), 6)
+        async with leasehold.aio.connect(await self.endpoint(self.proxy), lazy=True, timeout=0.5) as client:
+            with self.assertLogs("leasehold") as logs:
+                client.lead(self.name, lambda hold: hold.wait_for_risk())
+                for call in client.lock(self.name, wait=0.01), client.register("web", "1", "a"), client.view(""):
+                    with self.assertRaisesRegex(leasehold.Unavailable, "502"):
+                        await call
+            self.assertEqual(["502" in line for line in logs.output], [True])

@@ -59,6 +59,7 @@ def test_a_client_in_a_module_has_each_tests_namespace_and_its_lock_can_be_lost(
         leasehold_sandbox.lose("job")
 
 
+@pytest.mark.frameworks
 @pytest.mark.parametrize(
     "server",
     [
@@ -83,6 +84,7 @@ def test_a_request_that_waits_for_a_lock_blocks_no_other(server, start, leasehol
         assert waiting.result() > hold.token
 
 
+@pytest.mark.frameworks
 def test_celerys_forked_workers_take_turns(start, run, monkeypatch):
     os.mkdir("data_in")
     os.symlink("data_in", "data_out")
@@ -115,13 +117,13 @@ def test_a_forked_child_connects_again_and_its_views_go_on(run):
 def test_a_forked_child_knows_the_members_that_its_parent_has_learned(run):
     output = run("""
         import os, time, leasehold
-        from leasehold import _members
-        endpoint, resolve = os.environ["LEASE_CLIENT_ENDPOINTS"], _members.resolve
+        from leasehold import _addresses
+        endpoint, resolve = os.environ["LEASE_CLIENT_ENDPOINTS"], _addresses.resolve
         client = leasehold.connect("localhost:" + endpoint.rpartition(":")[2])
         while not client._cores.get().cluster.members.advertised:
             time.sleep(0.01)
         # The configured name now leads to a port where nothing listens.
-        _members.resolve = lambda it: resolve(it._replace(port=1) if it.host == "localhost" else it)
+        _addresses.resolve = lambda it: resolve(it._replace(port=1) if it.host == "localhost" else it)
         if not os.fork():
             print(client.lock("child", wait=30).state)
             os._exit(0)
@@ -134,7 +136,7 @@ def test_the_exit_of_a_child_of_multiprocessing_releases(run):
     output = run("""
         import multiprocessing, leasehold
         client, holds = leasehold.connect(), []
-        child = multiprocessing.Process(target=lambda: holds.append(client.lock("job", ttl=600)))
+        child = multiprocessing.get_context("fork").Process(target=lambda: holds.append(client.lock("job", ttl=600)))
         child.start()
         child.join()
         print(client.holder("job"), child.exitcode)
@@ -142,6 +144,7 @@ def test_the_exit_of_a_child_of_multiprocessing_releases(run):
     assert output.endswith("None 0\n")
 
 
+@pytest.mark.frameworks
 def test_fastapi_reads_postponed_annotations_through_the_decorator(run):
     output = run("""
         from __future__ import annotations
@@ -199,6 +202,7 @@ def test_the_guides_test_finds_the_fixture_of_the_wheel(start, run, leasehold_en
     assert start("-m", "pytest", env={"PYTHONPATH": "site", "LEASE_TEST_ENDPOINTS": leasehold_endpoints}).wait() == 0
 
 
+@pytest.mark.frameworks
 def test_connect_may_be_the_first_call_that_blocks_under_gevent(run):
     script = """
         from gevent import monkey
@@ -209,6 +213,7 @@ def test_connect_may_be_the_first_call_that_blocks_under_gevent(run):
     assert run(script) == "alive\n"
 
 
+@pytest.mark.frameworks
 @pytest.mark.parametrize("before_the_patch", ["", "import leasehold"])
 def test_under_eventlet_clients_block_only_their_callers(before_the_patch, run):
     script = f"""
@@ -228,11 +233,11 @@ def test_under_eventlet_clients_block_only_their_callers(before_the_patch, run):
     assert run(script).endswith("False False None\nTrue\n")
 
 
-PATCHES = {
-    "threads": "",
-    "gevent": "from gevent import monkey; monkey.patch_all()",
-    "eventlet": "import eventlet; eventlet.monkey_patch()",
-}
+PATCHES = [
+    pytest.param("", id="threads"),
+    pytest.param("from gevent import monkey; monkey.patch_all()", id="gevent", marks=pytest.mark.frameworks),
+    pytest.param("import eventlet; eventlet.monkey_patch()", id="eventlet", marks=pytest.mark.frameworks),
+]
 
 LEADER = """
 import os, signal, socket, sys, time, leasehold
@@ -271,7 +276,7 @@ def test_a_job_that_finishes_after_sigterm_is_recorded(run, client, patch):
                 time.sleep(0.01)
         lead(lambda hold: hold.run_once("run", lambda: job(hold)), lambda: client.close(timeout=30))
         """
-    output = run(PATCHES[patch] + LEADER + textwrap.dedent(script))
+    output = run(patch + LEADER + textwrap.dedent(script))
     assert client.get("job.once/runs") and not client.holder("job"), output
     assert "Traceback" not in output
 
@@ -279,7 +284,7 @@ def test_a_job_that_finishes_after_sigterm_is_recorded(run, client, patch):
 @pytest.mark.parametrize("patch", PATCHES)
 def test_the_process_exits_without_resigning_after_a_close_has_timed_out(run, client, patch):
     script = "lead(lambda _: (terminate(), time.sleep(600)), lambda: client.close(timeout=0.1))"
-    assert run(PATCHES[patch] + LEADER + script).endswith("still runs as the leader\n")
+    assert run(patch + LEADER + script).endswith("still runs as the leader\n")
     assert client.holder("job")
 
 

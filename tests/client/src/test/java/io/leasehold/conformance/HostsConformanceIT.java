@@ -1,6 +1,7 @@
 package io.leasehold.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
@@ -25,6 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @Tag("tools")
 final class HostsConformanceIT {
+  private static final String PYTEST =
+      " -B -m pytest -p no:cacheprovider -p leasehold.pytest_plugin ";
+
   @TempDir static Path home;
   @AutoClose private static LoopbackCluster cluster;
 
@@ -92,24 +96,40 @@ final class HostsConformanceIT {
 
   @Test
   void bothPassTheirOwnTests() {
-    Map<String, String> commands =
-        Map.of(
-            "python",
-            Adapter.PYTHON + " -B -m pytest -p no:cacheprovider -p leasehold.pytest_plugin tests",
-            "node",
-            "node --test test/*.test.js");
-    Map<String, String> variables =
-        Map.of(
-            "LEASE_CLIENT_ENDPOINTS",
-            cluster.endpoints(),
-            "PATH",
-            Distribution.ROOT + ":" + System.getenv("PATH"));
+    runOwnTests(Adapter.PYTHON + PYTEST + "tests", System.getenv("PATH"));
+  }
+
+  @Test
+  @Tag("long")
+  void bothPassTheirOwnTestsOnTheNewestRuntimes() {
+    runOwnTests("python" + PYTEST + "tests -m 'not frameworks'", pathWithNewestRuntimes());
+  }
+
+  @Test
+  void theDecoratorAcceptsTheDeferredAnnotationsOfTheNewestPython() {
+    run("python", "python" + PYTEST + "tests/test_annotations.py", pathWithNewestRuntimes());
+  }
+
+  private static String pathWithNewestRuntimes() {
+    String newest = System.getenv("LEASE_TEST_NEWEST");
+    assumeTrue(newest != null, "needs the newest Python and Node, as .ci/install.sh provides them");
+    return newest + ":" + System.getenv("PATH");
+  }
+
+  private static void runOwnTests(String pytest, String path) {
     Parallel.each(
         Adapter.Language.scripted(),
-        language ->
-            HostPrograms.run(
-                Adapter.CLIENTS.resolve(language.name()),
-                variables,
-                List.of("sh", "-c", commands.get(language.name()))));
+        language -> {
+          boolean isPython = language.name().equals("python");
+          String command = isPython ? pytest : "node --test test/*.test.js";
+          run(language.name(), command, path);
+        });
+  }
+
+  private static void run(String client, String command, String path) {
+    Map<String, String> variables =
+        Map.of(
+            "LEASE_CLIENT_ENDPOINTS", cluster.endpoints(), "PATH", Distribution.ROOT + ":" + path);
+    HostPrograms.run(Adapter.CLIENTS.resolve(client), variables, List.of("sh", "-c", command));
   }
 }
