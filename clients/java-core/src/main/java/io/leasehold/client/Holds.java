@@ -49,14 +49,17 @@ public final class Holds implements Iterable<Hold> {
    * @throws LeaseLostException if any of the locks is lost, or has been at risk
    */
   public void requireHeld() {
-    forEach(Hold::requireHeld);
+    long unused = first().requireHeld();
   }
 
   /** Returns a future that completes when {@link Hold#atRisk} does for any of the locks. */
   public CompletableFuture<Void> atRisk() {
-    return CompletableFuture.anyOf(
-            all().stream().map(Hold::atRisk).toArray(CompletableFuture<?>[]::new))
-        .thenRun(() -> {});
+    return first().atRisk();
+  }
+
+  /** Each hold of a call also reports the stops of the others. */
+  private Hold first() {
+    return byName.values().iterator().next();
   }
 
   /**

@@ -84,7 +84,7 @@ public interface LockOperations {
    * that it has. If a lock is lost before the work starts, the call releases the others and begins
    * again. The work is interrupted when any lock is at risk.
    *
-   * @throws IllegalArgumentException if there is no name, or there are more than 100
+   * @throws IllegalArgumentException if there is no name, or there are more than 1,000
    */
   default <E extends Exception> void withLocks(
       Collection<String> names, LockOptions options, HoldsTask<E> work)

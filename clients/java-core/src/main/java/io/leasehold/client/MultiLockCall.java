@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * Serves one call, on the caller's thread.
  */
 final class MultiLockCall {
-  static final int LOCKS_MAX = 100;
+  static final int LOCKS_MAX = 1000;
 
   private record Lock(ClientContext core, String name) {}
 

@@ -125,6 +125,8 @@ final class MultiLockCallTest {
                           assertThatThrownBy(holds::requireHeld)
                               .isInstanceOf(LeaseLostException.class);
                           holds.atRisk().join();
+                          assertThatThrownBy(holds.get(second)::requireHeld)
+                              .isInstanceOf(LeaseLostException.class);
 
                           breakLock(second);
                           cluster.settle();

@@ -3,6 +3,7 @@ package io.leasehold.client.internal.lock;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,10 +15,10 @@ public record EnclosingWork(List<GuardedWork> works) {
     return new EnclosingWork(WorkScope.works());
   }
 
-  EnclosingWork except(HeldKey held) {
+  EnclosingWork except(Set<HeldKey> keys) {
     return works.isEmpty()
         ? this
-        : new EnclosingWork(works.stream().filter(work -> !work.held.equals(held)).toList());
+        : new EnclosingWork(works.stream().filter(work -> !keys.contains(work.held)).toList());
   }
 
   boolean isStopped() {

@@ -54,7 +54,7 @@ public final class GuardedWork {
   private GuardedWork(HeldKey held, Kind kind, EnclosingWork enclosing, @Nullable WorkScope scope) {
     this.held = held;
     this.kind = kind;
-    this.enclosing = enclosing.except(held);
+    this.enclosing = enclosing.except(kind == Kind.OWNS_HOLD ? held.stops().group : Set.of(held));
     this.scope = scope;
     riskMark = held.stops().riskMark();
   }
@@ -104,9 +104,10 @@ public final class GuardedWork {
 
   /** Runs work that owns several holds. It gets one interrupt, however many of them are at risk. */
   public static <T> T runUnderAll(List<HeldKey> keys, Callable<T> task) throws Exception {
+    Set<HeldKey> group = Set.copyOf(keys);
     Callable<T> nested = task;
     for (HeldKey key : keys) {
-      key.stops().partners = keys;
+      key.stops().group = group;
       Callable<T> inner = nested;
       nested = () -> run(key, Kind.OWNS_HOLD, inner);
     }

@@ -2,7 +2,6 @@ package io.leasehold.client.internal.lock;
 
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
-import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,11 +25,12 @@ public final class Stops {
   /** Why all work must stop although the key is still held; null if it need not. */
   private volatile @Nullable Stop requested;
 
-  /** The keys that one call has taken together with this one. */
-  volatile List<HeldKey> partners = List.of();
+  /** This key, and the keys that the same call has taken. A stop of any of them applies to all. */
+  volatile Set<HeldKey> group;
 
   Stops(HeldKey held) {
     this.held = held;
+    this.group = Set.of(held);
   }
 
   void add(GuardedWork work) {
@@ -56,7 +56,7 @@ public final class Stops {
       risks.incrementAndGet();
     }
     interrupt(stop);
-    completeSignals();
+    group.forEach(key -> key.stops().completeSignals());
   }
 
   /** Interrupts the current work, which may still use the key to clean up. */
@@ -74,7 +74,7 @@ public final class Stops {
   public CompletableFuture<Void> signal() {
     CompletableFuture<Void> signal = new CompletableFuture<>();
     signals.add(signal);
-    if (held.state() != LeaseState.ALIVE
+    if (group.stream().anyMatch(key -> key.state() != LeaseState.ALIVE)
         || requested != null
         || works.stream().anyMatch(GuardedWork::stopsItsHold)) {
       completeSignals();
@@ -105,7 +105,7 @@ public final class Stops {
 
   /** Throws {@link LeaseLostException} if work must not begin another step. */
   public void requireSafe() {
-    requireNoRiskSince(riskMark());
+    group.forEach(key -> key.stops().requireNoRiskSince(key.stops().riskMark()));
     if (requested != null) {
       throw held.notSafe("nothing must begin now");
     }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,13 +84,15 @@ public final class WorkScope {
    * Stops all work under a key with one interrupt. Work that is already stopped gets no second one.
    */
   synchronized void stop(HeldKey held, Stop reason) {
+    Set<HeldKey> group = held.stops().group;
     List<GuardedWork> running =
         works.stream().filter(work -> work.held.equals(held) && !work.isStopped()).toList();
-    boolean isPartnerStopped =
+    boolean hasHadInterrupt =
         works.stream()
-            .anyMatch(work -> work.isStopped() && held.stops().partners.contains(work.held));
+            .anyMatch(
+                work -> work.isStopped() && !work.held.equals(held) && group.contains(work.held));
     running.forEach(work -> work.markStopped(reason));
-    if (!running.isEmpty() && !isPartnerStopped) {
+    if (!running.isEmpty() && !hasHadInterrupt) {
       interrupt();
     }
   }

@@ -35,6 +35,10 @@ public final class Fence {
       require(lock.size() <= NAME_BYTES_MAX, "a name of at most " + NAME_BYTES_MAX + " bytes");
       return new Row(held, lock, held.stops().riskMark());
     }
+
+    String literal(Dialect database) {
+      return database.literal(HexFormat.of().formatHex(lock.toArray()));
+    }
   }
 
   private final List<Row> rows;
@@ -77,36 +81,42 @@ public final class Fence {
     Dialect database = dialectOf(session);
     dialect = database;
     session.requireTransaction(database);
-    rows.forEach(row -> row.held.stops().requireSafe());
+    // This covers all holds of the call.
+    rows.get(0).held.stops().requireSafe();
     database.mark();
-    for (Row row : rows) {
-      raise(database, row);
-    }
-  }
-
-  private void raise(Dialect database, Row row) throws SQLException {
-    String name = database.literal(HexFormat.of().formatHex(row.lock.toArray()));
-    long token = row.held.fencingToken();
     long patienceSeconds = 2 * Math.min(ttl.toSeconds(), IDLE_SECONDS_MAX);
     Future<?> warning =
         core.after(
             Duration.ofSeconds(patienceSeconds).toNanos(),
-            () -> warnOfBlocker(database, row.lock, patienceSeconds));
-    long stored;
+            () -> warnOfBlocker(database, patienceSeconds));
     try {
-      stored = database.raise(name, token, idleSeconds);
+      for (Row row : rows) {
+        database.prepare(row.literal(database), idleSeconds);
+      }
+      for (Row row : rows) {
+        raise(database, row);
+      }
     } finally {
       warning.cancel(false);
     }
-    if (stored != token) {
+  }
+
+  private void raise(Dialect database, Row row) throws SQLException {
+    String name = row.literal(database);
+    long stored = database.raise(name, row.held.fencingToken(), idleSeconds);
+    if (stored != row.held.fencingToken()) {
       throw refusal(row, name, stored);
     }
   }
 
-  private static void warnOfBlocker(Dialect database, Bytes lock, long seconds) {
+  private String names() {
+    return String.join(", ", rows.stream().map(row -> row.lock.toString()).toList());
+  }
+
+  private void warnOfBlocker(Dialect database, long seconds) {
     LOG.warn(
         "the fence of lock {} has waited for {} s, probably for the transaction of a former holder that is paused. {}",
-        lock,
+        names(),
         seconds,
         database.blockerAdvice());
   }
@@ -166,7 +176,7 @@ public final class Fence {
           "the database ends a fenced transaction that is idle for "
               + idleSeconds
               + " s; if the work needs longer between two statements, use TransactionAdapter.withMaxIdle";
-      LOG.warn("a transaction under lock {} has lost its connection: {}", rows.get(0).lock, advice);
+      LOG.warn("a transaction under lock {} has lost its connection: {}", names(), advice);
       failure.addSuppressed(new SQLException(advice));
     }
   }

@@ -23,11 +23,14 @@ final class MySqlDialect implements Dialect {
     this.idleSetting = isMariaDb ? "idle_write_transaction_timeout" : "wait_timeout";
   }
 
-  /** InnoDB accepts writes from an older snapshot, which only a plain read shows. */
+  /**
+   * Locks the row, because the first {@link #raise} fixes the snapshot, which a later wait would
+   * outdate.
+   */
   @Override
-  public long raise(String name, long token, long idleSeconds) throws SQLException {
+  public void prepare(String name, long idleSeconds) throws SQLException {
     replacesIdle = true;
-    boolean isRaised = false;
+    boolean isLocked = false;
     try {
       // The session keeps its own timeout in a variable, so that fences can close in any order.
       session.execute(
@@ -38,6 +41,19 @@ final class MySqlDialect implements Dialect {
       session.execute(
           "INSERT INTO leasehold_fence (name, token, uses) VALUES (%s, 0, 0) ON DUPLICATE KEY UPDATE uses = uses"
               .formatted(name));
+      isLocked = true;
+    } finally {
+      if (!isLocked) {
+        undo();
+      }
+    }
+  }
+
+  /** InnoDB accepts writes from an older snapshot, which only a plain read shows. */
+  @Override
+  public long raise(String name, long token, long idleSeconds) throws SQLException {
+    boolean isRaised = false;
+    try {
       String read = "SELECT CONCAT(token, ' ', uses) FROM leasehold_fence WHERE name = " + name;
       String latest = session.execute(read + " FOR UPDATE");
       long stored = Long.parseLong(latest.split(" ", -1)[0]);
@@ -54,11 +70,15 @@ final class MySqlDialect implements Dialect {
       return token;
     } finally {
       if (!isRaised) {
-        // The row must not stay locked without the timeout.
-        executeOrDiscard("ROLLBACK");
-        restore();
+        undo();
       }
     }
+  }
+
+  /** A row must not stay locked without the timeout. */
+  private void undo() {
+    executeOrDiscard("ROLLBACK");
+    restore();
   }
 
   @Override
