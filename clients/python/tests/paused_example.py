@@ -9,4 +9,5 @@ def print_and_pause(*values: object) -> None:
     sys.stdin.read()
 
 
-runpy.run_path(sys.argv[1], {"print": print_and_pause}, "__main__")
+del sys.argv[0]
+runpy.run_path(sys.argv[0], {"print": print_and_pause}, "__main__")

@@ -86,9 +86,19 @@ final class ExampleRunner implements AutoCloseable {
   }
 
   ChildProcess start(String... arguments) {
-    ChildProcess process = ChildProcess.start(variables, command, arguments);
+    return start(command, arguments);
+  }
+
+  /** Starts the program through another command, such as a web server. */
+  ChildProcess start(List<String> launcher, String... arguments) {
+    ChildProcess process = ChildProcess.start(variables, launcher, arguments);
     started.add(process);
     return process;
+  }
+
+  /** Starts a copy that pauses after its first line, until its standard input ends. */
+  ChildProcess startPaused(String... arguments) {
+    return start(pausedCommand, arguments);
   }
 
   /** Returns the output that the guide shows. */
@@ -108,8 +118,7 @@ final class ExampleRunner implements AutoCloseable {
 
   /** Runs the program, revokes its lock while its first step is paused, and returns its output. */
   List<String> runAndLose(String lock, String firstStep) {
-    ChildProcess process = ChildProcess.start(variables, pausedCommand);
-    started.add(process);
+    ChildProcess process = startPaused();
     process.awaitOutput(firstStep);
     revoke(lock + "/");
     process.endInput();

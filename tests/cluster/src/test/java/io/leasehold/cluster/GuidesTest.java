@@ -22,6 +22,7 @@ final class GuidesTest {
     return Stream.of(
             Guides.files(Guides.JAVA, ".java"),
             Guides.files(testkit.resolve("example"), ".java"),
+            Guides.files(Guides.EXAMPLES.resolve("go"), ".go"),
             Guides.files(Guides.EXAMPLES.resolve("python"), ".py"),
             Guides.files(Guides.EXAMPLES.resolve("node"), ".mjs"))
         .flatMap(List::stream)
@@ -32,7 +33,7 @@ final class GuidesTest {
   @MethodSource("programs")
   void aGuideShowsTheWholeProgramAndTheReadmeListsIt(Path program) throws IOException {
     // Without its package, a reader can save a Java program in any folder.
-    String source = Files.readString(program).replaceFirst("^package .*\n\n", "");
+    String source = Files.readString(program).replaceFirst("^package .*;\n\n", "");
     assertThat(Guides.block(Guides.from(program), "")).isEqualTo(source);
     assertThat(Guides.EXAMPLES.resolve("README.md"))
         .content()
