@@ -116,6 +116,7 @@ func awaitNoKey(ctx context.Context, client *clientv3.Client, key string, option
 		request, cancel := context.WithTimeout(ctx, requestTimeout)
 		found, err := client.Get(request, key, options...)
 		switch {
+		case ctx.Err() != nil: // A release interrupts the query, which is no failure.
 		case err != nil:
 			log.Printf("cannot read %s: %v", key, err)
 			<-request.Done()
