@@ -97,7 +97,7 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
   /** Returns whether a client of another member waits until that member applies a command. */
   private boolean isAwaitedElsewhere(LoggedCommand command) {
     long asked = command.request().member();
-    return asked != RequestId.NONE.member() && asked != roster.own().id();
+    return asked != RequestId.NONE.member() && asked != roster.ownId();
   }
 
   @Override

@@ -43,6 +43,7 @@ public final class Roster {
   }
 
   private final MemberIdentity own;
+  private final long ownId;
   private final Supplier<List<Membership>> recorded;
   private final Index first;
   private volatile Index latest;
@@ -57,6 +58,7 @@ public final class Roster {
   public Roster(
       MemberIdentity own, Map<String, PeerAddress> addresses, Supplier<List<Membership>> recorded) {
     this.own = own;
+    this.ownId = own.id();
     this.recorded = recorded;
     this.first =
         Index.of(
@@ -80,13 +82,19 @@ public final class Roster {
     return initialMembers;
   }
 
+  /** Returns the ID of {@link #own}, without computing its hash again. */
+  public long ownId() {
+    return ownId;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The list stays the same object until it changes.
   private Index index() {
     List<Membership> now = recorded.get();
     if (now.isEmpty()) {
       return first;
     }
     Index known = latest;
-    if (!known.all().equals(now)) {
+    if (known.all() != now) {
       known = Index.of(now);
       latest = known;
     }

@@ -199,7 +199,7 @@ public final class RoutedMemberChanges implements ClusterMembers {
     /** Responds once this member's list shows the change. A removed member may never apply it. */
     private void endWhenApplied(MemberChangeReply reply) {
       Runnable end = () -> end(Answer.DONE, reply.getDetail(), reply.getMemberId());
-      if (change instanceof MemberChange.Remove remove && remove.id() == roster.own().id()) {
+      if (change instanceof MemberChange.Remove remove && remove.id() == roster.ownId()) {
         end.run();
         return;
       }

@@ -112,6 +112,11 @@ final class ExamplesIT {
   }
 
   @Test
+  void aTransferTakesItsLocksInTheOrderOfTheirNames() {
+    withEach("Transfer.java transfer.py transfer.mjs", ExampleRunner::runAsShown);
+  }
+
+  @Test
   void aLongJobStartsAgainAfterALoss() {
     withEach(
         "LongJob.java long_job.py long-job.mjs",

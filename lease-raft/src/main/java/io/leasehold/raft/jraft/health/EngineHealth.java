@@ -127,7 +127,7 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
   public void pingLeader() {
     String name = leadership.leadership().leader();
     Membership leader = name == null ? null : roster.named(name);
-    if (leader != null && leader.id() != roster.own().id()) {
+    if (leader != null && leader.id() != roster.ownId()) {
       replicators.ping(MembershipSteps.peer(leader));
     }
   }

@@ -97,7 +97,7 @@ public final class ClusterVersionRaiser {
   }
 
   private boolean understandsNewest(Membership member) {
-    return member.id() == roster.own().id()
+    return member.id() == roster.ownId()
         || replicators.version(MembershipSteps.peer(member)) >= ClusterVersion.NEWEST;
   }
 }
