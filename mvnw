@@ -5,6 +5,8 @@
 #
 # MVNW_REPOURL  base URL of a Maven repository to fetch it from, instead of the project's archive
 # JAVA_HOME     the JDK to build with; without it the one on PATH, else the newest found
+#
+# The download honours https_proxy, http_proxy, all_proxy and no_proxy. Maven takes its own proxy from ~/.m2/settings.xml.
 set -eu
 
 MAVEN_LEAST=3.8.6
@@ -67,7 +69,7 @@ if [ ! -f "$home/.complete" ]; then
   trap 'exit 143' TERM
   echo "mvnw: no Maven $MAVEN_LEAST or newer on PATH; fetching Maven $MAVEN_VERSION from $url" >&2
   zip=$work/maven.zip
-  # curl and wget first: they know the machine's proxy. What they leave undone, Fetch does.
+  # curl and wget first: they know the machine's certificates and settings. What they leave undone, Fetch does.
   if command -v curl >/dev/null 2>&1; then
     curl -fsSL --retry 2 --connect-timeout 20 -o "$zip.part" "$url" && mv "$zip.part" "$zip" || :
   elif command -v wget >/dev/null 2>&1; then
