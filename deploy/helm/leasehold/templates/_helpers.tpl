@@ -111,6 +111,21 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- if and (eq $setting "true") (not (hasPrefix "0.2." (toString .Values.image.tag))) }}true{{ end -}}
 {{- end -}}
 
+{{/*
+The text of a setting, given its name and value. Helm reads each number of a values file as a float, and would print a
+large one with an exponent. With --set, a fraction arrives as a string.
+*/}}
+{{- define "leasehold.settingValue" -}}
+{{- $setting := first . -}}
+{{- $value := last . -}}
+{{- $isNumber := kindIs "float64" $value -}}
+{{- $isFraction := and $isNumber (ne (floor $value) (float64 $value)) -}}
+{{- if or $isFraction (and (eq $setting "auto-compaction-retention") (not $isNumber) (regexMatch `^\d*\.\d+$` (toString $value))) -}}
+{{- fail (printf "settings.%s: %v is not a whole number. Write a whole number, or use a smaller unit, such as 30m for half an hour or 512MiB for half a GiB" $setting $value) -}}
+{{- end -}}
+{{- ternary (int64 $value) $value $isNumber -}}
+{{- end -}}
+
 {{/* The value rolloutGuard, as far as this Kubernetes supports it. With --reuse-values, it may be missing. */}}
 {{- define "leasehold.rolloutGuard" -}}
 {{- $guard := .Values.rolloutGuard | default "hold" -}}

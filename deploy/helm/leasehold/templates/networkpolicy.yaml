@@ -1,4 +1,9 @@
 {{- if .Values.networkPolicy.enabled }}
+{{- range $list := list "clients" "scrapers" }}
+{{- if and (hasKey $.Values.networkPolicy $list) (not (kindIs "slice" (get $.Values.networkPolicy $list))) }}
+{{- fail (printf "networkPolicy.%s has no value. List the allowed sources, write \"%s: []\" to allow none, or remove the key to allow all" $list $list) }}
+{{- end }}
+{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -131,7 +131,7 @@ spec:
             {{- end }}
             {{- range $setting, $value := omit .Values.settings "auto-replace-member" }}
             - name: LEASEHOLD_{{ $setting | upper | replace "-" "_" }}
-              value: {{ if kindIs "float64" $value }}{{ int64 $value | quote }}{{ else }}{{ $value | toString | quote }}{{ end }}
+              value: {{ include "leasehold.settingValue" (list $setting $value) | quote }}
             {{- end }}
             {{- with .Values.javaOptions }}
             - name: JDK_JAVA_OPTIONS

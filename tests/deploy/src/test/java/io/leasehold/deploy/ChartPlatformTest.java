@@ -259,4 +259,28 @@ final class ChartPlatformTest {
         manifests.all(Job.class).get(0).getSpec().getTemplate(),
         manifests.all(CronJob.class).get(0).getSpec().getJobTemplate().getSpec().getTemplate());
   }
+
+  @Test
+  void aListOfSourcesWithoutAValueIsRejected() {
+    for (String list : List.of("clients", "scrapers")) {
+      assertThatThrownBy(() -> rendered("networkPolicy:\n  " + list + ":\n"))
+          .hasMessageContaining(list + ": []");
+    }
+  }
+
+  @Test
+  void aSettingIsNeverRounded() throws IOException {
+    for (String setting :
+        List.of(
+            "auto-compaction-retention: 0.5",
+            "auto-compaction-retention: '0.5'",
+            "quota-backend-bytes: 1.5")) {
+      assertThatThrownBy(() -> rendered("settings: {" + setting + "}"))
+          .hasMessageContainingAll(".5 is not a whole number", "30m");
+    }
+    Manifests whole =
+        rendered("settings: {auto-compaction-retention: 30m, quota-backend-bytes: 8589934592}");
+    assertThat(whole.variable("LEASEHOLD_AUTO_COMPACTION_RETENTION")).isEqualTo("30m");
+    assertThat(whole.variable("LEASEHOLD_QUOTA_BACKEND_BYTES")).isEqualTo("8589934592");
+  }
 }
