@@ -302,7 +302,7 @@ def dashboard(setups: list[Setup]) -> Json:
     def metrics(scale: int) -> dict[str, Samples]:
         names = set()
         for _, query in panels:
-            for name, matchers in re.findall(r"\b((?:leasehold|jvm|process|system)_\w+)\{(.*?)\}", query):
+            for name, matchers in re.findall(r"\b((?:leasehold|etcd_disk|jvm|process|system)_\w+)\{(.*?)\}", query):
                 own = ",".join(re.findall(r'\b(?:result|area|id)="[^"]+"', matchers))
                 if name.endswith("_bucket"):
                     names |= {f'{name}{{le="{scale}"}}', f'{name}{{le="+Inf"}}'}

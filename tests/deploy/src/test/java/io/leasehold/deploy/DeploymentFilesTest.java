@@ -206,4 +206,16 @@ final class DeploymentFilesTest {
     assertThat(services.at("/member/pull_policy").asText()).isEqualTo("never");
     assertThat(services.at("/building-member/pull_policy").asText()).isEqualTo("if_not_present");
   }
+
+  @Test
+  void theDashboardsFirstScreenShowsLocksAndDisks() throws IOException {
+    List<String> queries = new ArrayList<>();
+    for (JsonNode panel :
+        YAML.readTree(SourceTree.text("deploy/grafana/dashboards/leasehold.json")).path("panels")) {
+      if (panel.at("/gridPos/y").asInt() < 12) {
+        queries.addAll(panel.findValuesAsText("expr"));
+      }
+    }
+    assertThat(String.join(" ", queries)).contains("lock_claims", "wal_fsync", "disk_free_bytes");
+  }
 }
