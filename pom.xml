@@ -48,6 +48,7 @@
     <module>clients/leasectl</module>
     <module>clients/launcher</module>
     <module>clients/testkit</module>
+    <module>clients/testkit/junit</module>
     <module>clients/examples/java</module>
 
     <module>tests/logs</module>

@@ -53,6 +53,12 @@
       </dependency>
       <dependency>
         <groupId>io.leasehold</groupId>
+        <artifactId>lease-testkit-junit</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+      </dependency>
+      <dependency>
+        <groupId>io.leasehold</groupId>
         <artifactId>lease-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -34,4 +34,18 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- Lists an older JUnit after the kit. -->
+    <profile>
+      <id>own-junit</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <version>5.11.4</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** Tests the dependencies between the packages of lease-testkit. */
@@ -52,5 +53,16 @@ final class TestkitLayersTest {
                 .toList())
         .containsExactlyInAnyOrder(
             "LeaseholdCluster", "Member", "ClusterException", "LeaseholdTest");
+  }
+
+  /**
+   * As a direct dependency, the kit's JUnit would replace that of a project that lists it later.
+   */
+  @Test
+  void junitIsOnlyAnIndirectDependency() {
+    assertThat(Path.of("pom.xml"))
+        .content()
+        .contains("lease-testkit-junit")
+        .doesNotContain("org.junit");
   }
 }

@@ -96,6 +96,8 @@ final class ReleaseIT {
             "\"$0\" -B -q -Dmaven.repo.local=m2 test org.codehaus.mojo:exec-maven-plugin:3.6.2:java -Dexec.mainClass=Lock",
             mvnw);
     assertKitRanWithOurLibraries(output);
+    assertThat(sh("\"$0\" -B -q -Dmaven.repo.local=m2 -P own-junit test", mvnw))
+        .contains("the kit ran with", "junit-jupiter-api-5.11.4");
   }
 
   @Test
