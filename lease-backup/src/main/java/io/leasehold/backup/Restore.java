@@ -37,12 +37,25 @@ public final class Restore {
   }
 
   /**
+   * Estimates the revision at which a cluster that is restored from a backup continues. The real
+   * revision may be higher, because the backup ages until the cluster starts.
+   *
+   * @param bump the revision increase; 0 to derive it from the backup's age
+   * @param nowMillis the wall-clock time, in milliseconds since 1970
+   */
+  public static long nextRevision(BackupReader backup, long bump, long nowMillis) {
+    return new RestoreMarker(backup.savedMillis(), bump)
+        .revisionAfter(backup.summary().revision(), nowMillis);
+  }
+
+  /**
    * Recovers a new cluster from all data of a surviving member. The backup taken for this is kept
    * next to the old data.
    *
    * @param nowMillis the wall-clock time, in milliseconds since 1970
+   * @return the revision at which the new cluster would continue if it started now
    */
-  public static void survivor(QuorumLossRecovery survivor, long nowMillis, RandomSource random)
+  public static long survivor(QuorumLossRecovery survivor, long nowMillis, RandomSource random)
       throws IOException, RaftStartException {
     Path file = survivor.dataDirectory().resolve(SURVIVORS_BACKUP);
     try (StateCopy state = survivor.copyState()) {
@@ -53,6 +66,7 @@ public final class Restore {
       // Not the backup's origin: two survivors that each start a new cluster must never connect.
       String origin = "recovery " + Long.toHexString(random.nextLong()) + " of " + survivor.name();
       survivor.begin(backup, new RestoreMarker(nowMillis, 0), origin, random);
+      return nextRevision(backup, 0, nowMillis);
     } finally {
       // It has been moved, unless something failed.
       Files.deleteIfExists(file);

@@ -21,6 +21,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -255,7 +257,7 @@ final class SnapshotTest {
     CommandResult restored = run(restore);
     assertThat(restored.code()).isZero();
     assertThat(restored.out())
-        .isEqualTo(
+        .startsWith(
             "Restored revision 12 into "
                 + data
                 + "\nStart member n1 with --initial-cluster-token leasehold\n");
@@ -277,7 +279,8 @@ final class SnapshotTest {
                 Nothing was changed. To recover, run this again with --dry-run=false.
                 """,
                 ""));
-    assertThat(run(recover).out()).contains("start n1 with its usual settings");
+    assertThat(run(recover).out())
+        .contains("start n1 with its usual settings", "continue at about 1,000,100,012.");
     Path backup = data.resolve("former/recovery.db");
     assertThat(run("snapshot", "status", backup.toString()).code()).isZero();
     assertThat(run(recover).err()).contains("from before an earlier recovery");
@@ -306,5 +309,23 @@ final class SnapshotTest {
             run("snapshot", "restore", "x", "--name", "n9", "--initial-cluster", "n1=http://a:1")
                 .err())
         .contains("has no member named n9");
+  }
+
+  @Test
+  void aRestoreSaysWhereRevisionsContinue() throws Exception {
+    Path file = Files.copy(OF_ETCD, temp.resolve("backup.db"));
+    Files.setLastModifiedTime(
+        file, FileTime.from(Files.getLastModifiedTime(file).toInstant().minus(Duration.ofDays(1))));
+    assertThat(run("snapshot", "restore", file.toString(), "--data-dir=" + temp.resolve("a")).out())
+        .contains("continue at about 9,6", "restored or recovered after", "--bump-revision");
+    assertThat(
+            run(
+                    "snapshot",
+                    "restore",
+                    file.toString(),
+                    "--data-dir=" + temp.resolve("b"),
+                    "--bump-revision=3000000000")
+                .out())
+        .contains("continue at about 3,000,000,012.");
   }
 }

@@ -143,7 +143,8 @@ final class RecoverCommand {
       call.print("Nothing was changed. To recover, run this again with --dry-run=false.\n");
       return;
     }
-    Restore.survivor(survivor, call.clocks().wallMillis(), new SecureRandomSource());
+    long nextRevision =
+        Restore.survivor(survivor, call.clocks().wallMillis(), new SecureRandomSource());
     call.print(
         """
 
@@ -152,8 +153,10 @@ final class RecoverCommand {
         Move their old directories aside, and keep them until the cluster is healthy.
         Every member needs --initial-cluster-token %s, as before.
         The old data is in %s; delete it once the cluster is healthy.
+        Revisions and fencing tokens will continue at about %s.
+        Save a new backup once the cluster runs: restoring an older backup may need --bump-revision.
         """
-            .formatted(name, survivor.token(), survivor.former()));
+            .formatted(name, survivor.token(), survivor.former(), Words.number(nextRevision)));
   }
 
   /** Returns what would be kept, and what lost. */
@@ -218,10 +221,11 @@ final class RecoverCommand {
         }
       }
     }
-    if (mayRun && !List.of(call.flags().text("lost").split(" *, *", -1)).contains(name)) {
+    String lost = call.flags().text("lost");
+    if (mayRun && !List.of(lost.split(" *, *", -1)).contains(name)) {
       throw failed(
-          "%1$s may be running, but its log could not be read. If it needs credentials, add --user, or --cacert, --cert and --key; if it is permanently lost, add --lost %1$s"
-              .formatted(name));
+          "%s may be running, but its log could not be read. If it needs credentials, add --user, or --cacert, --cert and --key; if it is permanently lost, add --lost %s"
+              .formatted(name, lost.isBlank() ? name : lost + "," + name));
     }
     return null;
   }

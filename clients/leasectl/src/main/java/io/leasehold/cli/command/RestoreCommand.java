@@ -5,6 +5,7 @@ import io.leasehold.backup.EtcdDatabase;
 import io.leasehold.backup.Restore;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.flag.Flags;
+import io.leasehold.core.text.Words;
 import io.leasehold.net.Address;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftStartException;
@@ -76,6 +77,7 @@ final class RestoreCommand {
     Path target = Path.of(directory.isEmpty() ? name + ".leasehold" : directory);
     SortedMap<String, PeerAddress> members = members(name, flags);
     long revision;
+    long nextRevision;
     Path log = etcdLog(file, flags);
     try (ProgressReport progress = ProgressReport.start(call);
         BackupInput input = BackupInput.open(file, progress)) {
@@ -93,6 +95,7 @@ final class RestoreCommand {
             bump,
             new SecureRandomSource());
         revision = backup.summary().revision();
+        nextRevision = Restore.nextRevision(backup, bump, call.clocks().wallMillis());
       }
     } catch (IOException e) {
       throw FileErrors.failure(file, e);
@@ -100,8 +103,14 @@ final class RestoreCommand {
       throw CommandException.failed(String.valueOf(e.getMessage()));
     }
     call.print(
-        "Restored revision %d into %s\nStart member %s with --initial-cluster-token %s\n"
-            .formatted(revision, target, name, token));
+        """
+        Restored revision %d into %s
+        Start member %s with --initial-cluster-token %s
+        Revisions and fencing tokens will continue at about %s.
+        If the cluster was restored or recovered after this backup was saved, it may have issued higher tokens, and fences
+        would reject every holder. In that case, restore all members again with a --bump-revision above the highest token.
+        """
+            .formatted(revision, target, name, token, Words.number(nextRevision)));
   }
 
   private static @Nullable Path etcdLog(Path file, Flags flags) {
