@@ -11,8 +11,6 @@ import io.leasehold.cli.lock.GuardedCommand.Ending;
 import io.leasehold.cli.lock.Signals;
 import io.leasehold.cli.lock.Signals.Signal;
 import io.leasehold.cli.output.InsightPrinter;
-import io.leasehold.client.Bytes;
-import io.leasehold.client.DistributedLock;
 import io.leasehold.client.HandOverRequest;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
@@ -27,12 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@code lock}, which holds a lock while a command runs or until this process is
- * signalled to exit.
+ * Implements {@code lock}, which holds a lock or a semaphore's permit while a command runs or until
+ * this process is signalled to exit.
  */
 final class LockCommand {
   private static final Duration CHECK = Duration.ofMillis(100);
@@ -40,6 +39,7 @@ final class LockCommand {
   private final Invocation call;
   private final String name;
   private final List<String> words;
+  private final OptionalInt permits;
   private final RunFlags once;
   private final Thread waiting = Thread.currentThread();
 
@@ -53,6 +53,7 @@ final class LockCommand {
     this.call = call;
     this.name = name;
     this.words = words;
+    this.permits = permits(call.flags());
     this.once =
         RunFlags.read(
             call.flags(), !words.isEmpty(), Instant.ofEpochMilli(call.clocks().wallMillis()));
@@ -74,6 +75,11 @@ final class LockCommand {
             "",
             "how long to wait for the lock, such as 30s, or 0 not to wait; by default there"
                 + " is no limit"),
+        Flag.number(
+            "permits",
+            "0",
+            "take one permit of a semaphore that admits this many holders; all of its clients"
+                + " must give the same number"),
         Flag.text(
             "once",
             "",
@@ -115,7 +121,7 @@ final class LockCommand {
     try (LeaseClient client = call.client()) {
       LockWait.Taken taken =
           new LockWait(client, call.clocks(), wait, command.once.period(), call::note)
-              .take(command.name, ttl)
+              .take(command::claim, ttl)
               .orElseThrow(command::notAcquired);
       return command.held(taken.session(), taken.lock());
     } catch (LeaseLostException e) {
@@ -128,6 +134,32 @@ final class LockCommand {
       }
       return signal.exitCode();
     }
+  }
+
+  /** Returns the size of the semaphore; empty for an exclusive lock. */
+  private static OptionalInt permits(Flags flags) {
+    if (!flags.has("permits")) {
+      return OptionalInt.empty();
+    }
+    for (String flag : RunFlags.NAMES) {
+      if (flags.has(flag)) {
+        throw CommandException.badArguments(
+            "--permits cannot be used with --"
+                + flag
+                + ": a job that runs once needs an exclusive lock");
+      }
+    }
+    long permits = flags.number("permits");
+    if (permits < 1 || permits > Integer.MAX_VALUE) {
+      throw CommandException.badArguments("--permits must be from 1 to " + Integer.MAX_VALUE);
+    }
+    return OptionalInt.of((int) permits);
+  }
+
+  private Claim claim(Session session) {
+    return permits.isPresent()
+        ? new Claim.OfPermit(session.semaphore(name, permits.getAsInt()))
+        : new Claim.OfLock(session.lock(name));
   }
 
   private static @Nullable Duration waitMax(String wait) {
@@ -153,12 +185,13 @@ final class LockCommand {
   }
 
   private CommandException notAcquired() {
+    String wanted = permits.isPresent() ? "a permit of " : "lock ";
     return new CommandException(
         ExitCode.NOT_ACQUIRED,
-        "could not acquire lock " + name + " within " + call.flags().text("wait"));
+        "could not acquire " + wanted + name + " within " + call.flags().text("wait"));
   }
 
-  private int held(Session session, DistributedLock lock) throws InterruptedException {
+  private int held(Session session, Claim lock) throws InterruptedException {
     try {
       String runName = once.name();
       if (runName != null) {
@@ -166,12 +199,12 @@ final class LockCommand {
       }
       return words.isEmpty() ? holdUntilSignalled(lock) : runUnder(session, lock);
     } finally {
-      lock.unlock();
+      lock.release();
     }
   }
 
-  private int holdUntilSignalled(DistributedLock lock) throws InterruptedException {
-    ByteString key = ByteString.copyFrom(lock.key().map(Bytes::toArray).orElseThrow());
+  private int holdUntilSignalled(Claim lock) throws InterruptedException {
+    ByteString key = ByteString.copyFrom(lock.key().toArray());
     call.print(
         call.printer()
             .found(
@@ -190,7 +223,7 @@ final class LockCommand {
   }
 
   /** Prints a request to hand over that is new, since a later one may set a deadline. */
-  private void noteHandOver(DistributedLock lock, String consequence) {
+  private void noteHandOver(Claim lock, String consequence) {
     if (lock.isHandOverRequested()) {
       note(lock.handOverRequested().join(), consequence);
     }
@@ -210,7 +243,7 @@ final class LockCommand {
                 .formatted(request.by(), name, deadline, reason, consequence)));
   }
 
-  private Duration remaining(DistributedLock lock) {
+  private Duration remaining(Claim lock) {
     if (noted != null) {
       noteHandOver(lock, "the command has had its TERM");
     }
@@ -218,10 +251,9 @@ final class LockCommand {
   }
 
   @SuppressWarnings("deprecation") // The job is a child process, which has its own guard.
-  private int runOnce(Session session, DistributedLock lock, String runName)
-      throws InterruptedException {
+  private int runOnce(Session session, Claim lock, String runName) throws InterruptedException {
     try {
-      NamedRun run = lock.beginRun(runName);
+      NamedRun run = session.lock(name).beginRun(runName);
       if (run.earlier().isPresent()) {
         call.note(InsightPrinter.plain("Skipped: " + run.earlier().get()));
         return ExitCode.OK.number();
@@ -239,9 +271,9 @@ final class LockCommand {
     }
   }
 
-  private int runUnder(Session session, DistributedLock lock) throws InterruptedException {
+  private int runUnder(Session session, Claim lock) throws InterruptedException {
     Duration ttl = session.ttl();
-    String key = lock.key().map(Bytes::text).orElseThrow();
+    String key = lock.key().text();
     String token = Long.toString(lock.fencingToken());
     long deadlineMillis = call.clocks().wallMillis() + lock.remaining().toMillis();
     Map<String, String> environment =

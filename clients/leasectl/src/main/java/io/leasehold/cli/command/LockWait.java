@@ -1,7 +1,6 @@
 package io.leasehold.cli.command;
 
 import io.leasehold.cli.time.Clocks;
-import io.leasehold.client.DistributedLock;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
@@ -19,6 +18,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ final class LockWait {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /** Holds a lock of the calling thread, and its session, which ends with the client. */
-  record Taken(Session session, DistributedLock lock) {}
+  record Taken(Session session, Claim lock) {}
 
   private final LeaseClient client;
   private final Clocks clocks;
@@ -71,11 +71,12 @@ final class LockWait {
    *
    * @throws LeaseholdException for a refusal, or for an outage that outlasts the wait
    */
-  Optional<Taken> take(String name, Duration ttl) throws InterruptedException {
+  Optional<Taken> take(Function<Session, Claim> claimOf, Duration ttl) throws InterruptedException {
     for (boolean isFirst = true; ; isFirst = false) {
       long roundNanos = clocks.nanoTime();
       try {
-        return takeUnder(openSession(ttl), name);
+        Session session = openSession(ttl);
+        return takeUnder(session, claimOf.apply(session));
       } catch (UnavailableException | OutcomeUnknownException e) {
         outage = e;
       } catch (LeaseLostException e) {
@@ -118,8 +119,7 @@ final class LockWait {
     }
   }
 
-  private Optional<Taken> takeUnder(Session session, String name) throws InterruptedException {
-    DistributedLock lock = session.lock(name);
+  private Optional<Taken> takeUnder(Session session, Claim lock) throws InterruptedException {
     try {
       if (acquire(lock) && awaitRenewal(session)) {
         return Optional.of(new Taken(session, lock));
@@ -134,15 +134,16 @@ final class LockWait {
     }
   }
 
-  private boolean acquire(DistributedLock lock) throws InterruptedException {
+  private boolean acquire(Claim lock) throws InterruptedException {
     if (forLock == null) {
-      lock.lockInterruptibly();
+      lock.acquire();
       return true;
     }
     if (forLock.compareTo(SHORT_WAIT) >= 0) {
-      return lock.tryLock(left(forLock));
+      return lock.tryAcquire(left(forLock));
     }
-    return lock.tryLock() || (!left(forLock).isZero() && lock.tryLock(left(forLock)));
+    return lock.tryAcquire(Duration.ZERO)
+        || (!left(forLock).isZero() && lock.tryAcquire(left(forLock)));
   }
 
   /**

@@ -6,6 +6,7 @@ import io.leasehold.client.RunSchedule;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param period the value of {@code --once-per}; null if there is none
  */
 record RunFlags(@Nullable String name, @Nullable Duration period) {
+  static final List<String> NAMES = List.of("once", "once-per", "from", "zone");
 
   static RunFlags read(Flags flags, boolean hasCommand, Instant now) {
     if (!flags.has("once-per") && (flags.has("from") || flags.has("zone"))) {

@@ -3,6 +3,8 @@ package io.leasehold.cli.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.leasehold.client.DistributedSemaphore;
+import io.leasehold.client.Hold;
 import io.leasehold.client.KeyEntry;
 import io.leasehold.client.Session;
 import io.leasehold.harness.ChildProcess;
@@ -289,5 +291,44 @@ final class LockCommandIT extends WithLeasectl {
             Operator.patient("lock", "first", "--", "sh", "-c", script));
     started.add(program);
     assertThat(program.awaitExit(SOON)).as(program::output).isEqualTo(7);
+  }
+
+  @Test
+  void permitsAreSharedWithTheLibrary() throws InterruptedException {
+    try (Session session = client.openSession(Duration.ofSeconds(30))) {
+      DistributedSemaphore semaphore = session.semaphore("pool", 2);
+      Hold first = semaphore.acquire();
+      ChildProcess second = run("lock", "pool", "--permits=2");
+      second.awaitOutput("pool/");
+      assertThat(semaphore.tryAcquire(Duration.ZERO)).isEmpty();
+      ChildProcess refused = run("lock", "pool", "--permits=2", "--wait=0", "--", "true");
+      assertThat(refused.awaitExit(SOON)).isEqualTo(124);
+      assertThat(refused.output()).contains("could not acquire a permit of pool");
+
+      ChildProcess third = run("lock", "pool", "--permits=2", "--", "sh", "-c", "exit 7");
+      awaitQueue("pool/", 3);
+      first.close();
+      assertThat(third.awaitExit(SOON)).isEqualTo(7);
+      second.signal("TERM");
+      assertThat(second.awaitExit(SOON)).isZero();
+      assertThat(entries("pool/")).isEmpty();
+    }
+  }
+
+  @Test
+  void aCommandWithAPermitStopsAfterALossOrAHandOver() {
+    String[] words = {
+      "lock", "slots", "--permits=2", "--", "sh", "-c", "echo runs; exec sleep 600"
+    };
+    ChildProcess lost = run(words);
+    lost.awaitOutput("runs");
+    assertThat(run("del", "--prefix", "slots/").awaitExit(SOON)).isZero();
+    assertThat(lost.awaitExit(SOON)).isEqualTo(125);
+
+    assumeTrue(server == Server.LEASEHOLD, "etcd has no hand-over");
+    ChildProcess asked = run(words);
+    asked.awaitOutput("runs");
+    assertThat(run("hand-over", "slots").awaitExit(SOON)).isZero();
+    assertThat(asked.awaitExit(SOON)).isEqualTo(143);
   }
 }
