@@ -2,7 +2,7 @@
 
 import { call, follow, hasToken, logOut, Refusal } from "./api.js";
 import { h, show } from "./dom.js";
-import { count, duration, now, setClock, visible } from "./text.js";
+import { count, now, runningDuration, setClock, visible } from "./text.js";
 import * as cluster from "./cluster.js";
 import * as events from "./events.js";
 import * as leases from "./leases.js";
@@ -190,10 +190,10 @@ function leave() {
 /** Advances the displayed durations between responses. */
 function tick() {
   for (const element of main.querySelectorAll("[data-since]")) {
-    element.textContent = duration(now() - Number(element.dataset.since));
+    element.textContent = runningDuration(now() - Number(element.dataset.since));
   }
   for (const element of main.querySelectorAll("[data-until]")) {
-    element.textContent = duration(Number(element.dataset.until) - now());
+    element.textContent = runningDuration(Number(element.dataset.until) - now());
   }
 }
 

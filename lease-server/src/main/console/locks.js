@@ -15,7 +15,10 @@ const TYPING_MILLIS = 150;
 const STATUS_MILLIS = 2000;
 
 export function open(root, argument, options, app) {
-  const top = status(app);
+  const top = status(app, () => {
+    checkedAt = -Infinity;
+    app.refresh();
+  });
   let troubled = new Map();
   let partitioned = [];
   let checkedAt = -Infinity;

@@ -148,10 +148,16 @@ export function open(root, name, options, app) {
   return { title: visible(name), refresh, everyTicks: 3, events: { types: ["ACQUIRED", "HANDED_OVER", "RELEASED", "HAND_OVER_REQUESTED"] } };
 }
 
+/** Names a holder's process as display_name does; null if the holder has not described it. */
+function processOf(holder) {
+  const { host, process } = holder?.labels ?? {};
+  return host && process ? `process ${process} on ${host}` : null;
+}
+
 function client(hold) {
   const host = hold.holder?.host;
   // A holder without a name is called by its key's value.
-  const name = hold.holder?.name || !hold.value ? hold.display_name : hold.holder?.labels?.host ?? hold.holder?.user ?? host;
+  const name = hold.holder?.name || !hold.value ? hold.display_name : processOf(hold.holder) ?? hold.holder?.labels?.host ?? hold.holder?.user ?? host;
   return [visible(name), host && host !== name && h("small", {}, ` ${host}`)];
 }
 
@@ -174,9 +180,9 @@ function state(hold, why) {
     case "RENEWED": {
       const answers = renewal.connection === "ANSWERS";
       const isFresh = answers || now() - Number(renewal.millis) < FRESH_MILLIS;
-      const { host, process } = hold.holder?.labels ?? {};
+      const process = processOf(hold.holder);
       return line(isFresh ? "good" : "", "It renewed its lease ", ago(renewal.millis), answers && [", and answered a ping ", ...ago(renewal.connection_millis)], ".",
-        host && process && why.waiting > 0 && why.kind !== "ELECTION" && ` If its work is stuck, check process ${visible(process)} on ${visible(host)}.`);
+        process && why.waiting > 0 && why.kind !== "ELECTION" && ` If its work is stuck, check ${visible(process)}.`);
     }
     default:
       return line("", renewal || left < 0 ? "It is not known whether it is still renewing its lease." : "No renewal is on record, so it is not known whether its process is running.");

@@ -1,7 +1,7 @@
 // The top of the first page: says whether anything needs attention, and counts what is held.
 
 import { call } from "./api.js";
-import { problemsOf } from "./cluster.js";
+import { diagnosis } from "./diagnosis.js";
 import { h, show } from "./dom.js";
 import { addressOf, firstWaiter, holdings, isLongWait, LOCK_KINDS, TROUBLES } from "./holds.js";
 import { count, leaseId, now, number, readable, visible } from "./text.js";
@@ -10,8 +10,13 @@ const LISTED_MAX = 6;
 const AT_RISK_MAX = 200;
 const RECENT_MINUTES = 10;
 
-/** Creates the verdict and the totals. */
-export function status(app) {
+/**
+ * Creates the verdict and the totals.
+ *
+ * @param onOutdated called when the verdict needs an update
+ */
+export function status(app, onOutdated) {
+  const diagnose = diagnosis(onOutdated);
   const verdict = h("section", { class: "verdict", "aria-label": "Status" }, h("h1", {}, "Checking …"));
   const tiles = h("ul", { class: "tiles" });
 
@@ -28,24 +33,37 @@ export function status(app) {
       call("/leasehold/v1/expiry-load"),
     ]);
     const leases = (atRisk?.leases ?? []).filter(isWorthAttention);
+    const cluster = diagnose(overview);
     const problems = [
-      ...problemsOf(overview).map(({ isSevere, text }) => ({ isSevere, words: [`${text} `, h("a", { href: "#/cluster" }, "Details")] })),
+      ...cluster.problems.map(({ isSevere, text }) => ({ isSevere, words: [`${text} `, h("a", { href: "#/cluster" }, "Details")] })),
       ...(overview.leader && (!atRisk || holds.is_stale) ? [{ words: "The leader is not responding." }] : []),
       ...leases.map(leaseProblem),
       ...(holds.groups ?? []).filter(isLongWait).map(waitProblem),
     ];
-    verdict.className = `verdict ${problems.some((problem) => problem.isSevere) ? "bad" : problems.length > 0 ? "late" : "good"}`;
+    const [tone, title] = headline(problems, cluster);
+    verdict.className = `verdict ${tone}`;
     show(verdict,
-      h("h1", {}, problems.length > 0 ? `${count(problems.length, "thing needs", "things need")} attention` : "No problems found"),
+      h("h1", {}, title),
       problems.length === 0 && h("p", {}, "Every member responds, and no holder is known to be disconnected or about to expire."),
       problems.length > 0 && h("ul", {}, problems.slice(0, LISTED_MAX).map((problem) => h("li", {}, problem.words))),
       problems.length > LISTED_MAX && h("p", {}, `${number(problems.length - LISTED_MAX)} more: see the list below, and `, h("a", { href: "#/leases" }, "the leases that expire soonest"), "."),
-      caveats(holds, atRisk).map((text) => h("p", { class: "quiet" }, text)));
+      caveats(holds, atRisk, cluster).map((text) => h("p", { class: "quiet" }, text)));
     show(tiles, totals(holds, overview, load));
     return new Map(leases.map((lease) => [lease.lease_id, lease]));
   }
 
   return { elements: [verdict, tiles], update };
+}
+
+/** Returns the verdict's CSS class and title. It is green only if the cluster has passed an examination. */
+function headline(problems, cluster) {
+  if (problems.length > 0) {
+    return [problems.some((problem) => problem.isSevere) ? "bad" : "late", `${count(problems.length, "thing needs", "things need")} attention`];
+  }
+  if (cluster.isPending) {
+    return ["", "Checking …"];
+  }
+  return cluster.whyUnexamined ? ["", "Partly checked"] : ["good", "No problems found"];
 }
 
 /** A key with a lease that is never renewed is meant to expire, unless it is a lock's or an election's. */
@@ -74,8 +92,9 @@ function waitProblem(group) {
   };
 }
 
-function caveats(holds, atRisk) {
+function caveats(holds, atRisk, cluster) {
   return [
+    cluster.whyUnexamined && `The checks of leasectl doctor did not run: ${cluster.whyUnexamined}.`,
     (!atRisk || holds.is_stale) && "Holders could not be checked, and what follows may be out of date.",
     (holds.is_filtered || atRisk?.is_filtered) && "This covers only the names that you can read, and your own leases.",
     holds.is_partial && "There are more than 100,000 names. Totals, searches and the order by waiters cover only that many.",

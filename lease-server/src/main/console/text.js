@@ -52,19 +52,30 @@ export function now() {
   return Date.now() + clockAheadMillis;
 }
 
+/** Formats a fixed length of time. A short one keeps its fraction of a second. */
 export function duration(millis) {
-  const left = Math.max(0, millis);
-  if (left < 2 * MINUTE) {
-    return `${Math.floor(left / SECOND)} s`;
+  if (millis < SECOND) {
+    return millis < 1 ? "< 1 ms" : `${Math.floor(millis)} ms`;
   }
-  if (left < 2 * HOUR) {
-    return `${Math.floor(left / MINUTE)} min`;
+  return millis < 10 * SECOND ? `${Math.floor(millis / 100) / 10} s` : runningDuration(millis);
+}
+
+/** Formats a length of time that the page updates every second. */
+export function runningDuration(millis) {
+  if (millis < SECOND) {
+    return "< 1 s";
   }
-  if (left < 2 * DAY) {
-    const minutes = Math.floor((left % HOUR) / MINUTE);
-    return `${Math.floor(left / HOUR)} h${left < 12 * HOUR && minutes > 0 ? ` ${minutes} min` : ""}`;
+  if (millis < 2 * MINUTE) {
+    return `${Math.floor(millis / SECOND)} s`;
   }
-  return `${Math.floor(left / DAY)} days`;
+  if (millis < 2 * HOUR) {
+    return `${Math.floor(millis / MINUTE)} min`;
+  }
+  if (millis < 2 * DAY) {
+    const minutes = Math.floor((millis % HOUR) / MINUTE);
+    return `${Math.floor(millis / HOUR)} h${millis < 12 * HOUR && minutes > 0 ? ` ${minutes} min` : ""}`;
+  }
+  return `${Math.floor(millis / DAY)} days`;
 }
 
 /** Formats a time of day, with the date unless it is today. */

@@ -60,6 +60,7 @@ public final class Console implements HttpService {
           "chart.js",
           "cluster.js",
           "confirm.js",
+          "diagnosis.js",
           "dom.js",
           "events.js",
           "handover.js",

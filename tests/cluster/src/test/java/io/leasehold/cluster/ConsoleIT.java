@@ -97,10 +97,10 @@ final class ConsoleIT {
     assertThat(lock.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS).getKey().isEmpty()).isFalse();
   }
 
-  private static void logIn(Browser browser, MemberProcess member) {
+  private static void logIn(Browser browser, MemberProcess member, String user) {
     browser.open("http://" + member.endpoint());
     browser.await("document.activeElement.id === 'name'");
-    browser.type(ADMIN);
+    browser.type(user);
     browser.press(Browser.Key.TAB);
     browser.type(PASSWORD);
     browser.press(Browser.Key.ENTER);
@@ -119,7 +119,7 @@ final class ConsoleIT {
       assertHeld(lock(member, token, "web-2", "jobs/other"));
       Future<LockResponse> next = lock(member, token, "web-1", "jobs/nightly");
 
-      logIn(browser, member);
+      logIn(browser, member, ADMIN);
       browser.await("document.activeElement.id === 'search'");
       browser.awaitText(".holds li:nth-child(2)", "jobs/nightly lock");
       browser.awaitText(".holds li:nth-child(2)", "web-3");
@@ -285,7 +285,7 @@ final class ConsoleIT {
       MemberProcess leader = cluster.leader();
       MemberProcess follower = cluster.follower();
       assertThat(enableRights(leader)).isNotEmpty();
-      logIn(browser, follower);
+      logIn(browser, follower, ADMIN);
       browser.awaitText("#health", leader.name() + " leads, 3 of 3 members up");
       browser.evaluate("location.hash = '#/cluster'");
       String button = "[data-key='lead " + follower.name() + "']";
@@ -326,6 +326,51 @@ final class ConsoleIT {
       assertThat(browser.evaluate("document.querySelectorAll('main img').length").asInt()).isZero();
       assertThat(browser.evaluate("document.querySelectorAll('main button').length").asInt())
           .isZero();
+      assertThat(browser.errors()).isEmpty();
+    }
+  }
+
+  @Test
+  void pagesAgreeWithDoctorAndWithEachOther() throws Exception {
+    try (Browser browser = Browser.start(home.resolve("browser"));
+        LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"), "384m", 1)) {
+      MemberProcess member = cluster.member(0);
+      Metadata headers = new Metadata();
+      headers.put(header("leasehold-labels"), "host=web-3,process=4711");
+      long leaseId =
+          grant(
+              ClientInterceptors.intercept(
+                  member.channel(), MetadataUtils.newAttachHeadersInterceptor(headers)));
+      // The client libraries propose this value by default.
+      String process = "process 4711 on web-3";
+      put(member, "scheduler/" + Long.toHexString(leaseId), process, leaseId);
+      put(member, "services/web/1", "10.0.0.7:8080", leaseId);
+
+      browser.open("http://" + member.endpoint() + "/ui/");
+      browser.awaitText(".holds", process);
+      // Only an examination finds leases with too short a TTL.
+      browser.evaluate(
+          "window.grants = setInterval(() => fetch('/v3/lease/grant', {method: 'POST', headers: {'Content-Type': 'application/json'}, body: '{\"TTL\": 1}'}), 250)");
+      browser.evaluate("location.hash = '#/locks?search=scheduler'");
+      browser.awaitText(".verdict", "a TTL below");
+      browser.evaluate("clearInterval(grants)");
+
+      browser.evaluate("location.hash = '#/leases'");
+      browser.awaitText(".leases", process);
+      browser.evaluate("location.hash = '#/name/services/web'");
+      browser.awaitText(".grid", process);
+
+      browser.evaluate(
+          "import('/ui/text.js').then(text => window.times = [500, 1500, 30000].map(text.duration))");
+      browser.await("window.times?.join() === '500 ms,1.5 s,30 s'");
+
+      member.ask(
+          AuthGrpc.getUserAddMethod(),
+          AuthUserAddRequest.newBuilder().setName("reader").setPassword(PASSWORD).build());
+      assertThat(enableRights(member)).isNotEmpty();
+      logIn(browser, member, "reader");
+      browser.awaitText(".verdict", "doctor did not run: they need the role root");
+      browser.await("!document.querySelector('.verdict.good')");
       assertThat(browser.errors()).isEmpty();
     }
   }

@@ -109,10 +109,11 @@ public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isV
     return CONTROL.matcher(name).find() ? "" : Words.shortened(name, NAME_LENGTH_MAX);
   }
 
+  /** Uses the words with which the client libraries name a process in elections and runs. */
   private String hostAndProcess() {
     String host = holder.description().labels().getOrDefault("host", "");
     String process = holder.description().labels().get("process");
-    return host.isEmpty() || process == null ? host : host + " (process " + process + ")";
+    return host.isEmpty() || process == null ? host : "process " + process + " on " + host;
   }
 
   /** Returns the ID of a lease as etcdctl prints it. */
