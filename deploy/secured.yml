@@ -25,7 +25,8 @@ services:
     image: ${LEASEHOLD_IMAGE:-leasehold:secured}
     environment:
       LEASEHOLD_INITIAL_CLUSTER: s1=https://s1:2380,s2=https://s2:2380,s3=https://s3:2380
-      LEASEHOLD_INITIAL_CLUSTER_TOKEN: secured
+      # A restore writes a new token to .env; see docs/run/compose.md.
+      LEASEHOLD_INITIAL_CLUSTER_TOKEN: ${LEASEHOLD_SECURED_CLUSTER_TOKEN:-secured}
       LEASEHOLD_LISTEN_CLIENT_URLS: https://0.0.0.0:2379
       LEASEHOLD_LISTEN_PEER_URLS: https://0.0.0.0:2380
       LEASEHOLD_TRUSTED_CA_FILE: /tls/ca.pem

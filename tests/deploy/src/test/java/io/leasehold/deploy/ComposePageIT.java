@@ -1,17 +1,11 @@
 package io.leasehold.deploy;
 
+import static io.leasehold.deploy.ComposeCheckout.documented;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.leasehold.harness.ChildProcess;
-import io.leasehold.harness.Compose;
-import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -31,19 +25,11 @@ final class ComposePageIT {
   private static final String ADDRESS = "127.0.0.79";
 
   @TempDir static Path directory;
-  private static Path checkout;
+  private static ComposeCheckout checkout;
 
   @BeforeAll
   static void start() throws IOException {
-    String reason = Compose.reasonMissing();
-    assumeTrue(reason == null, String.valueOf(reason));
-    assumeTrue(HostPrograms.works("docker", "compose", "version"), "docker has no compose plugin");
-    checkout =
-        Files.createDirectory(directory.resolve("My Locks " + ProcessHandle.current().pid()));
-    run(
-        "(cd '%s' && tar -cf - --exclude .env docker-compose.yml deploy/*.yml deploy/leasehold-compose clients/examples/compose) | tar -xf -"
-            .formatted(SourceTree.ROOT));
-    Files.writeString(checkout.resolve(".env"), "LEASEHOLD_BIND=" + ADDRESS);
+    checkout = ComposeCheckout.create(directory, ADDRESS);
     run("docker compose up -d --no-build --wait");
   }
 
@@ -55,19 +41,7 @@ final class ComposePageIT {
   }
 
   private static String run(String script) {
-    try (ChildProcess shell =
-        ChildProcess.start(
-            Map.of("LEASEHOLD_IMAGE", Compose.IMAGE),
-            List.of("sh", "-ec", "cd \"$0\"\n" + script, checkout.toString()))) {
-      assertThat(shell.awaitExit(Duration.ofMinutes(10))).as(shell::output).isZero();
-      return shell.output();
-    }
-  }
-
-  /** Returns the page's commands, for clients whose longest TTL is 2 seconds. */
-  private static String documented(String command) {
-    return String.join("\n", Packages.code("deploy/leasehold-compose " + command))
-        .replaceAll(" 60$", " 2");
+    return checkout.run(script);
   }
 
   private static String leasectl(String member, String words) {
