@@ -9,8 +9,10 @@
 # RUNTIME_IMAGE  a Java run-time environment of 17 or newer, with bash, and java on PATH. The same feature version and
 #                vendor as the members' JVM, since the CDS or AOT cache is made on it
 # MAVEN_ARGS     further arguments for Maven, such as -o or -s FILE
-ARG BUILD_IMAGE=eclipse-temurin:25-jdk
-ARG RUNTIME_IMAGE=eclipse-temurin:25-jre
+#
+# The tags name Ubuntu 24.04, because a tag without a release moves to each new Ubuntu, with other programs in it.
+ARG BUILD_IMAGE=eclipse-temurin:25-jdk-noble
+ARG RUNTIME_IMAGE=eclipse-temurin:25-jre-noble
 
 # Parts what decides which files Maven fetches from the sources, whatever modules there are: a change of the sources alone
 # leaves the layer with the fetched files as it was, a change of documents or of tests all layers.
@@ -41,7 +43,12 @@ COPY --from=build /image/training /training
 # Of the memory that the container may use the heap gets four parts in ten; the network's buffers are allowed as much
 # again by the JVM, and RocksDB, which is bounded by itself, and the JVM's own share the rest. The collector is named
 # since the JVM would choose another on a small machine, and the cache is best with the one it was made with.
-RUN /training/train-start /opt/leasehold "/training/*:/opt/leasehold/cli/*" /opt/leasehold 3 2379 -XX:MaxRAMPercentage=40 -XX:+UseG1GC
+# The cache is optional. A training that fails or hangs has already written a jvm.args that works without it.
+RUN timeout 600 /training/train-start /opt/leasehold "/training/*:/opt/leasehold/cli/*" /opt/leasehold 3 2379 \
+    -XX:MaxRAMPercentage=40 -XX:+UseG1GC \
+ || { echo "Warning: the JVM's cache could not be trained, so members will start more slowly." \
+      && rm -f /opt/leasehold/start.archive* && grep -qx -e -cp /opt/leasehold/jvm.args; }
+RUN mkdir /start && cd /opt/leasehold && cp -p jvm.args /start && { [ ! -e start.archive ] || cp -p start.archive /start; }
 RUN mkdir /opt/leasehold/leasectl \
  && sh /training/prepare-leasectl "$(command -v java)" /opt/leasehold/leasectl \
     "$(sed 's|^|/opt/leasehold/|' /opt/leasehold/cli/class-path | paste -s -d : -)"
@@ -53,7 +60,7 @@ LABEL org.opencontainers.image.title="leasehold" \
 COPY --from=build /image/libraries /opt/leasehold
 COPY --chown=65532:65532 --from=build /image/data /data
 COPY --from=build /image/application /opt/leasehold
-COPY --from=trained /opt/leasehold/jvm.args /opt/leasehold/start.archive /opt/leasehold/
+COPY --from=trained /start /opt/leasehold
 COPY --from=trained /opt/leasehold/leasectl /opt/leasehold/leasectl
 
 # JRaft takes SIGUSR2, which the JVM would use itself; glibc's pools, one a thread, would count against the memory limit.

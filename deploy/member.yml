@@ -32,6 +32,6 @@ services:
       context: ..
       dockerfile: deploy/Dockerfile
       args:
-        BUILD_IMAGE: ${LEASEHOLD_BUILD_IMAGE:-eclipse-temurin:25-jdk}
-        RUNTIME_IMAGE: ${LEASEHOLD_RUNTIME_IMAGE:-eclipse-temurin:25-jre}
+        BUILD_IMAGE: ${LEASEHOLD_BUILD_IMAGE:-eclipse-temurin:25-jdk-noble}
+        RUNTIME_IMAGE: ${LEASEHOLD_RUNTIME_IMAGE:-eclipse-temurin:25-jre-noble}
         MAVEN_ARGS: ${LEASEHOLD_MAVEN_ARGS:-}

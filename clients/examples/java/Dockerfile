@@ -1,6 +1,6 @@
 # The examples' image, built from the repository's root; the arguments are those of deploy/Dockerfile.
-ARG BUILD_IMAGE=eclipse-temurin:25-jdk
-ARG RUNTIME_IMAGE=eclipse-temurin:25-jre
+ARG BUILD_IMAGE=eclipse-temurin:25-jdk-noble
+ARG RUNTIME_IMAGE=eclipse-temurin:25-jre-noble
 
 FROM ${BUILD_IMAGE} AS build
 ARG MAVEN_ARGS=

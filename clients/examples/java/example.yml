@@ -6,8 +6,8 @@ services:
       context: ../../..
       dockerfile: clients/examples/java/Dockerfile
       args:
-        BUILD_IMAGE: ${LEASEHOLD_BUILD_IMAGE:-eclipse-temurin:25-jdk}
-        RUNTIME_IMAGE: ${LEASEHOLD_RUNTIME_IMAGE:-eclipse-temurin:25-jre}
+        BUILD_IMAGE: ${LEASEHOLD_BUILD_IMAGE:-eclipse-temurin:25-jdk-noble}
+        RUNTIME_IMAGE: ${LEASEHOLD_RUNTIME_IMAGE:-eclipse-temurin:25-jre-noble}
         MAVEN_ARGS: ${LEASEHOLD_MAVEN_ARGS:-}
     environment:
       LEASEHOLD_ENDPOINTS: n1:2379,n2:2379,n3:2379
