@@ -187,7 +187,7 @@ install_for_tools() {
   need_mysql
   local module package
   for module in etcd etcd3 pytest freezegun celery django gunicorn gevent eventlet fastapi uvicorn \
-    psycopg2 psycopg psycopg_pool asyncpg pymysql MySQLdb aiomysql sqlalchemy; do
+    psycopg2 psycopg psycopg_pool asyncpg pymysql MySQLdb aiomysql sqlalchemy prometheus_client; do
     package=python3-$(tr '[:upper:]_' '[:lower:]-' <<<"$module")
     /usr/bin/python3 -c "import $module" 2>/dev/null || install_package "$package" "the tests with it" ||
       failed+=("no $package")

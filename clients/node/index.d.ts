@@ -32,6 +32,19 @@ export interface Options {
    * LEASE_CLIENT_ALLOW_UNFENCED_DATABASES.
    */
   allowUnfencedDatabases?: boolean | undefined;
+  /** Receives an event for metrics when a hold ends or a wait for a lock fails. Its errors only cause a warning. */
+  onLock?: ((event: LockEvent) => unknown) | undefined;
+}
+
+/** Describes a hold that has ended, or a wait that has failed. */
+export interface LockEvent {
+  readonly name: string;
+  /** The seconds that the call has waited. */
+  readonly waited: number;
+  /** The seconds until the lock was released or lost; null if the wait has failed. */
+  readonly held: number | null;
+  /** The outcome of a hold is "lost" if the lock was at risk or lost at any time, and otherwise "released". */
+  readonly outcome: "released" | "lost" | "not_acquired" | "unavailable" | "refused" | "cancelled";
 }
 
 export interface LeaseOptions {
@@ -116,6 +129,16 @@ export interface Client extends AsyncDisposable {
   withLock<T>(name: string, work: Work<T>): Promise<T>;
   withLock<T>(name: string, options: LockOptions | undefined, work: Work<T>): Promise<T>;
   /**
+   * Waits for several locks, runs the work, and releases them. All clients take the locks in the same order, so two
+   * such calls cannot deadlock. The work must stop when any lock is at risk.
+   *
+   * `wait` limits the whole call, and a call that fails releases the locks that it has taken.
+   */
+  withLocks<T>(
+    names: readonly string[] | ReadonlySet<string>,
+    ...rest: OptionsAndWork<LockOptions, Holds, T>
+  ): Promise<T>;
+  /**
    * Runs the work whenever this process leads the election, until the result is closed. Returns at once.
    *
    * {@link Hold.signal} aborts when the leadership is at risk, a hand-over is requested, or the result is closed. If
@@ -126,6 +149,20 @@ export interface Client extends AsyncDisposable {
   lease(ttl?: number): Promise<Lease>;
   /** Returns the value of a key, or null if the key does not exist. */
   get(key: string): Promise<string | null>;
+  /** Reads the keys that start with a prefix once. The result maps each full key to its value, in key order. */
+  getPrefix(prefix: string): Promise<Map<string, string>>;
+  /**
+   * Writes a key that stays until it is deleted. No lock protects this write, unlike {@link Hold.put}. Rejects with
+   * OutcomeUnknown if the write was sent but not confirmed. After Unavailable, it has had no effect.
+   */
+  put(key: string, value: string): Promise<void>;
+  /** Deletes a key, and returns whether it existed. The errors are those of {@link Client.put}. */
+  delete(key: string): Promise<boolean>;
+  /**
+   * Writes a key, and keeps it until the result is closed. If this process dies, the key expires after the TTL. If the
+   * key is deleted or expires during an outage, the client writes it again.
+   */
+  keepKey(key: string, value: string, options?: LeaseOptions): Promise<Registration>;
   /** Watches the keys that start with a prefix. The view maps each full key to its value. */
   view(prefix: string): Promise<View<ReadonlyMap<string, string>>>;
   /**
@@ -157,6 +194,8 @@ export interface Client extends AsyncDisposable {
   observe(name: string): Promise<View<Leader | null>>;
   /** Registers an instance of a service, with a value such as its address. */
   register(service: string, instance: string, value: string, options?: LeaseOptions): Promise<Registration>;
+  /** Reads the instances of a service once. The result maps each instance's name to its value. */
+  instances(service: string): Promise<Map<string, string>>;
   /** Watches the instances of a service. The view maps each instance's name to its value. */
   discover(service: string): Promise<View<ReadonlyMap<string, string>>>;
   /**
@@ -269,6 +308,20 @@ export interface Hold extends AsyncDisposable {
   release(): Promise<void>;
 }
 
+/** The locks of {@link Client.withLocks}. Iteration yields the holds in the order in which they were taken. */
+export interface Holds extends Iterable<Hold> {
+  /** Returns the hold of one lock. Throws a RangeError for a name that the call did not take. */
+  get(name: string): Hold;
+  /** The state of the least safe lock. */
+  readonly state: State;
+  /** Aborts with LockLost when the work must stop, because of any of the locks. See {@link Hold.signal}. */
+  readonly signal: AbortSignal;
+  /** Throws LockLost if the work must stop, because of any of the locks. Call it before each step. */
+  require(): void;
+  /** Runs the work as {@link Hold.transaction} does, in one transaction that raises the fences of all locks. */
+  transaction: Hold["transaction"];
+}
+
 /** One connection of pg or mysql2. */
 export interface SqlConnection {
   query(sql: string): unknown;
@@ -333,7 +386,7 @@ export interface View<T> extends AsyncIterable<T>, AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** Keeps an instance registered until it is closed. */
+/** Keeps an instance registered, or a key written, until it is closed. */
 export interface Registration extends AsyncDisposable {
   close(): Promise<void>;
 }
@@ -366,6 +419,8 @@ export class HandOver extends LockLost {
 export class NotAcquired extends LeaseholdError {}
 /** No member answered in time. */
 export class Unavailable extends LeaseholdError {}
+/** A write may have taken effect, or may still do so. Read the key before you repeat the write. */
+export class OutcomeUnknown extends LeaseholdError {}
 /** The cluster rejected the request, and would do so again. */
 export class Refused extends LeaseholdError {}
 /** The transaction's snapshot may miss writes of an earlier fenced transaction. Roll back and retry. */

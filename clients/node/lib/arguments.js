@@ -19,6 +19,15 @@ function checkName(name, what = "a name") {
 }
 
 /**
+ * @param {string} key
+ * @param {string} value
+ */
+function checkEntry(key, value) {
+  checkName(key, "a key");
+  if (typeof value !== "string") throw new TypeError(`the value of key ${key} must be a string`);
+}
+
+/**
  * Returns the last arguments of a call whose options may be left out.
  * @template {object} Options
  * @template {(argument: never) => unknown} Work
@@ -59,4 +68,4 @@ function timeoutOf(options) {
   return timeout;
 }
 
-module.exports = { timeoutOf, checkOptions, checkName, optionsAndWork, checkResult };
+module.exports = { timeoutOf, checkOptions, checkName, checkEntry, optionsAndWork, checkResult };

@@ -11,6 +11,7 @@ const { hasCode, StaleSnapshot, textOf, warn } = require("./errors.js");
 const AUTO_COMMIT = "the fence needs a transaction, but the connection is in auto-commit mode";
 // An error frees the row at once, and fails all statements until the rollback.
 const ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$";
+const READ_ROW = "SELECT CONCAT(token, ' ', uses) FROM leasehold_fence";
 // The limit of Linux.
 const KEEPALIVE_SECONDS_MAX = 32767;
 const NO_SAVEPOINT_ERRNO = 1305;
@@ -23,47 +24,44 @@ const isAborted = (error) => hasCode(error, "25P02");
 
 /**
  * @param {Execute} execute
- * @param {string} lock
  * @param {boolean} allowsUnfenced
  * @returns {Promise<Dialect>}
  */
-async function detectDialect(execute, lock, allowsUnfenced) {
+async function detectDialect(execute, allowsUnfenced) {
   const product = await execute("SELECT version()").catch(async (error) => {
     if (await execute("SELECT sqlite_version()").catch(() => "")) return "SQLite";
     throw error;
   });
-  const hex = Buffer.from(lock).toString("hex");
-  if (product.startsWith("PostgreSQL")) return new Postgres(execute, hex);
-  if (product.includes("MariaDB")) return new MariaDb(execute, hex);
+  if (product.startsWith("PostgreSQL")) return new Postgres(execute);
+  if (product.includes("MariaDB")) return new MariaDb(execute);
   // These servers give a version of MySQL, but lock and time out differently.
-  if (parseInt(product) >= 8 && !/TiDB|Vitess|OceanBase/i.test(product)) return new MySql(execute, hex);
+  if (parseInt(product) >= 8 && !/TiDB|Vitess|OceanBase/i.test(product)) return new MySql(execute);
   if (product !== "SQLite") {
     throw new TypeError(`the fence needs PostgreSQL, MariaDB or MySQL 8, and plain rows; version() gave ${product}`);
   }
-  if (allowsUnfenced) return new Sqlite(execute, hex);
+  if (allowsUnfenced) return new Sqlite(execute);
   throw new TypeError(
     "SQLite cannot be fenced. For tests, set allowUnfencedDatabases or LEASE_CLIENT_ALLOW_UNFENCED_DATABASES=true",
   );
 }
 
-/** Provides the steps that most databases share. An instance serves one fence. */
+/** Provides the steps that most databases share. An instance serves one transaction. */
 class Standard {
   /** Finds the session that blocks the fence. */
   blockerQuery = "";
 
-  /**
-   * @param {Execute} execute
-   * @param {string} hex the name of the lock
-   */
-  constructor(execute, hex) {
+  /** @param {Execute} execute */
+  constructor(execute) {
     this.execute = execute;
-    this.hex = hex;
   }
 
-  /** The name of the lock as an expression. */
-  get name() {
-    return `x'${this.hex}'`;
+  /** @param {string} hex the bytes of a lock's name */
+  literal(hex) {
+    return `x'${hex}'`;
   }
+
+  /** Completes the fences, after `begin` and a call of `lockRow` for each lock. */
+  async finish() {}
 
   /** Marks the current transaction for `takeMark`. */
   async mark(savepoint = "leasehold_fence") {
@@ -96,8 +94,10 @@ class Standard {
 }
 
 class Sqlite extends Standard {
+  async begin() {}
+
   /** @param {bigint} token */
-  async raise(token) {
+  async lockRow(token) {
     return token;
   }
 }
@@ -108,26 +108,35 @@ class Postgres extends Standard {
     "SELECT pid, client_addr, state, query FROM pg_stat_activity " +
     "WHERE pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity)";
   #transaction = "";
-
-  /** @override */
-  get name() {
-    return `decode('${this.hex}', 'hex')`;
-  }
+  #lastName = "";
 
   /**
-   * Returns the stored token. Each call writes the row, so that PostgreSQL refuses an older snapshot.
-   * @param {bigint} token
-   * @param {number} idle
+   * @override
+   * @param {string} hex
    */
-  async raise(token, idle) {
+  literal(hex) {
+    return `decode('${hex}', 'hex')`;
+  }
+
+  /** @param {number} idle */
+  async begin(idle) {
     // A session that waits for the data of COPY is not idle. Only keepalives find that its client's host is gone.
     this.#transaction = await this.execute(
       `SELECT txid_current(), set_config('idle_in_transaction_session_timeout', '${idle}s', true),
       set_config('tcp_user_timeout', '${idle}s', true), set_config('tcp_keepalives_interval', '1', true),
       set_config('tcp_keepalives_idle', '${Math.min(idle, KEEPALIVE_SECONDS_MAX)}', true)`,
     );
+  }
+
+  /**
+   * Returns the larger of the two tokens. Each call writes the row, so that PostgreSQL refuses an older snapshot.
+   * @param {bigint} token
+   * @param {string} name
+   */
+  async lockRow(token, name) {
+    this.#lastName = name;
     const stored = await this.execute(`
-      INSERT INTO leasehold_fence AS f (name, token, uses) SELECT ${this.name}, ${token}, 1
+      INSERT INTO leasehold_fence AS f (name, token, uses) SELECT ${name}, ${token}, 1
       WHERE txid_current() = ${this.#transaction} ON CONFLICT (name)
       DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1 RETURNING token::text`);
     if (!stored) throw new TypeError(AUTO_COMMIT);
@@ -153,7 +162,7 @@ class Postgres extends Standard {
 
   /** @override */
   async isNested() {
-    const writer = await this.execute(`SELECT xmin::text FROM leasehold_fence WHERE name = ${this.name}`);
+    const writer = await this.execute(`SELECT xmin::text FROM leasehold_fence WHERE name = ${this.#lastName}`);
     return BigInt(writer) !== BigInt.asUintN(32, BigInt(this.#transaction));
   }
 }
@@ -165,6 +174,8 @@ class MariaDb extends Standard {
     "WHERE trx_id IN (SELECT blocking_trx_id FROM information_schema.innodb_lock_waits)";
   idleVariable = "idle_write_transaction_timeout";
   #replacesIdle = false;
+  /** @type {{name: string, token: bigint, latest: string}[]} */
+  #lockedRows = [];
 
   async isAutoCommit() {
     return (await this.execute("SELECT @@in_transaction OR NOT @@autocommit")) !== "1";
@@ -174,39 +185,65 @@ class MariaDb extends Standard {
     return (await this.execute("SELECT @@in_transaction")) === "1";
   }
 
-  /**
-   * Returns the stored token. InnoDB accepts writes from an older snapshot, which only a plain read shows.
-   * @param {bigint} token
-   * @param {number} idle
-   */
-  async raise(token, idle) {
+  /** @param {number} idle */
+  async begin(idle) {
     if (await this.isAutoCommit()) throw new TypeError(AUTO_COMMIT);
-    const { name, execute } = this;
     this.#replacesIdle = true;
-    let isRaised = false;
-    try {
-      await execute(`SET @leasehold_idle = ${this.#ownIdle}, ${this.idleVariable} = ${idle}`);
-      // Locks the row without changing it. A locking read of a missing row would lock other names too.
-      await execute(
-        `INSERT INTO leasehold_fence (name, token, uses) VALUES (${name}, 0, 0) ON DUPLICATE KEY UPDATE uses = uses`,
-      );
-      const read = `SELECT CONCAT(token, ' ', uses) FROM leasehold_fence WHERE name = ${name}`;
-      const latest = await execute(`${read} FOR UPDATE`);
-      if (!latest) throw new RangeError("the name does not fit the column of leasehold_fence");
-      const stored = BigInt(latest.replace(/ .*/, ""));
-      if (stored > token) return stored;
-      if ((await execute(read)) !== latest)
-        throw new StaleSnapshot("the snapshot is older than the fence; repeat the transaction");
-      await execute(`UPDATE leasehold_fence SET token = ${token}, uses = uses + 1 WHERE name = ${name}`);
-      isRaised = true;
-      return token;
-    } finally {
-      if (!isRaised) {
-        // The row must not stay locked without the timeout.
-        await execute("ROLLBACK").catch((error) => warnOfCleanup("ROLLBACK", error));
-        await this.close();
-      }
+    await this.#step(`SET @leasehold_idle = ${this.#ownIdle}, ${this.idleVariable} = ${idle}`);
+  }
+
+  /**
+   * Locks the row without changing it, and returns the larger of the two tokens.
+   * @param {bigint} token
+   * @param {string} name
+   */
+  async lockRow(token, name) {
+    // A locking read of a missing row would lock other names too.
+    await this.#step(
+      `INSERT INTO leasehold_fence (name, token, uses) VALUES (${name}, 0, 0) ON DUPLICATE KEY UPDATE uses = uses`,
+    );
+    const latest = await this.#step(`${READ_ROW} WHERE name = ${name} FOR UPDATE`);
+    if (!latest) await this.#fail(new RangeError("the name does not fit the column of leasehold_fence"));
+    const stored = BigInt(latest.replace(/ .*/, ""));
+    if (stored > token) {
+      await this.#rollBack();
+      return stored;
     }
+    this.#lockedRows.push({ name, token, latest });
+    return token;
+  }
+
+  /**
+   * Writes the tokens. The first plain read fixes the snapshot, so it must follow the waits for all rows.
+   * @override
+   */
+  async finish() {
+    for (const { name, token, latest } of this.#lockedRows) {
+      // InnoDB accepts writes from an older snapshot, which only a plain read shows.
+      if ((await this.#step(`${READ_ROW} WHERE name = ${name}`)) !== latest)
+        await this.#fail(new StaleSnapshot("the snapshot is older than the fence; repeat the transaction"));
+      await this.#step(`UPDATE leasehold_fence SET token = ${token}, uses = uses + 1 WHERE name = ${name}`);
+    }
+  }
+
+  /** @param {string} sql */
+  #step(sql) {
+    return this.execute(sql).catch((error) => this.#fail(error));
+  }
+
+  /**
+   * @param {unknown} error
+   * @returns {Promise<never>}
+   */
+  async #fail(error) {
+    await this.#rollBack();
+    throw error;
+  }
+
+  /** Frees the rows, which must not stay locked without the timeout, and restores the session. */
+  async #rollBack() {
+    await this.execute("ROLLBACK").catch((error) => warnOfCleanup("ROLLBACK", error));
+    await this.close();
   }
 
   /** The session keeps its own timeout in a variable, so that several fences can be closed in any order. */

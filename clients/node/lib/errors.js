@@ -32,6 +32,7 @@ class HandOver extends LockLost {
 }
 class NotAcquired extends LeaseholdError {}
 class Unavailable extends LeaseholdError {}
+class OutcomeUnknown extends LeaseholdError {}
 class Refused extends LeaseholdError {}
 class StaleSnapshot extends LeaseholdError {
   code = "40001";
@@ -75,6 +76,7 @@ module.exports = {
   HandOver,
   NotAcquired,
   Unavailable,
+  OutcomeUnknown,
   Refused,
   StaleSnapshot,
   hasCode,

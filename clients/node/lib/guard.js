@@ -8,8 +8,8 @@ const { afterInput, keepProcess, within } = require("./time.js");
 
 /**
  * @typedef {object} Subject
- * @property {string} title names it in errors
- * @property {import("./queue.js").Request & {cluster: string}} [lock]
+ * @property {() => string} title names it in errors
+ * @property {() => (import("./queue.js").Request & {cluster: string})[]} [locks]
  * @property {() => import("./leases.js").Lease} lease
  * @property {() => Promise<void>} leave ends it in the cluster
  * @property {() => void} [changed] runs at each check, and may call `stop`
@@ -50,8 +50,21 @@ class Guard {
   /** @param {Subject} subject */
   constructor(subject) {
     this.#subject = subject;
-    this.lock = subject.lock;
     for (const scope of this.enclosing) scope.listeners.add(this.#inherit);
+  }
+
+  get title() {
+    return this.#subject.title();
+  }
+
+  get locks() {
+    return this.#subject.locks?.() ?? [];
+  }
+
+  /** @param {Scope} scope further work whose stop must reach this guard */
+  inherit(scope) {
+    this.enclosing.push(scope);
+    scope.listeners.add(this.#inherit);
   }
 
   get guardsWork() {
@@ -145,7 +158,7 @@ class Guard {
 
   loss() {
     const reason = this.#subject.lease().loss;
-    return new LockLost(`${this.#subject.title} is ${reason ? `lost: ${reason}` : "at risk: a renewal is overdue"}`);
+    return new LockLost(`${this.title} is ${reason ? `lost: ${reason}` : "at risk: a renewal is overdue"}`);
   }
 
   /**
@@ -160,7 +173,7 @@ class Guard {
   stopForClose() {
     this.#isClientClosed = true;
     this.isAbandoned = !this.isTerm && !this.enclosing.some((scope) => scope.guard?.isTerm);
-    this.stop(new LockLost(`the work under ${this.#subject.title} must stop: the client is closed`));
+    this.stop(new LockLost(`the work under ${this.title} must stop: the client is closed`));
     this.allowExit();
     // Wakes a wait for the lock.
     this.#subject.lease().changed.notify();
@@ -182,7 +195,7 @@ class Guard {
   riskSince(mark) {
     if (this.state !== "alive") return this.loss();
     const wasAtRisk = this.risks > mark || (this.#openRuns && this.risks > this.#risksBeforeRuns);
-    return wasAtRisk ? new LockLost(`${this.#subject.title} was at risk during this work, which must stop`) : undefined;
+    return wasAtRisk ? new LockLost(`${this.title} was at risk during this work, which must stop`) : undefined;
   }
 
   /**

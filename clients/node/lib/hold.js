@@ -7,6 +7,8 @@ const { HandOver, LockLost, NotAcquired, Refused, warn } = require("./errors.js"
 const { Fence } = require("./fence.js");
 const { Guard } = require("./guard.js");
 const { Writer } = require("./keys.js");
+const { CLOSED, RELEASED } = require("./leases.js");
+const { Meter } = require("./metrics.js");
 const { Entry } = require("./queue.js");
 const { NamedRun, runsOf } = require("./runs.js");
 const { openScopes } = require("./scopes.js");
@@ -30,6 +32,11 @@ class Hold {
   #entry;
   /** @type {Writer | undefined} */
   #writer;
+  /** @type {Meter | undefined} set while the lock is held */
+  #meter;
+  #wasAtRisk = false;
+  /** Notifies the group of locks that it belongs to. */
+  onRisk = () => {};
 
   /**
    * @param {import("./queue.js").Queues} queues
@@ -42,13 +49,25 @@ class Hold {
     this.#queues = queues;
     this.#request = request;
     this.#entry = new Entry(queues, request);
+    const lock = { ...request, cluster: queues.cluster.members.incarnation };
     this.guard = new Guard({
-      title: `lock ${name}`,
-      lock: { ...request, cluster: queues.cluster.members.incarnation },
+      title: () => `lock ${name}`,
+      locks: () => [lock],
       lease: () => this.#entry.lease,
-      leave: () => this.#entry.leave().finally(ended),
-      changed: () => this.#announceHandOver(),
+      leave: () => {
+        // Work that has blocked the event loop may end before a timer notices the risk.
+        this.#observeState();
+        return this.#entry.leave().finally(ended);
+      },
+      changed: () => {
+        this.#observeState();
+        this.#announceHandOver();
+      },
     });
+  }
+
+  get entry() {
+    return this.#entry;
   }
 
   /**
@@ -57,12 +76,23 @@ class Hold {
    * @param {AbortSignal} [signal]
    */
   async acquire(wait, signal, maxHold = Infinity) {
+    const meter = new Meter(this.#queues.cluster.settings.onLock);
+    await meter.waiting([this.name], this.waitUntilHeld(wait, signal, meter.begun));
+    this.beginHold(meter, maxHold);
+  }
+
+  /**
+   * @param {number} wait
+   * @param {AbortSignal | undefined} signal
+   * @param {number} begun the time from which the wait counts
+   */
+  async waitUntilHeld(wait, signal, begun) {
     if (wait === Infinity) this.#warnOfDeadlock();
-    const [{ cluster }, begun] = [this.#queues, clock()];
-    let waitUnanswered = Math.max(wait, this.#answerSeconds(wait));
+    const [{ cluster }, asked] = [this.#queues, clock()];
+    let answerDue = Math.max(begun + wait, asked + this.#answerSeconds(wait));
     const wake = () => this.#entry.lease.changed.notify();
     const first = this.#entry;
-    let [burst, joined] = [0, begun];
+    let [burst, joined] = [0, asked];
     // The time in which the program starts the other calls of a burst does not count.
     void Promise.resolve().then(() => (joined = clock()));
     let isOverdue = false;
@@ -70,7 +100,7 @@ class Hold {
       isOverdue = true;
       wake();
     };
-    const cancel = waitUnanswered < Infinity ? timeout(Math.min(waitUnanswered, ANSWER_SECONDS_MIN), expire) : () => {};
+    const cancel = answerDue < Infinity ? timeout(Math.min(answerDue - asked, ANSWER_SECONDS_MIN), expire) : () => {};
     signal?.addEventListener("abort", wake);
     try {
       for (let entry = this.#entry; entry.state !== "HELD" || this.guard.state !== "alive"; entry = this.#entry) {
@@ -78,9 +108,9 @@ class Hold {
         const turn = Math.max(entry.sentAt || Math.max(joined, this.#queues.lastSentAt), this.#queues.batches.resentAt);
         const busyUntil =
           entry === first && !entry.state ? turn + Math.min(burst * BURST_SECONDS_EACH, SILENCE_SECONDS) : 0;
-        const remaining = Math.max(begun + (entry.state === "QUEUED" ? wait : waitUnanswered), busyUntil) - clock();
+        const remaining = Math.max(entry.state === "QUEUED" ? begun + wait : answerDue, busyUntil) - clock();
         signal?.throwIfAborted();
-        if (this.guard.isReleased || this.guard.isAbandoned) throw new Refused("the client is closed");
+        if (this.guard.isReleased || this.guard.isAbandoned) throw new Refused(CLOSED);
         if (entry.refusal) throw entry.refusal;
         if (entry.state === "NOT_ACQUIRED" || (remaining <= 0 && entry.state === "QUEUED")) {
           const problems = cluster.members.problems();
@@ -89,7 +119,7 @@ class Hold {
         if (remaining <= 0 && isOverdue) cluster.giveUp();
         if (this.guard.state === "lost") {
           void entry.leave();
-          waitUnanswered = Math.max(wait, this.#answerSeconds(wait));
+          answerDue = Math.max(begun + wait, asked + this.#answerSeconds(wait));
           this.#entry = new Entry(this.#queues, this.#request);
         } else {
           await entry.lease.wait(remaining > 0 ? remaining : Infinity);
@@ -99,8 +129,34 @@ class Hold {
       cancel();
       signal?.removeEventListener("abort", wake);
     }
+  }
+
+  async waitUntilLost() {
+    while (this.guard.state !== "lost") await this.#entry.lease.wait();
+  }
+
+  /**
+   * Starts to count the maximum hold, and to deliver stops.
+   * @param {Meter} meter
+   * @param {number} maxHold
+   */
+  beginHold(meter, maxHold) {
+    this.#meter = meter;
     this.#entry.lease.limit(maxHold);
     void this.guard.monitor();
+  }
+
+  #observeState() {
+    const { state } = this.guard;
+    if (!this.#meter || state === "alive") return;
+    if (state === "at_risk") {
+      this.#wasAtRisk = true;
+    } else {
+      const wasSafe = [RELEASED, CLOSED].includes(this.#entry.lease.loss) && !this.#wasAtRisk;
+      this.#meter.holdEnded(this.name, wasSafe ? "released" : "lost");
+      this.#meter = undefined;
+    }
+    this.onRisk();
   }
 
   /**
@@ -116,11 +172,9 @@ class Hold {
   /** Only warns, because the enclosing work need not await this call. */
   #warnOfDeadlock() {
     const { name, mode, permits } = this.#request;
-    const held = new Set(
-      this.guard.enclosing.flatMap(({ guard }) => (guard?.lock && !guard.isReleased ? guard.lock : [])),
-    );
+    const held = new Set(this.guard.enclosing.flatMap(({ guard }) => (guard && !guard.isReleased ? guard.locks : [])));
     const blockers = [...held]
-      .filter((it) => it.name === name && it.cluster === this.guard.lock?.cluster)
+      .filter((it) => it.name === name && it.cluster === this.guard.locks[0]?.cluster)
       .filter((it) => it.mode !== "READ" || mode !== "READ");
     if (blockers.length < Math.max(1, permits)) return;
     warn(
@@ -191,7 +245,7 @@ class Hold {
 
   /** @type {Api["fence"]} */
   async fence(connection, options = {}) {
-    const fence = new Fence(this.#entry, this.#queues.cluster.settings, options);
+    const fence = new Fence([this.#entry], this.#queues.cluster.settings, options);
     this.require();
     const dialect = await fence.dialectOf(executorOf(connection));
     await fence.raise(dialect);
@@ -207,8 +261,8 @@ class Hold {
    */
   async transaction(database, ...rest) {
     const [options, work] = optionsAndWork(rest);
-    const fence = new Fence(this.#entry, this.#queues.cluster.settings, options);
-    return new Transaction(this, fence, database, work).run();
+    const fence = new Fence([this.#entry], this.#queues.cluster.settings, options);
+    return new Transaction(this.guard, fence, database, work).run();
   }
 
   /** @type {Api["runOnce"]} */

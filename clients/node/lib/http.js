@@ -16,7 +16,7 @@ const { timeout } = require("./time.js");
  *   responses: {status?: LockStatus, error?: string, error_code?: number}[], not_found: string[], undecided: string[],
  *   kvs: Entry[], count: string, more: boolean, canceled: boolean, events: {type?: string, kv: Entry}[],
  *   is_told: boolean, succeeded: boolean, TTL: string, members: {isLearner?: boolean, clientURLs?: string[]}[],
- *   watch_id: string, cancel_reason: string, compact_revision: string,
+ *   watch_id: string, cancel_reason: string, compact_revision: string, deleted: string,
  * }>} Message the fields that this client reads, of all responses
  */
 

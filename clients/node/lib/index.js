@@ -1,19 +1,30 @@
 // Implements the API that index.d.ts describes.
 "use strict";
-const { checkName, checkOptions, optionsAndWork, timeoutOf } = require("./arguments.js");
+const { checkEntry, checkName, checkOptions, optionsAndWork, timeoutOf } = require("./arguments.js");
 const { Cluster, decode, encode } = require("./cluster.js");
-const { HandOver, LeaseholdError, LockLost, NotAcquired, Refused, StaleSnapshot, Unavailable } = require("./errors.js");
+const {
+  HandOver,
+  LeaseholdError,
+  LockLost,
+  NotAcquired,
+  OutcomeUnknown,
+  Refused,
+  StaleSnapshot,
+  Unavailable,
+} = require("./errors.js");
 const { Hold } = require("./hold.js");
+const { Holds, inLockOrder } = require("./holds.js");
 const { PlainLease } = require("./keys.js");
 const { Leadership } = require("./leadership.js");
-const { Lease, Leases, millis, wholeSeconds } = require("./leases.js");
+const { CLOSED, Lease, Leases, millis, wholeSeconds } = require("./leases.js");
 const { os } = require("./node.js");
 const { Queues } = require("./queue.js");
 const { runName } = require("./schedule.js");
 const { reportStops, requireNoStop, scopeOf, unlessStopped, warnIfStopped } = require("./scopes.js");
 const { Settings } = require("./settings.js");
 const { clock, keepProcess, requireRealTimers, Signal, within } = require("./time.js");
-const { findHolder, valuesOf, leaderOf, Registration, View } = require("./views.js");
+const { findHolder, valuesOf, leaderOf, readPrefix, Registration, View } = require("./views.js");
+const { Write } = require("./writes.js");
 
 /**
  * @typedef {import("../index.js").Client} Api
@@ -56,6 +67,26 @@ function candidateFields(value, priority = 0, priorityAfter) {
   return { value: encode(value), priority, priority_after_millis: millis(priorityAfter) };
 }
 
+/**
+ * Checks the options of a lock, and adds their defaults.
+ * @param {import("../index.js").LockOptions} options
+ */
+function lockOptions(options) {
+  checkOptions(options, ["ttl", "wait", "maxHold", "signal"]);
+  const { ttl, wait = Infinity, maxHold = Infinity, signal } = options;
+  if (typeof wait !== "number" || !(wait >= 0)) throw new RangeError(`wait must be 0 or more seconds: ${wait}`);
+  if (typeof maxHold !== "number" || !(maxHold > 0))
+    throw new RangeError(`maxHold must be more than 0 seconds: ${maxHold}`);
+  signal?.throwIfAborted();
+  return { ttl: wholeSeconds(ttl), wait, maxHold, signal };
+}
+
+/** @param {string} service */
+function servicePrefix(service) {
+  if (!service || service.includes("/")) throw new TypeError(`a service needs a name without a slash: "${service}"`);
+  return `services/${service}/`;
+}
+
 /** @implements {Api} */
 class Client {
   #cluster;
@@ -88,6 +119,28 @@ class Client {
     return hold.guard.use(() => work(hold));
   };
 
+  /**
+   * @template T
+   * @param {Iterable<string>} names
+   * @param {import("../index.js").OptionsAndWork<import("../index.js").LockOptions, Holds, T>} rest
+   * @returns {Promise<T>}
+   */
+  withLocks = async (names, ...rest) => {
+    const [options, work] = optionsAndWork(rest);
+    const { ttl, wait, maxHold, signal } = lockOptions(options);
+    const ordered = inLockOrder(names);
+    warnIfStopped(`lock ${ordered[0]}`);
+    await requireNoStop();
+    /** @param {string} name */
+    const newHold = (name) => this.#newHold(name, this.#request("EXCLUSIVE", name, ttl, wait));
+    /** @type {Holds} */
+    const holds = new Holds(this.#cluster, ordered, newHold, () => this.#forget(holds.guard));
+    // The group precedes its locks, so that a close has reached it when the work learns of the close through a hold.
+    this.#guards.add(holds.guard);
+    await this.#take(holds.guard, () => holds.acquire(wait, signal, maxHold));
+    return holds.run(work);
+  };
+
   /** @type {Api["lead"]} */
   lead = (name, ...rest) => {
     const [options, work] = optionsAndWork(rest);
@@ -117,11 +170,30 @@ class Client {
   /** @type {Api["get"]} */
   get = async (key) => {
     checkName(key, "a key");
-    // Work may read and save its state after the close.
-    if (this.#closing && ![...this.#guards].some((guard) => guard.guardsWork)) this.#requireOpen();
+    this.#requireOpenOrWorking();
     const request = { key: encode(this.#cluster.settings.namespace + key) };
     const stored = (await this.#cluster.call("/v3/kv/range", request)).kvs?.[0];
     return stored ? decode(stored.value) : null;
+  };
+
+  /** @type {Api["getPrefix"]} */
+  getPrefix = async (prefix) => {
+    if (typeof prefix !== "string") throw new TypeError("a prefix must be a string");
+    return valuesOf(await this.#entriesUnder(prefix), prefix);
+  };
+
+  /** @type {Api["put"]} */
+  put = async (key, value) => {
+    checkEntry(key, value);
+    this.#requireOpenOrWorking();
+    await new Write(this.#cluster, key).put(value);
+  };
+
+  /** @type {Api["delete"]} */
+  delete = async (key) => {
+    checkName(key, "a key");
+    this.#requireOpenOrWorking();
+    return new Write(this.#cluster, key).delete();
   };
 
   /** @type {Api["view"]} */
@@ -182,14 +254,29 @@ class Client {
   observe = async (name) => this.#open(new View(this.#cluster, `${this.#key(name)}/`, leaderOf));
 
   /** @type {Api["discover"]} */
-  discover = async (service) => this.#open(new View(this.#cluster, this.#servicePrefix(service), valuesOf));
+  discover = async (service) => this.#open(new View(this.#cluster, this.#key(servicePrefix(service)), valuesOf));
 
   /** @type {Api["register"]} */
-  register = async (service, instance, value, options = {}) => {
-    checkOptions(options, ["ttl"]);
+  register = async (service, instance, value, options) => {
     if (typeof instance !== "string" || !instance) throw new TypeError("an instance needs a name");
-    const [key, ttl] = [this.#servicePrefix(service) + instance, wholeSeconds(options.ttl)];
-    return this.#open(new Registration(this.#cluster, () => new Lease(ttl).start(this.#queues.leases), key, value));
+    return this.#keep(servicePrefix(service) + instance, value, options);
+  };
+
+  /** @type {Api["instances"]} */
+  instances = async (service) => valuesOf(await this.#entriesUnder(servicePrefix(service)));
+
+  /** @type {Api["keepKey"]} */
+  keepKey = async (key, value, options) => {
+    checkEntry(key, value);
+    return this.#keep(key, value, options);
+  };
+
+  /** @type {Api["keepKey"]} */
+  #keep = (key, value, options = {}) => {
+    checkOptions(options, ["ttl"]);
+    const ttl = wholeSeconds(options.ttl);
+    const newLease = () => new Lease(ttl).start(this.#queues.leases);
+    return this.#open(new Registration(this.#cluster, newLease, this.#key(key), value));
   };
 
   close = async (options = {}) => {
@@ -241,13 +328,13 @@ class Client {
     const idle = [...guards].filter((guard) => !guard.guardsWork);
     for (const guard of idle) {
       guards.delete(guard);
-      guard.lose("the client is closed");
+      guard.lose(CLOSED);
     }
     await Promise.all(idle.map((guard) => guard.release()));
   }
 
   #requireOpen() {
-    if (this.#closing) throw reportStops() ?? new Refused("the client is closed");
+    if (this.#closing) throw reportStops() ?? new Refused(CLOSED);
   }
 
   /** @param {string} name */
@@ -257,10 +344,15 @@ class Client {
     return this.#cluster.settings.namespace + name;
   }
 
-  /** @param {string} service */
-  #servicePrefix(service) {
-    if (!service || service.includes("/")) throw new TypeError(`a service needs a name without a slash: "${service}"`);
-    return this.#key(`services/${service}/`);
+  /** Work may read and save its state after the close. */
+  #requireOpenOrWorking() {
+    if (this.#closing && ![...this.#guards].some((guard) => guard.guardsWork)) this.#requireOpen();
+  }
+
+  /** @param {string} prefix */
+  async #entriesUnder(prefix) {
+    this.#requireOpenOrWorking();
+    return (await readPrefix(this.#cluster, this.#cluster.settings.namespace + prefix)).entries;
   }
 
   /**
@@ -270,12 +362,7 @@ class Client {
    * @param {{value?: string, permits?: number}} fields
    */
   async #hold(mode, name, options = {}, fields = {}) {
-    checkOptions(options, ["ttl", "wait", "maxHold", "signal"]);
-    const { ttl, wait = Infinity, maxHold = Infinity, signal } = options;
-    if (typeof wait !== "number" || !(wait >= 0)) throw new RangeError(`wait must be 0 or more seconds: ${wait}`);
-    if (typeof maxHold !== "number" || !(maxHold > 0))
-      throw new RangeError(`maxHold must be more than 0 seconds: ${maxHold}`);
-    signal?.throwIfAborted();
+    const { ttl, wait, maxHold, signal } = lockOptions(options);
     warnIfStopped(`lock ${name}`);
     // Stopped work gets its LockLost before a request is sent, and in place of the error of a closed client.
     await requireNoStop();
@@ -352,6 +439,7 @@ module.exports = {
   LeaseholdError,
   LockLost,
   NotAcquired,
+  OutcomeUnknown,
   Refused,
   StaleSnapshot,
   Unavailable,

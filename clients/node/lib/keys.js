@@ -1,6 +1,6 @@
 // Writes keys under a lock or a plain lease.
 "use strict";
-const { checkName } = require("./arguments.js");
+const { checkEntry } = require("./arguments.js");
 const { encode, expectUnavailable } = require("./cluster.js");
 const { Refused, Unavailable } = require("./errors.js");
 const { Guard } = require("./guard.js");
@@ -37,8 +37,7 @@ class Writer {
    * @param {string} value
    */
   async put(key, value) {
-    checkName(key, "a key");
-    if (typeof value !== "string") throw new TypeError(`the value of key ${key} must be a string`);
+    checkEntry(key, value);
     const write = () => this.#write(encode(this.#cluster.settings.namespace + key), encode(value));
     await this.#turns.run(() => this.#guard.unlessLost(write()));
   }
@@ -81,7 +80,7 @@ class PlainLease {
     this.#queues = queues;
     this.#lease = new Lease(ttl);
     this.guard = new Guard({
-      title: "the lease",
+      title: () => "the lease",
       lease: () => this.#lease,
       leave: () => this.#revoke().finally(ended),
     });

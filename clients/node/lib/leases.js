@@ -10,6 +10,10 @@ const { clock, Signal } = require("./time.js");
  *   renewed in one request and as often as the shortest needs it
  */
 
+// Reasons for the end of a lease.
+const RELEASED = "it was released";
+const CLOSED = "the client is closed";
+
 const BATCH_MAX = 4096;
 
 /** @type {Map<bigint, Lease>} the leases that the clients of this process renew */
@@ -174,7 +178,7 @@ class Leases {
 
   close() {
     for (const group of this.#groups) {
-      for (const lease of group.leases) lease.end("the client is closed");
+      for (const lease of group.leases) lease.end(CLOSED);
       group.changed.notify();
     }
   }
@@ -245,4 +249,4 @@ class Leases {
   }
 }
 
-module.exports = { running, randomId, wholeSeconds, millis, Lease, Leases };
+module.exports = { CLOSED, RELEASED, running, randomId, wholeSeconds, millis, Lease, Leases };

@@ -4,7 +4,7 @@ const { SILENCE_SECONDS } = require("./attempts.js");
 const { Batches } = require("./batches.js");
 const { encode, NO_STREAM } = require("./cluster.js");
 const { Refused, textOf, Unavailable, warn } = require("./errors.js");
-const { Lease, randomId } = require("./leases.js");
+const { Lease, randomId, RELEASED } = require("./leases.js");
 const { clock, Signal } = require("./time.js");
 
 /**
@@ -279,7 +279,7 @@ class Entry {
   async leave() {
     this.#queues.unanswered.delete(this);
     this.#queues.attempts.delete(this.#attempt);
-    this.lease.end("it was released");
+    this.lease.end(RELEASED);
     if (!this.#attempt || this.state === "NOT_ACQUIRED") return;
     // Without the token, which may be of another incarnation, this also covers an acquire that is on its way.
     const request = { key: this.#key, attempt: this.#attempt };

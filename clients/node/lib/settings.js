@@ -41,7 +41,7 @@ class Settings {
    * @param {import("../index.js").Options} options
    */
   constructor(endpoints, options) {
-    checkOptions(options, [...TEXTS, "timeout", "discoverMembers", "allowUnfencedDatabases"]);
+    checkOptions(options, [...TEXTS, "timeout", "discoverMembers", "allowUnfencedDatabases", "onLock"]);
     /** @param {typeof TEXTS[number]} name */
     const text = (name) => options[name] ?? process.env[`LEASE_CLIENT_${name.toUpperCase()}`] ?? "";
     // With a line end in it, members take the value of a lock for that of a candidate.
@@ -53,6 +53,9 @@ class Settings {
     this.allowsUnfenced = allowsUnfenced(options.allowUnfencedDatabases);
     this.timeout = options.timeout ?? 10;
     if (!(this.timeout > 0)) throw new RangeError(`timeout must be more than 0 seconds: ${this.timeout}`);
+    this.onLock = options.onLock;
+    if (this.onLock !== undefined && typeof this.onLock !== "function")
+      throw new TypeError("onLock must be a function");
     this.#files = { ca: text("cacert").trim(), cert: text("cert").trim(), key: text("key").trim() };
     const variable = process.env["LEASE_CLIENT_ENDPOINTS"]?.trim() || process.env["LEASEHOLD_ENDPOINTS"];
     const list = String(endpoints ?? variable ?? "").trim();

@@ -18,7 +18,7 @@ const { Scope, scopeOf } = require("./scopes.js");
 
 /** @template T */
 class Transaction {
-  #hold;
+  #guard;
   #fence;
   #database;
   #work;
@@ -28,23 +28,23 @@ class Transaction {
   #loan;
 
   /**
-   * @param {import("./hold.js").Hold} hold
+   * @param {import("./guard.js").Guard} guard
    * @param {import("./fence.js").Fence} fence
    * @param {object} database
    * @param {(tx: never) => T | PromiseLike<T>} work takes what the database provides
    */
-  constructor(hold, fence, database, work) {
-    this.#hold = hold;
+  constructor(guard, fence, database, work) {
+    this.#guard = guard;
     this.#fence = fence;
     this.#database = database;
     this.#work = /** @type {(tx: unknown) => T | PromiseLike<T>} */ (work);
-    this.#risksAtStart = hold.guard.risks;
+    this.#risksAtStart = guard.risks;
   }
 
   async run() {
     // On another connection of the pool, it would wait for the fence of its own caller.
     if (scopeOf(this.#database)) throw new TypeError(ENCLOSED);
-    this.#hold.guard.require();
+    this.#guard.require();
     try {
       return await (isAdapter(this.#database) ? this.#runOnAdapter(this.#database) : this.#runOnDriver());
     } catch (error) {
@@ -151,13 +151,13 @@ class Transaction {
 
   #allowCommit() {
     this.#requireNoRisk();
-    requireCommittable(this.#hold.guard);
+    requireCommittable(this.#guard);
     this.#mayHaveCommitted = true;
   }
 
   /** @param {ErrorOptions} [options] */
   #requireNoRisk(options) {
-    this.#hold.guard.requireNoRiskSince(this.#risksAtStart, options);
+    this.#guard.requireNoRiskSince(this.#risksAtStart, options);
   }
 }
 

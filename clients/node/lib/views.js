@@ -41,6 +41,17 @@ async function findHolder(cluster, prefix) {
   }
 }
 
+/**
+ * Reads the keys under a prefix at one revision.
+ * @param {Cluster} cluster
+ * @param {string} prefix
+ */
+async function readPrefix(cluster, prefix) {
+  const { kvs, header } = await cluster.call("/v3/kv/range", under(prefix));
+  const entries = new Map(kvs?.map((entry) => [decode(entry.key).slice(prefix.length), entry]));
+  return { entries, revision: BigInt(header?.revision ?? 0) };
+}
+
 /** @param {Entries} entries */
 function leaderOf(entries) {
   let leader = null;
@@ -165,9 +176,9 @@ class View extends Repeater {
 
   async #read() {
     const { incarnation } = this.#cluster.members;
-    const { kvs, header } = await this.#cluster.call("/v3/kv/range", under(this.#prefix));
-    this.#entries = new Map(kvs?.map((entry) => [this.#name(entry), entry]));
-    this.#revision = BigInt(header?.revision ?? 0);
+    const { entries, revision } = await readPrefix(this.#cluster, this.#prefix);
+    this.#entries = entries;
+    this.#revision = revision;
     this.#incarnation = incarnation;
     this.changed.notify();
   }
@@ -268,4 +279,4 @@ class Registration extends Repeater {
   }
 }
 
-module.exports = { findHolder, leaderOf, valuesOf, View, Registration };
+module.exports = { findHolder, leaderOf, readPrefix, valuesOf, View, Registration };

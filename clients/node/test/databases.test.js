@@ -97,6 +97,19 @@ function testDatabase({ protocol, hostname, port, pathname, searchParams }) {
     });
   }
 
+  withStack("knex pool", "sees a commit just before the second fence", async ({ client, db, name, pay }) => {
+    await client.withLocks([`${name}-a`, `${name}-b`], { ttl }, async (holds) => {
+      const [, second] = holds;
+      const query = async (trx, sql) => {
+        if (sql.includes("INSERT") && sql.includes(Buffer.from(second.name).toString("hex")))
+          await second.transaction(admin, pay);
+        return trx.raw(sql);
+      };
+      const count = (tx) => ask(tx, `SELECT count(*) FROM ${TABLE} WHERE name = '${name}'`);
+      assert.equal(await holds.transaction({ ...adapterOf(db), query }, count), "1");
+    });
+  });
+
   for (const stack of Object.keys(stacks)) {
     withStack(stack, "commits, rolls back, and leaves no setting", async ({ db, payThen, payments, ...it }) => {
       const state = async () => [await ask(db, SETTINGS[protocol]), await sessionOf(db), db.listenerCount("error")];
@@ -122,6 +135,25 @@ function testDatabase({ protocol, hostname, port, pathname, searchParams }) {
       assert.equal(await payments(), 1);
       assert.deepEqual(await state(), former);
       assert.deepEqual(it.warnings, []);
+    });
+
+    withStack(stack, "raises the fences of several locks", async ({ client, db, name, pay, payments }) => {
+      const [database, settings] = [isKnex(db) ? adapterOf(db) : db, await ask(db, SETTINGS[protocol])];
+      const [a, b] = [`${name}-a`, `${name}-b`];
+      const tokens = `SELECT token FROM leasehold_fence WHERE name IN ('${a}', '${b}') ORDER BY name`;
+      const work = async (holds) => {
+        await holds.transaction(database, pay);
+        assert.deepEqual(
+          await firstColumn(admin, tokens),
+          Array.from(holds, (hold) => `${hold.token}`),
+        );
+        await ask(admin, `UPDATE leasehold_fence SET token = token + 1 WHERE name = '${b}'`);
+        await assert.rejects(holds.transaction(database, pay), new RegExp(`for lock ${b}`));
+        await ask(admin, `UPDATE leasehold_fence SET token = token - 1 WHERE name = '${b}'`);
+        await holds.transaction(database, (tx) => pay(tx).then(() => holds.get(b).release()));
+      };
+      await assert.rejects(client.withLocks([b, a], { ttl }, work), /^LockLost.*released/);
+      assert.deepEqual([await payments(), await ask(db, SETTINGS[protocol])], [1, settings]);
     });
 
     for (const when of ["between statements", "in a statement"]) {

@@ -1,7 +1,7 @@
 // Tests the tarball in the tools that host it. Needs the development packages, and leasehold-server on the PATH.
 import assert from "node:assert/strict";
 import { execSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -51,4 +51,12 @@ test("it works in a bundle that is an ES module", { skip: !process.getBuiltinMod
 test("the guide's test starts a member from the PATH", () => {
   cpSync(`${PACKAGE}../examples/node/backup.test.mjs`, `${cwd}/guide.mjs`);
   assert.match(run("LEASE_TEST_ENDPOINTS= LEASEHOLD_UNKNOWN=1 node --test guide.mjs"), /pass 1/);
+});
+
+test("the example records locks in Prometheus", () => {
+  cpSync(`${PACKAGE}../examples/node/lock-metrics.mjs`, `${cwd}/metrics.mjs`);
+  symlinkSync(`${PACKAGE}node_modules/prom-client`, `${cwd}/node_modules/prom-client`);
+  const output = run("node metrics.mjs");
+  assert.match(output, /lock_wait_seconds_count{lock="orders",outcome="not_acquired"} 1/);
+  assert.match(output, /lock_held_seconds_count{lock="orders",outcome="released"} 1/);
 });

@@ -8,7 +8,7 @@ import { json } from "node:stream/consumers";
 import { describe, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { Attempts } from "../lib/attempts.js";
-import { connect, LockLost, NotAcquired, Unavailable } from "../lib/index.js";
+import { connect, LockLost, NotAcquired, OutcomeUnknown, Unavailable } from "../lib/index.js";
 import { Lease } from "../lib/leases.js";
 import { Settings } from "../lib/settings.js";
 import { clock, keepProcess } from "../lib/time.js";
@@ -147,6 +147,26 @@ describe("behind a proxy", { concurrency: 4 }, () => {
       assert.equal(await client.get(name), null);
     });
   }
+
+  for (const [path, write] of Object.entries({
+    put: (client, name) => client.put(name, "value"),
+    deleterange: (client, name) => client.delete(name),
+  })) {
+    withProxy(`a ${path} is repeated only if it had no effect`, { timeout: 4 }, async (proxy, client, name) => {
+      const faults = [[502, "no upstream"], HANG, [429, { error: "etcdserver: too many requests", code: 8 }]];
+      proxy.rule = (call) => call === path && faults.shift();
+      await assert.rejects(write(client, name), /OutcomeUnknown.*502/);
+      await assert.rejects(write(client, name), OutcomeUnknown);
+      await write(client, name);
+      assert.equal(proxy.seen[path], 4);
+    });
+  }
+
+  withProxy("a write is not sent during an outage", { timeout: 2 }, async (proxy, client, name) => {
+    proxy.rule = () => HANG;
+    await assert.rejects(client.put(name, "value"), Unavailable);
+    assert.equal(proxy.seen.put, undefined);
+  });
 
   withProxy("an unanswered put ends with its lock", { timeout: 600 }, async (proxy, client, name) => {
     const hold = await client.lock(name, { maxHold: 1 });

@@ -4,6 +4,7 @@ import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { connect } from "../lib/index.js";
+import { startCluster } from "../lib/testing.js";
 
 /** A TTL that only `skipSeconds` can use up. */
 export const ttl = 600;
@@ -14,6 +15,21 @@ export function withClient(title, body) {
     const client = await connect(undefined, { timeout: 30 });
     t.after(client.close);
     await body(client, `node-${randomUUID()}`, t);
+  });
+}
+
+/** Runs a test in a sandbox, whose `connect(options)` gives a further client in its namespace. */
+export function withSandbox(title, body) {
+  test(title, { timeout: 60_000 }, async (t) => {
+    process.env.LEASE_TEST_ENDPOINTS = process.env.LEASE_CLIENT_ENDPOINTS;
+    const sandbox = await (await startCluster()).sandbox();
+    t.after(sandbox.close);
+    const connectAnother = async (options) => {
+      const client = await connect(undefined, { namespace: sandbox.namespace, ...options });
+      t.after(client.close);
+      return client;
+    };
+    await body({ ...sandbox, connect: connectAnother }, t);
   });
 }
 

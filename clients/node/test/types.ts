@@ -31,3 +31,8 @@ result(client.withLock("job", (held) => held.token)).is<bigint>(true);
 await client.lead("job", { ttl: 5 }, (held) => held.runOnce(runName("1h30m"), () => {}));
 // @ts-expect-error no such period
 runName("month");
+
+result(client.withLocks(["a", "b"], (holds) => holds.get("a").token)).is<bigint>(true);
+result(client.withLocks(["a"], {}, (holds) => holds.transaction(db, (trx) => [trx]))).is<Knex.Transaction[]>(true);
+// @ts-expect-error a string is no list of names
+client.withLocks("ab", () => {});

@@ -4,16 +4,17 @@ This is the blocking API; ``leasehold.aio`` has the same for asyncio.
 """
 
 from ._decorator import current_hold
-from ._errors import Error, LockLost, NotAcquired, Refused, StaleSnapshot, Unavailable
+from ._errors import Error, LockLost, NotAcquired, OutcomeUnknown, Refused, StaleSnapshot, Unavailable
 from ._fence import Fence
 from ._leases import State
 from ._locks import HandOver
+from ._metrics import LockEvent
 from ._runs import RecordedRun
 from ._schedules import run_name
 from ._stacks import TransactionAdapter
 from ._transactions import Transaction
 from ._views import Holder, Leader
-from .blocking import Client, Hold, Leadership, Lease, Registration, View, connect
+from .blocking import Client, Hold, Holds, Leadership, Lease, Registration, View, connect
 
 __all__ = [
     "Client",
@@ -22,11 +23,14 @@ __all__ = [
     "HandOver",
     "Hold",
     "Holder",
+    "Holds",
     "Leader",
     "Leadership",
     "Lease",
+    "LockEvent",
     "LockLost",
     "NotAcquired",
+    "OutcomeUnknown",
     "RecordedRun",
     "Refused",
     "Registration",

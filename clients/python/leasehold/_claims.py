@@ -15,6 +15,7 @@ from ._members import log
 from ._scopes import Scope, Stop, open_scopes
 from ._tasks import spawn
 from ._threads import Result
+from ._writes import check_entry
 
 if TYPE_CHECKING:
     from ._locks import Locks
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
 
 
 class BaseClaim(ABC):
-    """Holds a lock or a plain lease. Any thread may create it and read it; its coroutines run on the client's."""
+    """Holds locks or a plain lease. Any thread may create it and read it; its coroutines run on the client's."""
 
     def __init__(self, locks: "Locks", subject: str) -> None:
         self.locks = locks
@@ -43,12 +44,13 @@ class BaseClaim(ABC):
         self.stop_request = ""
         # Completes when the work must first stop: see is_safe.
         self.risk: Result[None] = Result()
+        # Notifies the group of locks that it belongs to.
+        self.on_stop: Callable[[], object] = lambda: None
         self._cluster = locks.cluster
         self._lease: Lease | None = None
         self._is_request_reported = False
         self._has_warned_of_refusal = False
         self._marks: list[int] = []
-        self._putting = asyncio.Lock()
         self._release: asyncio.Task[None] | None = None
 
     @property
@@ -109,11 +111,14 @@ class BaseClaim(ABC):
         self.is_abandoned = not self.is_term and not any(scope.claim.is_term for scope in self.enclosing)
         self.stop("the client is closed")
 
+    def inherit(self, scope: Scope) -> None:
+        self.enclosing.append(scope)
+        scope.listeners.add(self._wake)
+
     def inherit_stops(self) -> None:
         """Let the stops of the caller's work reach this claim too."""
-        self.enclosing = open_scopes()
-        for scope in self.enclosing:
-            scope.listeners.add(self._wake)
+        for scope in open_scopes():
+            self.inherit(scope)
         if (stop := self._inherited_stop()) and not stop.claim._has_warned_of_refusal:
             stop.claim._has_warned_of_refusal = True
             log.warning("%s is refused, because stopped work cannot take it: %s", self.subject, stop.reason)
@@ -177,14 +182,35 @@ class BaseClaim(ABC):
             for scope in list(self.scopes):
                 scope.deliver(stop)
             self._wake(stop)
+            self.on_stop()
 
     def _wake(self, stop: Stop) -> None:
         self.risk.finish(lambda: None)
 
+    async def release(self) -> None:
+        """End the lease. Wait for that only briefly; it goes on in the background."""
+        self.is_released = True
+        for scope in self.enclosing:
+            scope.listeners.discard(self._wake)
+        self.enclosing = []
+        self._release = self._release or spawn(self._leave())
+        await asyncio.wait([self._release], timeout=SILENCE_SECONDS)
+
+    @abstractmethod
+    async def _leave(self) -> None:
+        """Delete the lease and its keys."""
+
+
+class WritingClaim(BaseClaim):
+    """Writes keys while its lease lasts."""
+
+    def __init__(self, locks: "Locks", subject: str) -> None:
+        super().__init__(locks, subject)
+        self._putting = asyncio.Lock()
+
     async def put(self, key: str, value: str) -> None:
         """Write a key, after all earlier puts. Retry through outages until the lease is lost."""
-        if not isinstance(key, str) or not isinstance(value, str):
-            raise TypeError("the key and the value must be text")
+        check_entry(key, value)
         self._check_key(key)
         target = {"key": encode(self._cluster.key(key))}
 
@@ -200,8 +226,7 @@ class BaseClaim(ABC):
             await self._until_lost(write)
 
     def _check_key(self, key: str) -> None:
-        if not key:
-            raise ValueError("the key must not be empty")
+        """Fail for a key that this claim must not write."""
 
     async def _until_lost(self, work: Callable[[], Awaitable[None]]) -> None:
         lease = self._lease
@@ -220,19 +245,6 @@ class BaseClaim(ABC):
         finally:
             task.cancel()
 
-    async def release(self) -> None:
-        """End the lease. Wait for that only briefly; it goes on in the background."""
-        self.is_released = True
-        for scope in self.enclosing:
-            scope.listeners.discard(self._wake)
-        self.enclosing = []
-        self._release = self._release or spawn(self._leave())
-        await asyncio.wait([self._release], timeout=SILENCE_SECONDS)
-
     @abstractmethod
     async def _put_if(self, condition: Json, put: Json) -> bool:
         """Return whether the condition was met, or raise LockLost."""
-
-    @abstractmethod
-    async def _leave(self) -> None:
-        """Delete the lease and its keys."""

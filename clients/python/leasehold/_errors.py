@@ -17,6 +17,10 @@ class Unavailable(Error):
     """No member answered in time."""
 
 
+class OutcomeUnknown(Error):
+    """A write may have taken effect, or may still do so. Read the key before you repeat the write."""
+
+
 class Refused(Error):
     """The cluster rejected the request, and would do so again."""
 

@@ -4,9 +4,11 @@ Drivers differ in their placeholders, so the statements contain their values: nu
 """
 
 import asyncio
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from typing import NoReturn
 
+from ._claims import BaseClaim
 from ._core import Core
 from ._errors import Error, LockLost, Refused, StaleSnapshot
 from ._locks import Claim
@@ -40,6 +42,7 @@ _UNFENCED = (
 ENDED_EARLY = "the fenced transaction ended within its work, by a commit, a rollback or an error"
 # An error frees the row at once, and fails all statements until the rollback.
 _ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$"
+_READ_ROW = "SELECT CONCAT(token, ' ', uses) AS fence FROM leasehold_fence"
 _FIND_BLOCKER = {
     "PostgreSQL": "SELECT * FROM pg_stat_activity WHERE pid IN "
     "(SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity)",
@@ -54,62 +57,83 @@ class FenceSteps:
 
     product: Product
 
-    def __init__(self, core: Core, claim: Claim, idle: Duration | None, query: Query, is_blocking: bool) -> None:
+    def __init__(
+        self, core: Core, claim: BaseClaim, locks: list[Claim], idle: Duration | None, query: Query, is_blocking: bool
+    ) -> None:
         self._core = core
         self._claim = claim
+        self._locks = locks
         self._query = query
         self._is_blocking = is_blocking
-        self.idle = min(whole_seconds(claim.ttl if idle is None else idle), _IDLE_SECONDS_MAX)
-        self._lock = claim.exclusive_name()
+        self.idle = min(whole_seconds(locks[0].ttl if idle is None else idle), _IDLE_SECONDS_MAX)
         self._transaction_id = ""
-        if len(self._lock) > _NAME_BYTES_MAX:
+        if any(len(lock.exclusive_name()) > _NAME_BYTES_MAX for lock in locks):
             raise ValueError(f"the fence needs a name of at most {_NAME_BYTES_MAX} bytes")
         if not claim.is_safe:
             raise claim.report()
         self._mark = claim.mark()
 
     async def raise_fence(self, restore_later: Callable[[str], None]) -> None:
-        """Raise the fence. If that changes the session, ``restore_later`` gets the statement that restores it."""
+        """Raise each fence. If that changes the session, ``restore_later`` gets the statement that restores it."""
         self.product = await product_of(self._query)
         if self.product == "SQLite":
             if not self._core.cluster.settings.allows_unfenced:
                 raise ValueError(_UNFENCED)
             return
-        warning = self._core.submit(self._warn_about_blocker)
-        try:
-            if self.product == "PostgreSQL":
-                stored = await self._raise_on_postgres(name := f"decode('{self._lock.hex()}', 'hex')")
-            else:
-                await self._limit_idle_time_on_mysql(restore_later)
-                stored = await self._raise_on_mysql(name := f"x'{self._lock.hex()}'")
-        finally:
-            warning.cancel()
-        if stored == (token := self._claim.token):
-            return
-        found = f"the database has token {stored} for lock {self._lock.decode()}, and this hold has {token}"
-        if await self._is_confirmed():
+        if self.product == "PostgreSQL":
+            await self._limit_idle_time_on_postgres()
+            for lock in self._locks:
+                await self._raise_on_postgres(lock)
+        else:
+            await self._limit_idle_time_on_mysql(restore_later)
+            # The first plain read fixes the snapshot, so it must follow the waits for all rows.
+            rows = {lock: await self._lock_row_on_mysql(lock) for lock in self._locks}
+            for lock, latest in rows.items():
+                await self._raise_on_mysql(lock, latest)
+
+    def _name(self, lock: Claim) -> str:
+        """Return a lock's name as an expression."""
+        digits = lock.exclusive_name().hex()
+        return f"decode('{digits}', 'hex')" if self.product == "PostgreSQL" else f"x'{digits}'"
+
+    async def _reject(self, lock: Claim, stored: int) -> NoReturn:
+        """Fail for a stored token that is larger than the lock's."""
+        # Frees the rows before the cluster is asked.
+        with suppress(Exception):
+            await self._query(_ABORT if self.product == "PostgreSQL" else "ROLLBACK")
+        name = lock.exclusive_name().decode()
+        found = f"the database has token {stored} for lock {name}, and this hold has {lock.token}"
+        if await self._is_confirmed(lock):
             raise Refused(
                 f"{found}, which the cluster confirms. So the cluster was set up anew, or two clusters share the "
-                f"table. Once no holder of the other one runs: DELETE FROM leasehold_fence WHERE name = {name}"
+                f"table. Once no holder of the other one runs: "
+                f"DELETE FROM leasehold_fence WHERE name = {self._name(lock)}"
             )
         raise LockLost(f"the lock is lost: {found}")
 
-    async def _warn_about_blocker(self) -> None:
-        await asyncio.sleep(seconds := _WARNING_TTLS * self._claim.ttl)
-        text = "the fence of lock %s has waited for %d s, perhaps for a paused holder. To find the blocker, run: %s"
-        log.warning(text, self._claim.name, seconds, _FIND_BLOCKER[self.product])
+    @contextmanager
+    def _warning_if_blocked(self, lock: Claim) -> Iterator[None]:
+        warning = self._core.submit(lambda: self._warn_about_blocker(lock))
+        try:
+            yield
+        finally:
+            warning.cancel()
 
-    async def _is_confirmed(self) -> bool:
-        if self._claim.state == "lost":
+    async def _warn_about_blocker(self, lock: Claim) -> None:
+        await asyncio.sleep(seconds := _WARNING_TTLS * lock.ttl)
+        text = "the fence of lock %s has waited for %d s, perhaps for a paused holder. To find the blocker, run: %s"
+        log.warning(text, lock.name, seconds, _FIND_BLOCKER[self.product])
+
+    async def _is_confirmed(self, lock: Claim) -> bool:
+        if lock.state == "lost":
             return False
-        answer = self._core.submit(lambda: self._core.cluster.in_time(self._claim.if_held([], [])))
+        answer = self._core.submit(lambda: self._core.cluster.in_time(lock.if_held([], [])))
         try:
             return answer.get() if self._is_blocking else await answer
         except Error:
             return False
 
-    async def _raise_on_postgres(self, name: str) -> int:
-        """Return the stored token. Each call writes the row, so that PostgreSQL refuses an older snapshot."""
+    async def _limit_idle_time_on_postgres(self) -> None:
         settings = {
             "idle_in_transaction_session_timeout": self.idle,
             "tcp_user_timeout": self.idle,
@@ -119,17 +143,19 @@ class FenceSteps:
         }
         calls = (f"set_config('{setting}', '{seconds}s', true)" for setting, seconds in settings.items())
         self._transaction_id = await self._query(f"SELECT txid_current(), {', '.join(calls)}")
-        stored = await self._query(
-            f"INSERT INTO leasehold_fence AS f (name, token, uses) SELECT {name}, {self._claim.token}, 1 "
-            f"WHERE txid_current() = {self._transaction_id} ON CONFLICT (name) "
-            "DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1 RETURNING token"
-        )
+
+    async def _raise_on_postgres(self, lock: Claim) -> None:
+        """Write the row even if its token stays, so that PostgreSQL refuses an older snapshot."""
+        with self._warning_if_blocked(lock):
+            stored = await self._query(
+                f"INSERT INTO leasehold_fence AS f (name, token, uses) SELECT {self._name(lock)}, {lock.token}, 1 "
+                f"WHERE txid_current() = {self._transaction_id} ON CONFLICT (name) "
+                "DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1 RETURNING token"
+            )
         if not stored:
             raise ValueError(_AUTO_COMMIT)
-        if int(stored) > self._claim.token:
-            with suppress(Exception):
-                await self._query(_ABORT)
-        return int(stored)
+        if int(stored) != lock.token:
+            await self._reject(lock, int(stored))
 
     async def _limit_idle_time_on_mysql(self, restore_later: Callable[[str], None]) -> None:
         query = self._query
@@ -148,24 +174,26 @@ class FenceSteps:
         restore_later(f"SET {timeout} = {original}, @leasehold_idle = NULL")
         await query(f"SET @leasehold_idle = {original}, {timeout} = {self.idle}")
 
-    async def _raise_on_mysql(self, name: str) -> int:
-        """Return the stored token. InnoDB accepts writes from an older snapshot, which only a plain read shows."""
-        query, token = self._query, self._claim.token
-        # Locks the row without changing it. A locking read of a missing row would lock other names too.
-        await query(
-            f"INSERT INTO leasehold_fence (name, token, uses) VALUES ({name}, 0, 0) ON DUPLICATE KEY UPDATE uses = uses"
-        )
-        read = f"SELECT CONCAT(token, ' ', uses) AS fence FROM leasehold_fence WHERE name = {name}"
-        latest = await query(f"{read} FOR UPDATE")
-        if (stored := int(latest.split()[0])) > token:
-            # Frees the row before the cluster is asked.
-            with suppress(Exception):
-                await query("ROLLBACK")
-            return stored
-        if await query(read) != latest:
+    async def _lock_row_on_mysql(self, lock: Claim) -> str:
+        """Lock the row without changing it, and return its latest content."""
+        name = self._name(lock)
+        with self._warning_if_blocked(lock):
+            # A locking read of a missing row would lock other names too.
+            await self._query(
+                f"INSERT INTO leasehold_fence (name, token, uses) VALUES ({name}, 0, 0) "
+                "ON DUPLICATE KEY UPDATE uses = uses"
+            )
+        latest = await self._query(f"{_READ_ROW} WHERE name = {name} FOR UPDATE")
+        if (stored := int(latest.split()[0])) > lock.token:
+            await self._reject(lock, stored)
+        return latest
+
+    async def _raise_on_mysql(self, lock: Claim, latest: str) -> None:
+        name = self._name(lock)
+        # InnoDB accepts writes from an older snapshot, which only a plain read shows.
+        if await self._query(f"{_READ_ROW} WHERE name = {name}") != latest:
             raise StaleSnapshot("the snapshot is older than the fence; repeat the transaction")
-        await query(f"UPDATE leasehold_fence SET token = {token}, uses = uses + 1 WHERE name = {name}")
-        return token
+        await self._query(f"UPDATE leasehold_fence SET token = {lock.token}, uses = uses + 1 WHERE name = {name}")
 
     async def mark_transaction(self) -> None:
         if self.product in ("MariaDB", "MySQL"):
@@ -194,7 +222,7 @@ class Fence:
     def __init__(self, core: Core, claim: Claim, connection: Connection, idle: Duration | None) -> None:
         self._restores: list[str] = []
         self._connection = connection
-        self._steps = FenceSteps(core, claim, idle, query_on(connection), is_blocking=True)
+        self._steps = FenceSteps(core, claim, [claim], idle, query_on(connection), is_blocking=True)
         if not hasattr(connection, "cursor") or is_async(connection):
             raise TypeError(
                 f"the fence needs one blocking DB-API connection, and no pool: {type(connection).__name__}; "

@@ -6,7 +6,7 @@ import asyncio
 import warnings
 from typing import TYPE_CHECKING, Any, cast
 
-from ._claims import BaseClaim
+from ._claims import BaseClaim, WritingClaim
 from ._core import END_SECONDS, Core
 from ._errors import LockLost
 from ._leases import State
@@ -36,16 +36,6 @@ class Guard:
         if state != "alive" and not self._claim.is_released:
             self._claim.report()
         return state
-
-    def put(self, key: str, value: str) -> Any:
-        """Write a key. In a coroutine under ``@client.locked``, await the result."""
-        raise NotImplementedError
-
-    def _put(self, key: str, value: str) -> Result[None]:
-        def closed() -> None:
-            raise LockLost(f"{self._claim.subject} is lost: its client is closed, or belongs to another process")
-
-        return self._core.submit(lambda: self._claim.put(key, value), closed)
 
     def _require_safe(self) -> None:
         if not self._claim.is_safe:
@@ -79,14 +69,6 @@ class Guard:
 
 
 class BlockingGuard(Guard):
-    def put(self, key: str, value: str) -> None:
-        """Write a key, or raise LockLost if the lock or lease is lost.
-
-        A key written through a hold remains after the release. A key written through a lease is deleted when the lease
-        ends.
-        """
-        self._put(key, value).get()
-
     def wait_for_risk(self, timeout: Duration | None = None) -> bool:
         """Wait until the work must stop, and return True. Return False after ``timeout`` seconds."""
         if self._claim.is_safe and not self._claim.risk.wait(None if timeout is None else seconds_of(timeout)):
@@ -116,14 +98,6 @@ class AsyncGuard(Guard):
             await self._claim.risk
         self._claim.report()
 
-    async def put(self, key: str, value: str) -> None:
-        """Write a key, or raise LockLost if the lock or lease is lost.
-
-        A key written through a hold remains after the release. A key written through a lease is deleted when the lease
-        ends.
-        """
-        await self._put(key, value)
-
     async def release(self) -> None:
         await self._core.release(self._claim)
 
@@ -145,3 +119,39 @@ class AsyncGuard(Guard):
                 outer.cancel_again()
         if loss and (not kind or (kind is asyncio.CancelledError and is_own_cancellation and not cancelled_outer)):
             raise loss from None
+
+
+class Writer(Guard):
+    """Writes keys under one lock or lease."""
+
+    _claim: WritingClaim
+
+    def put(self, key: str, value: str) -> Any:
+        """Write a key. In a coroutine under ``@client.locked``, await the result."""
+        raise NotImplementedError
+
+    def _put(self, key: str, value: str) -> Result[None]:
+        def closed() -> None:
+            raise LockLost(f"{self._claim.subject} is lost: its client is closed, or belongs to another process")
+
+        return self._core.submit(lambda: self._claim.put(key, value), closed)
+
+
+class BlockingWriter(Writer, BlockingGuard):
+    def put(self, key: str, value: str) -> None:
+        """Write a key, or raise LockLost if the lock or lease is lost.
+
+        A key written through a hold remains after the release. A key written through a lease is deleted when the lease
+        ends.
+        """
+        self._put(key, value).get()
+
+
+class AsyncWriter(Writer, AsyncGuard):
+    async def put(self, key: str, value: str) -> None:
+        """Write a key, or raise LockLost if the lock or lease is lost.
+
+        A key written through a hold remains after the release. A key written through a lease is deleted when the lease
+        ends.
+        """
+        await self._put(key, value)

@@ -7,7 +7,8 @@ from typing import Any, TypeVar, overload
 
 from ._core import Core
 from ._fence import Fence
-from ._guards import AsyncGuard, BlockingGuard, Guard
+from ._groups import GroupClaim
+from ._guards import AsyncWriter, BlockingWriter, Guard, Writer
 from ._locks import Claim, HandOver
 from ._runs import NamedRun, RecordedRun, current_run
 from ._scopes import unless_stopped, unless_stopped_async
@@ -22,7 +23,38 @@ T = TypeVar("T")
 C = TypeVar("C", bound=Connection | Session)
 
 
-class BaseHold(Guard):
+class FencingGuard(Guard):
+    """Runs database transactions under the fences of its locks."""
+
+    def _fenced_locks(self) -> list[Claim]:
+        raise NotImplementedError
+
+    @overload
+    def transaction(self, db: TransactionAdapter[T], *, idle: Duration | None = None) -> Transaction[T]: ...
+    @overload
+    def transaction(self, db: C, *, idle: Duration | None = None) -> Transaction[C]: ...
+    @overload
+    def transaction(self, db: Pool[Awaitable[T]], *, idle: Duration | None = None) -> Transaction[T]: ...
+    @overload
+    def transaction(
+        self, db: Pool[T] | Engine[T] | Callable[[], T], *, idle: Duration | None = None
+    ) -> Transaction[T]: ...
+    @overload
+    def transaction(self, db: object, *, idle: Duration | None = None) -> Transaction[Any]: ...
+    def transaction(self, db: object, *, idle: Duration | None = None) -> Transaction[Any]:
+        """Run a ``with`` or ``async with`` block in a transaction that is protected from former holders.
+
+        The transaction commits when the block ends, and rolls back if the block raises. If a lock was at risk in the
+        meantime, it rolls back and raises LockLost.
+
+        ``db`` is a DB-API connection or pool; a Django connection; a SQLAlchemy engine, connection, session or
+        sessionmaker; or a TransactionAdapter. The block receives the connection or session. The database ends a
+        transaction that runs no statement for ``idle`` seconds, which defaults to the TTL.
+        """
+        return Transaction(self._core, self._claim, self._fenced_locks(), db, idle)
+
+
+class BaseHold(FencingGuard, Writer):
     """Represents a held lock, permit or leadership. Any thread may use it."""
 
     _claim: Claim
@@ -53,29 +85,8 @@ class BaseHold(Guard):
         self._require_safe()
         return self.token
 
-    @overload
-    def transaction(self, db: TransactionAdapter[T], *, idle: Duration | None = None) -> Transaction[T]: ...
-    @overload
-    def transaction(self, db: C, *, idle: Duration | None = None) -> Transaction[C]: ...
-    @overload
-    def transaction(self, db: Pool[Awaitable[T]], *, idle: Duration | None = None) -> Transaction[T]: ...
-    @overload
-    def transaction(
-        self, db: Pool[T] | Engine[T] | Callable[[], T], *, idle: Duration | None = None
-    ) -> Transaction[T]: ...
-    @overload
-    def transaction(self, db: object, *, idle: Duration | None = None) -> Transaction[Any]: ...
-    def transaction(self, db: object, *, idle: Duration | None = None) -> Transaction[Any]:
-        """Run a ``with`` or ``async with`` block in a transaction that is protected from former holders of the lock.
-
-        The transaction commits when the block ends, and rolls back if the block raises. If the lock was at risk in the
-        meantime, it rolls back and raises LockLost.
-
-        ``db`` is a DB-API connection or pool; a Django connection; a SQLAlchemy engine, connection, session or
-        sessionmaker; or a TransactionAdapter. The block receives the connection or session. The database ends a
-        transaction that runs no statement for ``idle`` seconds, which defaults to the TTL.
-        """
-        return Transaction(self._core, self._claim, db, idle)
+    def _fenced_locks(self) -> list[Claim]:
+        return [self._claim]
 
     def fence(self, connection: Connection, *, idle: Duration | None = None) -> Fence:
         """Protect a transaction that you manage yourself from former holders. Call it first in each transaction.
@@ -120,7 +131,7 @@ class BaseHold(Guard):
         return f"<Hold {self.name!r} token={self.token} {self._claim.state}>"
 
 
-class Hold(BaseHold, BlockingGuard):
+class Hold(BaseHold, BlockingWriter):
     """Represents a held lock, which is released at the end of its ``with`` block.
 
     If several blocks share the hold, the last block to end releases it. Each block raises LockLost at its end if the
@@ -134,7 +145,7 @@ class Hold(BaseHold, BlockingGuard):
         return self.hand_over
 
 
-class AsyncHold(BaseHold, AsyncGuard):
+class AsyncHold(BaseHold, AsyncWriter):
     """Represents a held lock, which is released at the end of its ``async with`` block.
 
     When the lock is at risk, the block's task is cancelled and the block raises LockLost. Cancellation does not stop
@@ -149,15 +160,23 @@ class AsyncHold(BaseHold, AsyncGuard):
         return self.hand_over
 
 
-def acquire(core: Core, claim: Claim, wait: Duration | None) -> Hold:
+def take(core: Core, claim: Claim | GroupClaim, wait: Duration | None) -> None:
     claim.refuse_deadlock(wait)
     with core.taking(claim):
         unless_stopped(core.submit(lambda: claim.acquire(wait)))
+
+
+async def take_async(core: Core, claim: Claim | GroupClaim, wait: Duration | None) -> None:
+    claim.refuse_deadlock(wait)
+    with core.taking(claim):
+        await unless_stopped_async(core.submit(lambda: claim.acquire(wait)))
+
+
+def acquire(core: Core, claim: Claim, wait: Duration | None) -> Hold:
+    take(core, claim, wait)
     return Hold(core, claim)
 
 
 async def acquire_async(core: Core, claim: Claim, wait: Duration | None) -> AsyncHold:
-    claim.refuse_deadlock(wait)
-    with core.taking(claim):
-        await unless_stopped_async(core.submit(lambda: claim.acquire(wait)))
+    await take_async(core, claim, wait)
     return AsyncHold(core, claim)

@@ -16,6 +16,9 @@ from ._tasks import Signal, clock, spawn
 
 State = Literal["alive", "at_risk", "lost"]
 
+# Reasons for the end of a lease.
+RELEASED = "it was released"
+CLOSED = "the client is closed"
 MAX_HOLD_ENDED = "its max_hold has passed"
 
 _BATCH_MAX = 4096

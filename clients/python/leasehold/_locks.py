@@ -11,12 +11,13 @@ from typing import Literal
 
 from ._attempts import SILENCE_SECONDS
 from ._batches import Batches
-from ._claims import BaseClaim
+from ._claims import BaseClaim, WritingClaim
 from ._cluster import NO_STREAM, Cluster, Origin, encode
 from ._errors import Error, NotAcquired, Refused, Unavailable
 from ._http import Json
-from ._leases import MAX_HOLD_ENDED, Lease, Leases
+from ._leases import CLOSED, MAX_HOLD_ENDED, RELEASED, Lease, Leases
 from ._members import log
+from ._metrics import Meter
 from ._scopes import Stop, caller, open_scopes
 from ._settings import Duration, millis, seconds_of, ttl_seconds
 from ._tasks import Latch, Signal, clock, spawn, within
@@ -43,6 +44,13 @@ _GRACE_SECONDS = 60
 
 # How often a closed client checks for the end of work that releases nothing, such as a run outside a with block.
 _GRACE_CHECK_SECONDS = 0.1
+
+
+def wait_seconds(wait: Duration | None) -> float:
+    seconds = math.inf if wait is None else seconds_of(wait)
+    if not seconds >= 0:
+        raise ValueError(f"wait must be 0 or more seconds, or None: {seconds}")
+    return seconds
 
 
 @dataclass(frozen=True)
@@ -206,7 +214,7 @@ class _Entry:
         self._task.cancel()
         self._locks.unanswered.discard(self)
         self._locks.attempts.pop(self._attempt, None)
-        self.lease.end("it was released")
+        self.lease.end(RELEASED)
         if self._attempt and self.state != "NOT_ACQUIRED":
             self._locks.ended_leases.appendleft(self.lease.id)
             with suppress(Refused):
@@ -228,7 +236,7 @@ class _Entry:
             await self._locks.revoke([self.lease.id])
 
 
-class Claim(BaseClaim):
+class Claim(WritingClaim):
     """Waits for a lock and holds it. Any thread may create it and read it; its coroutines run on the client's."""
 
     def __init__(self, locks: "Locks", mode: Mode, name: str, ttl: Duration, value: str = "", permits: int = 0) -> None:
@@ -305,7 +313,6 @@ class Claim(BaseClaim):
         return bool(answer.get("succeeded"))
 
     def _check_key(self, key: str) -> None:
-        super()._check_key(key)
         advice = f"use a key such as {self.name}.data/last"
         if key.startswith(f"{self.name}/"):
             raise ValueError(f"the key {key} would stay in the queue of lock {self.name} for ever; {advice}")
@@ -328,24 +335,27 @@ class Claim(BaseClaim):
         self._request.update(priority=str(priority), priority_after_millis=0 if after is None else millis(after))
         return self
 
-    async def acquire(self, wait_for: Duration | None) -> None:
+    async def acquire(self, wait: Duration | None) -> None:
         """Wait for the lock. If this fails or is cancelled, the caller must release."""
-        wait = None if wait_for is None else seconds_of(wait_for)
-        if wait is not None and not wait >= 0:
-            raise ValueError(f"wait must be 0 or more seconds, or None: {wait}")
+        limit, meter = wait_seconds(wait), Meter(self._cluster.settings.on_lock)
+        with meter.waiting([self.name]):
+            await self.wait_until_held(limit, meter.begun)
+        self.begin_hold(meter)
+
+    async def wait_until_held(self, limit: float, begun: float) -> None:
+        """Wait until ``limit`` seconds after the time ``begun``."""
         # Stopped work that retries in a loop must not flood the cluster.
         if any(scope.claim.risk.done() for scope in self.enclosing) and (stop := self._inherited_stop()):
             raise self.report(stop.reason)
-        cluster, begun = self.locks.cluster, clock()
-        limit = math.inf if wait is None else wait
+        cluster = self._cluster
         if not cluster.is_connected:
             await self._connect(limit)
         connected = clock()
         answer_due = max(begun + limit, connected + self._answer_seconds(limit))
         if self.is_released:
-            return
+            raise Error(CLOSED)
         self.locks.claims.add(self)
-        entry = first = self._join(wait)
+        entry = first = self._join(limit)
         joined, burst = clock(), 0
         while entry.state != "HELD" or entry.lease.state != "alive":
             remaining = (begun + limit if entry.state == "QUEUED" else answer_due) - clock()
@@ -354,7 +364,7 @@ class Claim(BaseClaim):
                 turn = max(entry.sent_at or max(joined, self.locks.last_sent_at), self.locks.batches.resent_at)
                 remaining = max(remaining, turn + min(burst * _BURST_SECONDS_EACH, SILENCE_SECONDS) - clock())
             if self.locks.is_closed or self.is_released:
-                raise Error("the client is closed")
+                raise Error(CLOSED)
             if entry.refusal:
                 raise entry.refusal
             if entry.state == "NOT_ACQUIRED" or (remaining <= 0 and entry.state == "QUEUED"):
@@ -366,11 +376,19 @@ class Claim(BaseClaim):
             if entry.lease.state == "lost":
                 spawn(entry.leave())
                 answer_due = max(begun + limit, connected + self._answer_seconds(limit))
-                entry = self._join(wait)
+                entry = self._join(limit)
             else:
                 await entry.lease.wait(remaining)
-        entry.lease.limit(self._max_hold)
-        spawn(self._guard(entry.lease))
+
+    async def wait_until_lost(self) -> None:
+        while self._lease and self.state != "lost":
+            await self._lease.wait()
+
+    def begin_hold(self, meter: Meter) -> None:
+        """Start to count the maximum hold, and to deliver stops."""
+        if self._lease:
+            self._lease.limit(self._max_hold)
+            spawn(self._hold(self._lease, meter, self.mark()))
 
     def _answer_seconds(self, wait: float) -> float:
         """Return how long even a short wait allows for an answer. A client's first acquire also opens connections."""
@@ -392,14 +410,16 @@ class Claim(BaseClaim):
                 raise cluster.unavailable()
             cluster.members.warn_of_outage()
 
-    def _join(self, wait: float | None) -> _Entry:
+    def _join(self, wait: float) -> _Entry:
         request = {**self._request, "wait_millis": 0 if wait == 0 else -1}
         self._entry = _Entry(self.locks, request, self.locks.cluster.key(self.name))
         self._lease = self._entry.lease
         return self._entry
 
-    async def _guard(self, lease: Lease) -> None:
-        await super()._guard(lease)
+    async def _hold(self, lease: Lease, meter: Meter, mark: int) -> None:
+        await self._guard(lease)
+        was_safe = lease.loss in (RELEASED, CLOSED) and self.mark() == mark
+        meter.hold_ended(self.name, "released" if was_safe else "lost")
         if lease.loss == MAX_HOLD_ENDED:
             # The lease is no longer renewed, but an election in the cluster could extend it.
             await asyncio.sleep(lease.ttl)
@@ -486,11 +506,11 @@ class Locks:
         while (claims := await self._release_idle(claims)) and clock() < deadline:
             await self.released.wait(_GRACE_CHECK_SECONDS)
         for claim in claims:
-            claim.lose("the client is closed")
+            claim.lose(CLOSED)
 
     async def _release_idle(self, claims: set[BaseClaim]) -> set[BaseClaim]:
         busy = {claim for claim in claims if claim.guards_work}
         for claim in claims - busy:
-            claim.lose("the client is closed")
+            claim.lose(CLOSED)
         await asyncio.gather(*(claim.release() for claim in claims - busy))
         return busy

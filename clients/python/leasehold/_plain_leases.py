@@ -2,9 +2,9 @@
 
 from contextlib import suppress
 
-from ._claims import BaseClaim
+from ._claims import WritingClaim
 from ._errors import Error, Refused
-from ._guards import AsyncGuard, BlockingGuard, Guard
+from ._guards import AsyncWriter, BlockingWriter, Guard
 from ._http import Json
 from ._leases import Lease as RenewedLease
 from ._locks import Locks
@@ -12,7 +12,7 @@ from ._settings import Duration, ttl_seconds
 from ._tasks import spawn, within
 
 
-class LeaseClaim(BaseClaim):
+class LeaseClaim(WritingClaim):
     """Grants a plain lease, and revokes it at the release."""
 
     def __init__(self, locks: Locks, ttl: Duration) -> None:
@@ -69,14 +69,14 @@ class _BaseLease(Guard):
         return f"<Lease {self.id:x} {self._claim.state}>"
 
 
-class Lease(_BaseLease, BlockingGuard):
+class Lease(_BaseLease, BlockingWriter):
     """Renews a lease until it is released or its ``with`` block ends. The lease's keys are then deleted."""
 
     def close(self) -> None:
         self.release()
 
 
-class AsyncLease(_BaseLease, AsyncGuard):
+class AsyncLease(_BaseLease, AsyncWriter):
     """Renews a lease until it is released or its ``async with`` block ends. The lease's keys are then deleted.
 
     When the lease is at risk, the block's task is cancelled and the block raises LockLost.

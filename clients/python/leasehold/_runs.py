@@ -9,6 +9,7 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import datetime, timezone
 
+from ._claims import BaseClaim
 from ._cluster import Cluster, decode, encode
 from ._errors import LockLost, Refused, Unavailable
 from ._locks import Claim
@@ -40,7 +41,7 @@ def current_run(claim: Claim) -> str | None:
     return runs[-1].name if runs else None
 
 
-def require_committable(claim: Claim) -> None:
+def require_committable(claim: BaseClaim) -> None:
     """Fail within a run that will be repeated. Outside a run, fail if the close has abandoned the work."""
     runs = [scope.run for scope in claim.scopes + open_scopes() if scope.run]
     for run in runs:

@@ -1,14 +1,17 @@
 """Reads the settings of a client from its arguments and from the variables LEASE_CLIENT_*."""
 
 import functools
+import inspect
 import logging
 import math
 import os
 import re
 import ssl
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import timedelta
 from typing import NamedTuple, TypedDict, cast
+
+from ._metrics import LockEvent
 
 _ENDPOINT = re.compile(r"(?:(https?)://)?(?:\[([0-9a-f:.]+)\]|([\w.-]+))(?::([0-9]{1,5}))?/?", re.IGNORECASE)
 # Brackets around a whole list, as JSON and templates print them, unless the first opens an IPv6 address.
@@ -56,6 +59,9 @@ class Options(TypedDict, total=False):
 
     Each string or path defaults to an environment variable: ``user`` to LEASE_CLIENT_USER, and so on. ``timeout`` is
     the request timeout in seconds, 10 by default.
+
+    ``on_lock`` receives a LockEvent when a hold ends or a wait for a lock fails. It runs on the thread that renews the
+    locks, so it must not block or call the client. Its exceptions are logged.
     """
 
     name: str
@@ -68,6 +74,7 @@ class Options(TypedDict, total=False):
     timeout: Duration
     discover_members: bool
     allow_unfenced_databases: bool
+    on_lock: Callable[[LockEvent], object] | None
 
 
 class Endpoint(NamedTuple):
@@ -100,6 +107,9 @@ class Settings:
         self.timeout = seconds_of(options.get("timeout", 10.0))
         if not self.timeout > 0:
             raise ValueError(f"timeout must be more than 0 seconds: {self.timeout}")
+        self.on_lock = options.get("on_lock")
+        if self.on_lock is not None and (not callable(self.on_lock) or inspect.iscoroutinefunction(self.on_lock)):
+            raise TypeError("on_lock must be a plain function that takes a LockEvent")
         if endpoints is None:
             endpoints = os.getenv("LEASE_CLIENT_ENDPOINTS", "").strip() or os.getenv("LEASEHOLD_ENDPOINTS", "")
         self.endpoints, schemes = parse_endpoints(endpoints if isinstance(endpoints, str) else ",".join(endpoints))

@@ -7,6 +7,7 @@ from contextlib import AsyncExitStack
 from types import TracebackType
 from typing import Generic, Protocol, TypeVar
 
+from ._claims import BaseClaim
 from ._core import Core
 from ._dbapi import DbApiStack
 from ._errors import Error, LockLost
@@ -50,9 +51,10 @@ def _stack_of(db: object) -> type[Stack]:
 class Transaction(Generic[T_co]):
     """Begins and fences a transaction for ``with`` or ``async with``, and commits it unless the lock was at risk."""
 
-    def __init__(self, core: Core, claim: Claim, db: object, idle: Duration | None) -> None:
+    def __init__(self, core: Core, claim: BaseClaim, locks: list[Claim], db: object, idle: Duration | None) -> None:
         self._core = core
         self._claim = claim
+        self._locks = locks
         self._db = db
         self._idle = idle
         self._is_used = False
@@ -65,7 +67,7 @@ class Transaction(Generic[T_co]):
         self._is_used = True
         self._began = clock()
         stack = self._stack = _stack_of(self._db)(self._db, is_blocking)
-        fence = self._fence = FenceSteps(self._core, self._claim, self._idle, stack.query, is_blocking)
+        fence = self._fence = FenceSteps(self._core, self._claim, self._locks, self._idle, stack.query, is_blocking)
         try:
             caller = threading.get_ident() if is_blocking else asyncio.current_task()
             self._refuse_nesting(caller, self._db)
@@ -89,10 +91,12 @@ class Transaction(Generic[T_co]):
 
     def _refuse_nesting(self, caller: object, db: object) -> None:
         # On a second connection of a pool, the caller would wait for its own fence.
-        if (key := (caller, id(db))) in self._claim.transactions:
-            raise ValueError(ENCLOSING)
-        self._claim.transactions.add(key)
-        self._ends.callback(self._claim.transactions.discard, key)
+        key = (caller, id(db))
+        for lock in self._locks:
+            if key in lock.transactions:
+                raise ValueError(ENCLOSING)
+            lock.transactions.add(key)
+            self._ends.callback(lock.transactions.discard, key)
 
     async def _commit(self) -> None:
         try:

@@ -16,6 +16,7 @@ from ._leases import Lease, Leases
 from ._members import log
 from ._settings import Duration, millis, ttl_seconds
 from ._tasks import Signal, spawn, within
+from ._writes import check_entry
 
 T = TypeVar("T")
 
@@ -55,6 +56,12 @@ async def read_value(cluster: Cluster, key: str) -> str | None:
         raise ValueError("the key must not be empty")
     answer = await cluster.in_time(cluster.call("/v3/kv/range", {"key": encode(cluster.key(key))}))
     return next((decode(entry.get("value", "")) for entry in answer.get("kvs", [])), None)
+
+
+async def read_prefix(cluster: Cluster, prefix: str, summarize: Callable[[Mapping[str, Json]], T]) -> T:
+    full = cluster.key(prefix)
+    answer = await cluster.in_time(cluster.call("/v3/kv/range", under(full)))
+    return summarize({_name(full, entry): entry for entry in answer.get("kvs", [])})
 
 
 async def find_holder(cluster: Cluster, lock: str) -> Holder | None:
@@ -209,6 +216,7 @@ class Registrar:
     """Keeps a key under a lease. It writes the key again when that is deleted or the lease is lost."""
 
     def __init__(self, cluster: Cluster, leases: Leases, key: str, value: str, ttl: Duration) -> None:
+        check_entry(key, value)
         self._cluster = cluster
         self._leases = leases
         self._key = {"key": encode(cluster.key(key))}

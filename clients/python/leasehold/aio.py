@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import warnings
-from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Generator, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Generator, Iterable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager
 from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, overload
 
 from ._core import BaseView, Core, Cores
 from ._decorator import BaseClient
 from ._errors import NotAcquired
+from ._group_holds import AsyncHolds as Holds
+from ._groups import GroupClaim
 from ._holds import AsyncHold as Hold
-from ._holds import acquire_async
+from ._holds import acquire_async, take_async
 from ._leadership import AsyncLeadership as Leadership
 from ._leadership import candidate, close_client, wait_in_task
 from ._locks import Claim, Locks
@@ -27,17 +29,19 @@ from ._views import (
     find_holder,
     instances_of,
     leader_of,
+    read_prefix,
     read_value,
     service_prefix,
     values_under,
 )
+from ._writes import Write
 
 if TYPE_CHECKING:
     from types import TracebackType
 
     from typing_extensions import Self, Unpack
 
-__all__ = ["Client", "Hold", "Leadership", "Lease", "Opening", "Registration", "View", "connect"]
+__all__ = ["Client", "Hold", "Holds", "Leadership", "Lease", "Opening", "Registration", "View", "connect"]
 
 T = TypeVar("T")
 C = TypeVar("C", bound=AbstractAsyncContextManager[Any])
@@ -113,7 +117,7 @@ class _Closing:
 
 
 class Registration(_Closing):
-    """Keeps an instance registered until it is closed."""
+    """Keeps an instance registered, or a key written, until it is closed."""
 
     def __init__(self, core: Core, registrar: Registrar) -> None:
         self._core = core
@@ -165,6 +169,28 @@ class Client(_Closing, BaseClient):
         outages.
         """
         return self._hold(lambda locks: Claim(locks, "EXCLUSIVE", name, ttl).with_max_hold(max_hold), wait)
+
+    def locks(
+        self,
+        names: Iterable[str],
+        *,
+        ttl: Duration = 10,
+        wait: Duration | None = None,
+        max_hold: Duration | None = None,
+    ) -> Opening[Holds]:
+        """Wait for several locks. All clients take them in the same order, so two such calls cannot deadlock.
+
+        Use the result in ``async with``. The work must stop when any lock is at risk. ``wait`` limits the whole call,
+        and a call that fails releases the locks that it has taken. See :meth:`lock` for the options.
+        """
+        core = self._cores.get()
+        claim = GroupClaim(core.locks, names, ttl, max_hold)
+
+        async def acquire() -> Holds:
+            await take_async(core, claim, wait)
+            return Holds(core, claim)
+
+        return Opening(acquire, claim.subject)
 
     async def try_lock(self, name: str, *, ttl: Duration = 10, max_hold: Duration | None = None) -> Hold | None:
         """Acquire a lock if it is free now, or return None. See :meth:`lock` for the options."""
@@ -281,6 +307,35 @@ class Client(_Closing, BaseClient):
         core = self._cores.get()
         return await core.submit(lambda: read_value(core.cluster, key))
 
+    async def get_prefix(self, prefix: str) -> Mapping[str, str]:
+        """Read the keys that start with a prefix once. The result maps each full key to its value, in key order."""
+        core = self._cores.get()
+        return await core.submit(lambda: read_prefix(core.cluster, prefix, values_under(prefix)))
+
+    async def put(self, key: str, value: str) -> None:
+        """Write a key that stays until it is deleted. No lock protects this write, unlike ``hold.put``.
+
+        Raise OutcomeUnknown if the write was sent but not confirmed. After Unavailable, it has had no effect.
+        """
+        core = self._cores.get()
+        write = Write(core.cluster, key)
+        await core.submit(lambda: write.put(value), write.fail_for_close)
+
+    async def delete(self, key: str) -> bool:
+        """Delete a key, and return whether it existed. The exceptions are those of :meth:`put`."""
+        core = self._cores.get()
+        write = Write(core.cluster, key)
+        return await core.submit(write.delete, write.fail_for_close)
+
+    def keep_key(self, key: str, value: str, *, ttl: Duration = 10) -> Opening[Registration]:
+        """Write a key, and keep it until the result is closed. If this process dies, the key expires after ``ttl``.
+
+        If the key is deleted or expires during an outage, the client writes it again.
+        """
+        core = self._cores.get()
+        registration = Registration(core, Registrar(core.cluster, core.locks.leases, key, value, ttl))
+        return Opening(registration._started, f"keep_key {key}")
+
     def view(self, prefix: str) -> Opening[View[Mapping[str, str]]]:
         """Watch the keys that start with a prefix. The view maps each full key to its value."""
         return Opening(View(self._cores, prefix, values_under(prefix))._started, f"view {prefix}")
@@ -297,6 +352,11 @@ class Client(_Closing, BaseClient):
         core = self._cores.get()
         registration = Registration(core, core.registrar(service, instance, value, ttl))
         return Opening(registration._started, f"register {service}")
+
+    async def instances(self, service: str) -> Mapping[str, str]:
+        """Read the instances of a service once. The result maps each instance's name to its value."""
+        core, prefix = self._cores.get(), service_prefix(service)
+        return await core.submit(lambda: read_prefix(core.cluster, prefix, instances_of))
 
     def discover(self, service: str) -> Opening[View[Mapping[str, str]]]:
         """Watch the instances of a service. The view maps each instance's name to its value."""

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, TypeVar
 
 from ._core import END_SECONDS, BaseView, Core, Cores
 from ._decorator import BaseClient
 from ._errors import LockLost, NotAcquired
-from ._holds import Hold, acquire
+from ._group_holds import Holds
+from ._groups import GroupClaim
+from ._holds import Hold, acquire, take
 from ._leadership import Leadership, candidate, close_client, wait_in_thread
 from ._locks import Claim, Locks
 from ._plain_leases import Lease, LeaseClaim
@@ -23,15 +25,17 @@ from ._views import (
     find_holder,
     instances_of,
     leader_of,
+    read_prefix,
     read_value,
     service_prefix,
     values_under,
 )
+from ._writes import Write
 
 if TYPE_CHECKING:
     from typing_extensions import Self, Unpack
 
-__all__ = ["Client", "Hold", "Leadership", "Lease", "Registration", "View", "connect"]
+__all__ = ["Client", "Hold", "Holds", "Leadership", "Lease", "Registration", "View", "connect"]
 
 T = TypeVar("T")
 
@@ -65,7 +69,7 @@ class _Closing:
 
 
 class Registration(_Closing):
-    """Keeps an instance registered until it is closed."""
+    """Keeps an instance registered, or a key written, until it is closed."""
 
     def __init__(self, core: Core, registrar: Registrar) -> None:
         self._core = core
@@ -119,6 +123,24 @@ class Client(_Closing, BaseClient):
         outages.
         """
         return self._hold(lambda locks: Claim(locks, "EXCLUSIVE", name, ttl).with_max_hold(max_hold), wait)
+
+    def locks(
+        self,
+        names: Iterable[str],
+        *,
+        ttl: Duration = 10,
+        wait: Duration | None = None,
+        max_hold: Duration | None = None,
+    ) -> Holds:
+        """Wait for several locks. All clients take them in the same order, so two such calls cannot deadlock.
+
+        Use the result in ``with``. The work must stop when any lock is at risk. ``wait`` limits the whole call,
+        and a call that fails releases the locks that it has taken. See :meth:`lock` for the options.
+        """
+        core = self._cores.get()
+        claim = GroupClaim(core.locks, names, ttl, max_hold)
+        take(core, claim, wait)
+        return Holds(core, claim)
 
     def try_lock(self, name: str, *, ttl: Duration = 10, max_hold: Duration | None = None) -> Hold | None:
         """Acquire a lock if it is free now, or return None. See :meth:`lock` for the options."""
@@ -232,6 +254,34 @@ class Client(_Closing, BaseClient):
         core = self._cores.get()
         return core.submit(lambda: read_value(core.cluster, key)).get()
 
+    def get_prefix(self, prefix: str) -> Mapping[str, str]:
+        """Read the keys that start with a prefix once. The result maps each full key to its value, in key order."""
+        core = self._cores.get()
+        return core.submit(lambda: read_prefix(core.cluster, prefix, values_under(prefix))).get()
+
+    def put(self, key: str, value: str) -> None:
+        """Write a key that stays until it is deleted. No lock protects this write, unlike ``hold.put``.
+
+        Raise OutcomeUnknown if the write was sent but not confirmed. After Unavailable, it has had no effect.
+        """
+        core = self._cores.get()
+        write = Write(core.cluster, key)
+        core.submit(lambda: write.put(value), write.fail_for_close).get()
+
+    def delete(self, key: str) -> bool:
+        """Delete a key, and return whether it existed. The exceptions are those of :meth:`put`."""
+        core = self._cores.get()
+        write = Write(core.cluster, key)
+        return core.submit(write.delete, write.fail_for_close).get()
+
+    def keep_key(self, key: str, value: str, *, ttl: Duration = 10) -> Registration:
+        """Write a key, and keep it until the result is closed. If this process dies, the key expires after ``ttl``.
+
+        If the key is deleted or expires during an outage, the client writes it again.
+        """
+        core = self._cores.get()
+        return Registration(core, Registrar(core.cluster, core.locks.leases, key, value, ttl))
+
     def view(self, prefix: str) -> View[Mapping[str, str]]:
         """Watch the keys that start with a prefix. The view maps each full key to its value."""
         return View(self._cores, prefix, values_under(prefix))._started()
@@ -247,6 +297,11 @@ class Client(_Closing, BaseClient):
         """
         core = self._cores.get()
         return Registration(core, core.registrar(service, instance, value, ttl))
+
+    def instances(self, service: str) -> Mapping[str, str]:
+        """Read the instances of a service once. The result maps each instance's name to its value."""
+        core, prefix = self._cores.get(), service_prefix(service)
+        return core.submit(lambda: read_prefix(core.cluster, prefix, instances_of)).get()
 
     def discover(self, service: str) -> View[Mapping[str, str]]:
         """Watch the instances of a service. The view maps each instance's name to its value."""

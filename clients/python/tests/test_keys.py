@@ -76,3 +76,24 @@ def test_tasks_put_in_order_and_are_cancelled_with_their_lease(client):
 
     with pytest.raises(leasehold.LockLost, match="the lease is lost"):
         asyncio.run(asyncio.wait_for(main(), 30))
+
+
+def test_keys_are_written_read_and_deleted_without_a_lock(client):
+    for key, value in ("é/b", ""), ("é/a", "März"), ("é0", "other"):
+        client.put(key, value)
+    assert list(client.get_prefix("é/").items()) == [("é/a", "März"), ("é/b", "")]
+    assert (client.delete("é/a"), client.delete("é/a")) == (True, False)
+    with client.register("web", "1", "here"):
+        assert client.instances("web") == {"1": "here"}
+    for call in lambda: client.put("a", 1), lambda: client.delete(""), lambda: client.keep_key("", "a"):
+        with pytest.raises((TypeError, ValueError), match="the key"):
+            call()
+
+
+def test_a_kept_key_returns_until_it_is_closed(client, until):
+    with client.keep_key("worker", "idle", ttl=3) as kept:
+        assert client.delete("worker")
+        until(lambda: client.get("worker"))
+        kept._core.call("/v3/lease/revoke", {"ID": str(kept._registrar._lease.id)}).get()
+        until(lambda: client.get("worker") == "idle")
+    assert client.get("worker") is None

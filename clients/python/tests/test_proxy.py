@@ -147,3 +147,36 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
                     with self.assertRaisesRegex(leasehold.Unavailable, "502"):
                         await call
             self.assertEqual(["502" in line for line in logs.output], [True])
+
+    async def test_a_write_is_repeated_only_if_it_had_no_effect(self):
+        async def check(path, write):
+            proxy, faults = Proxy(), [BAD_GATEWAY, HANG, (429, {"error": "etcdserver: too many requests", "code": 8})]
+            client = await self.connect(proxy, timeout=4)
+            proxy.rule = lambda call: call == path and faults and faults.pop(0)
+            for cause in "502", "in time":
+                with self.assertRaisesRegex(leasehold.OutcomeUnknown, cause):
+                    await write(client)
+            await write(client)
+            self.assertEqual(proxy.seen[path], 4)
+
+        async def check_outage():
+            client = await self.connect(self.proxy, timeout=4)
+            self.proxy.rule = lambda call: HANG
+            with self.assertRaises(leasehold.Unavailable):
+                await client.put(self.name, "value")
+            self.assertEqual(self.proxy.seen["put"], 0)
+
+        await asyncio.gather(
+            check("put", lambda client: client.put(self.name, "value")),
+            check("deleterange", lambda client: client.delete(self.name)),
+            check_outage(),
+        )
+
+    async def test_a_close_leaves_the_outcome_of_a_sent_write_unknown(self):
+        client, sent = await self.connect(self.proxy), asyncio.Event()
+        self.proxy.rule = lambda call: call == "put" and (sent.set() or HANG)
+        write = asyncio.create_task(client.put(self.name, "value"))
+        await asyncio.wait_for(sent.wait(), 30)
+        await client.close()
+        with self.assertRaisesRegex(leasehold.OutcomeUnknown, "closed"):
+            await write

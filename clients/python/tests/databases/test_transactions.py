@@ -156,3 +156,33 @@ def test_a_failure_after_a_risk_is_reported_as_the_loss(database, stack, hold, l
         deposit(hold, stack[0], lambda tx: (late_renewal(hold), run_sql(tx, "no SQL")))
     assert isinstance(loss.value.__cause__, stack[0].Error)
     assert database.balance == 0
+
+
+@on(*stacks.ALL)
+def test_several_locks_share_one_transaction(database, stack, client, leasehold_sandbox, late_renewal):
+    (db, connection), namespace = stack, leasehold_sandbox.namespace
+    with client.locks(["b", "a"], ttl=60) as holds:
+        deposit(holds, db)
+        tokens = f"SELECT token FROM leasehold_fence WHERE name IN ('{namespace}a', '{namespace}b') ORDER BY name"
+        assert run_sql(database.admin, tokens) == [(hold.token,) for hold in holds]
+        with pytest.raises(leasehold.LockLost, match="was at risk"):
+            deposit(holds, db, lambda _: late_renewal(holds["b"]))
+        with pytest.raises(ValueError, match="enclosing"):
+            deposit(holds, db, lambda _: deposit(holds["b"], db))
+        run_sql(database.admin, f"UPDATE leasehold_fence SET token = token + 1 WHERE name = '{namespace}b'")
+        with pytest.raises(leasehold.Refused, match=f"for lock {namespace}b"):
+            deposit(holds, db)
+    assert (database.balance, run_sql(connection, database.idle_query)) == (1, database.default_idle)
+    connection.rollback()
+
+
+@on(stacks.adapter)
+def test_a_commit_just_before_the_second_fence_is_visible(database, stack, client, leasehold_sandbox):
+    def query(tx, sql):
+        if sql.startswith("INSERT") and f"{leasehold_sandbox.namespace}b".encode().hex() in sql:
+            threads.submit(deposit, holds["b"], database.admin).result(30)
+        return run_sql(tx, sql)
+
+    db = leasehold.TransactionAdapter(stack[0].transaction, query)
+    with ThreadPoolExecutor() as threads, client.locks(["a", "b"], ttl=60) as holds, holds.transaction(db) as tx:
+        assert run_sql(tx, "SELECT balance FROM python_account") == [(1,)]

@@ -313,3 +313,10 @@ def test_a_child_that_is_forked_within_work_takes_its_own_locks(run):
         os.wait()
         """)
     assert output.endswith("True\n")
+
+
+@pytest.mark.frameworks
+def test_the_example_records_locks_in_prometheus(run):
+    output = run("import lock_metrics")
+    assert 'lock_wait_seconds_count{lock="orders",outcome="not_acquired"} 1' in output
+    assert 'lock_held_seconds_count{lock="orders",outcome="released"} 1' in output
