@@ -214,6 +214,8 @@ install_for_long() {
   need_packaging
   need_daemon nginx "the tests behind a load balancer"
   need_sqlalchemy_2
+  need go golang-go "the recipe for Go"
+  install_package golang-etcd-server-dev "the recipe for Go" || failed+=("no etcd client for Go")
   need ip iproute2 "a host that vanishes"
   need patroni patroni "the test with Patroni"
   need systemd-nspawn systemd-container "machines to install on"

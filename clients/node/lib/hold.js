@@ -175,6 +175,8 @@ class Hold {
     const held = new Set(this.guard.enclosing.flatMap(({ guard }) => (guard && !guard.isReleased ? guard.locks : [])));
     const blockers = [...held]
       .filter((it) => it.name === name && it.cluster === this.guard.locks[0]?.cluster)
+      // Readers and writers have a queue of their own.
+      .filter((it) => ["READ", "WRITE"].includes(it.mode) === ["READ", "WRITE"].includes(mode))
       .filter((it) => it.mode !== "READ" || mode !== "READ");
     if (blockers.length < Math.max(1, permits)) return;
     warn(

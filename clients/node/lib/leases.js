@@ -205,7 +205,7 @@ class Leases {
         continue;
       }
       // Three members can be asked before a lease is at risk.
-      const patience = Math.min(Math.max(0.3, group.ttl / 9), SILENCE_SECONDS);
+      const patience = Math.min(Math.max(0.25, group.ttl / 9), SILENCE_SECONDS);
       const due = () => (clock() >= group.due ? [...group.leases] : undecided);
       try {
         undecided = await attempts.firstAnswer(

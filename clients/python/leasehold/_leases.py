@@ -159,7 +159,7 @@ class Leases:
                     await group.changed.wait(min(group.due - clock(), 0.5))
                     continue
                 # Three members can be asked before a lease is at risk.
-                patience = min(max(0.3, group.ttl / 9), SILENCE_SECONDS)
+                patience = min(max(0.25, group.ttl / 9), SILENCE_SECONDS)
                 try:
                     undecided = await attempts.first_answer(partial(self._renew, group, undecided), patience)
                     has_warned = False

@@ -46,6 +46,12 @@ _GRACE_SECONDS = 60
 _GRACE_CHECK_SECONDS = 0.1
 
 
+def _compete(one: str, other: str) -> bool:
+    """Return whether two modes of one name exclude each other. Readers and writers have a queue of their own."""
+    modes = {one, other}
+    return modes in ({"WRITE"}, {"READ", "WRITE"}) or modes.isdisjoint({"READ", "WRITE"})
+
+
 def wait_seconds(wait: Duration | None) -> float:
     seconds = math.inf if wait is None else seconds_of(wait)
     if not seconds >= 0:
@@ -296,7 +302,7 @@ class Claim(WritingClaim):
         return (
             self._cluster.key(self.name) == other._cluster.key(other.name)
             and set(self._cluster.settings.endpoints) == set(other._cluster.settings.endpoints)
-            and not self._request["mode"] == other._request["mode"] == "READ"
+            and _compete(self._request["mode"], other._request["mode"])
             and other.state != "lost"
         )
 

@@ -260,3 +260,8 @@ def test_an_unlimited_wait_for_ones_own_lock_fails(client, until, caplog):
 def test_a_coroutine_in_place_of_blocking_work_is_named(client, until, caplog):
     with client.lead("job", lambda _: asyncio.sleep(0)):
         until(lambda: "it returned a coroutine" in caplog.text)
+
+
+def test_a_write_lock_does_not_wait_for_the_plain_lock_of_its_name(client):
+    with client.lock("x"), client.write_lock("x"), pytest.raises(RuntimeError, match="itself"):
+        client.read_lock("x")
