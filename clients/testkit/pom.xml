@@ -54,7 +54,6 @@
       <groupId>io.leasehold</groupId>
       <artifactId>lease-testkit-junit</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -55,7 +55,6 @@
         <groupId>io.leasehold</groupId>
         <artifactId>lease-testkit-junit</artifactId>
         <version>${project.version}</version>
-        <type>pom</type>
       </dependency>
       <dependency>
         <groupId>io.leasehold</groupId>
