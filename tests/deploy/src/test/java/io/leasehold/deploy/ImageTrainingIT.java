@@ -20,14 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 final class ImageTrainingIT {
   /** Takes the existing image apart. The training fails, because its workload's jar is missing. */
-  private static final String FIRST_STAGES =
+  private static final String BUILD_STAGE =
       """
     FROM %s AS build
     USER root
     RUN mkdir -p /image/application /image/data && mv /opt/leasehold /image/libraries
     RUN cd /image/libraries && rm -rf jvm.args start.archive leasectl
     COPY training /image/training
-    """;
+    """
+          .formatted(Compose.IMAGE);
 
   private static final String GRANT =
       """
@@ -67,8 +68,7 @@ final class ImageTrainingIT {
     String original = SourceTree.text("deploy/Dockerfile").replace("${RUNTIME_IMAGE}", "build");
     Files.writeString(
         context.resolve("Dockerfile"),
-        FIRST_STAGES.formatted(Compose.IMAGE)
-            + original.substring(original.indexOf("FROM build AS trained")));
+        BUILD_STAGE + original.substring(original.indexOf("FROM build AS trained")));
     String image = "leasehold:untrained-" + ProcessHandle.current().pid();
     HostPrograms.run("docker", "build", "--force-rm", "-t", image, context.toString());
     try {
