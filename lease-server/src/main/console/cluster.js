@@ -46,10 +46,15 @@ export function open(root, argument, options, app) {
   const said = h("p", { role: "status" });
   const findings = h("div", { role: "status" });
   const examine = h("button", { onclick: ask }, "Examine the cluster");
+  let isExaminationDue = options.has("examine");
 
   async function refresh() {
     const overview = await call("/leasehold/v1/overview");
     examine.hidden = overview.checks_rights && !overview.is_administrator;
+    if (isExaminationDue && !examine.hidden) {
+      isExaminationDue = false;
+      ask();
+    }
     show(members,
       h("p", {}, overview.leader ? `${overview.leader} leads in term ${overview.term}. ` : `${overview.member} has no leader, so its data may be out of date. `, count(overview.leases ?? 0, "lease"), "."),
       h("ul", { class: "members" }, (overview.members ?? []).map((member) => card(member, overview, move))));

@@ -35,7 +35,7 @@ export function status(app, onOutdated) {
     const leases = (atRisk?.leases ?? []).filter(isWorthAttention);
     const cluster = diagnose(overview);
     const problems = [
-      ...cluster.problems.map(({ isSevere, text }) => ({ isSevere, words: [`${text} `, h("a", { href: "#/cluster" }, "Details")] })),
+      ...cluster.problems.map(({ isSevere, text }) => ({ isSevere, words: [`${text} `, h("a", { href: "#/cluster?examine" }, "Details")] })),
       ...(overview.leader && (!atRisk || holds.is_stale) ? [{ words: "The leader is not responding." }] : []),
       ...leases.map(leaseProblem),
       ...(holds.groups ?? []).filter(isLongWait).map(waitProblem),

@@ -333,7 +333,9 @@ final class ConsoleIT {
   @Test
   void pagesAgreeWithDoctorAndWithEachOther() throws Exception {
     try (Browser browser = Browser.start(home.resolve("browser"));
-        LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"), "384m", 1)) {
+        LoopbackCluster cluster =
+            LoopbackCluster.start(
+                home.resolve("cluster"), "384m", 1, "--election-timeout", "40000")) {
       MemberProcess member = cluster.member(0);
       Metadata headers = new Metadata();
       headers.put(header("leasehold-labels"), "host=web-3,process=4711");
@@ -346,14 +348,14 @@ final class ConsoleIT {
       put(member, "scheduler/" + Long.toHexString(leaseId), process, leaseId);
       put(member, "services/web/1", "10.0.0.7:8080", leaseId);
 
+      // Only an examination finds a TTL below three election timeouts.
+      member.ask(
+          LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(119).build());
       browser.open("http://" + member.endpoint() + "/ui/");
       browser.awaitText(".holds", process);
-      // Only an examination finds leases with too short a TTL.
-      browser.evaluate(
-          "window.grants = setInterval(() => fetch('/v3/lease/grant', {method: 'POST', headers: {'Content-Type': 'application/json'}, body: '{\"TTL\": 1}'}), 250)");
-      browser.evaluate("location.hash = '#/locks?search=scheduler'");
       browser.awaitText(".verdict", "a TTL below");
-      browser.evaluate("clearInterval(grants)");
+      browser.evaluate("document.querySelector('.verdict a').click()");
+      browser.awaitText(".findings", "Fix: use a TTL of");
 
       browser.evaluate("location.hash = '#/leases'");
       browser.awaitText(".leases", process);
