@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("tools")
 final class TransfersConformanceIT {
-  private static final int TRANSFERS = 1000;
 
   /** UTF-8, UTF-16 and a locale each sort these names in another order. */
   private static final List<String> ACCOUNTS = List.of("a", "B", "ä", "Ａ", "😀");
@@ -33,8 +32,20 @@ final class TransfersConformanceIT {
   private final Map<String, Integer> expected = new ConcurrentHashMap<>();
   private final AtomicInteger begun = new AtomicInteger();
 
+  @TempDir Path home;
+
   @Test
-  void noTransferHangsOrIsLost(@TempDir Path home) {
+  void noTransferHangsOrIsLost() {
+    transfer(200);
+  }
+
+  @Test
+  @Tag("long")
+  void noneOfAThousandTransfersHangsOrIsLost() {
+    transfer(1000);
+  }
+
+  private void transfer(int count) {
     List<Language> languages = Language.own();
     try (LoopbackCluster cluster = LoopbackCluster.start(home);
         LeaseClient observer = LeaseClient.connect(cluster.endpoints())) {
@@ -46,7 +57,7 @@ final class TransfersConformanceIT {
             try (Adapter client = new Adapter(language, "teller", cluster.endpoints(), Map.of())) {
               client.await("holder none", "");
               started.await(SOON.toSeconds(), TimeUnit.SECONDS);
-              transferUntilDone(client, cluster);
+              transferUntilDone(client, cluster, count);
             }
           });
       for (String account : ACCOUNTS) {
@@ -56,13 +67,11 @@ final class TransfersConformanceIT {
     }
   }
 
-  private void transferUntilDone(Adapter client, LoopbackCluster cluster) {
+  private void transferUntilDone(Adapter client, LoopbackCluster cluster, int count) {
     Random random = new Random(client.name.hashCode());
     List<String> accounts = new ArrayList<>(ACCOUNTS);
-    for (int amount = begun.incrementAndGet();
-        amount <= TRANSFERS;
-        amount = begun.incrementAndGet()) {
-      if (amount == TRANSFERS / 2) {
+    for (int amount = begun.incrementAndGet(); amount <= count; amount = begun.incrementAndGet()) {
+      if (amount == count / 2) {
         cluster.leader().kill();
       }
       Collections.shuffle(accounts, random);
