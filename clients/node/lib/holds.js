@@ -10,6 +10,9 @@ const { scopeOf } = require("./scopes.js");
 const { clock } = require("./time.js");
 const { Transaction } = require("./transaction.js");
 
+// The same in all clients. Each check of a hold reads all holds of its call.
+const LOCKS_MAX = 256;
+
 /**
  * @typedef {import("../index.js").Holds} Api
  * @typedef {import("./hold.js").Hold} Hold
@@ -24,6 +27,7 @@ function inLockOrder(names) {
     throw new TypeError("withLocks needs an array of names; for one lock, call withLock");
   const unique = [...new Set(names)];
   if (!unique.length) throw new RangeError("withLocks needs at least one name");
+  if (unique.length > LOCKS_MAX) throw new RangeError(`withLocks takes at most ${LOCKS_MAX} names`);
   for (const name of unique) {
     checkName(name);
     // Two such names can have the same bytes, and the call would then wait for itself.

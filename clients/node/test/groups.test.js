@@ -18,7 +18,8 @@ withSandbox("names are taken once, in the order of their UTF-8 bytes", async ({ 
 
 withSandbox("all names are checked before the first wait", async ({ client }) => {
   await client.lock("a");
-  for (const names of ["ab", undefined, [], ["a", ""], ["a", 1], ["a", "\ud800"]]) {
+  const tooMany = Array.from({ length: 257 }, (_, i) => `n${i}`);
+  for (const names of [tooMany, "ab", undefined, [], ["a", ""], ["a", 1], ["a", "\ud800"]]) {
     await assert.rejects(client.withLocks(names, { wait: 0 }, assert.fail), /(Type|Range)Error: .*name/);
   }
 });

@@ -14,6 +14,9 @@ from ._tasks import clock, spawn
 
 _WORST_FIRST = ("lost", "at_risk", "alive")
 
+# The same in all clients. Each check of a hold reads all holds of its call.
+_LOCKS_MAX = 256
+
 
 def _in_lock_order(names: Iterable[str]) -> list[str]:
     if isinstance(names, str | bytes):
@@ -22,7 +25,9 @@ def _in_lock_order(names: Iterable[str]) -> list[str]:
         raise ValueError("locks needs at least one name")
     if not all(isinstance(name, str) for name in given):
         raise TypeError(f"the name of each lock must be text: {given!r}")
-    return sorted(set(given), key=str.encode)
+    if len(unique := set(given)) > _LOCKS_MAX:
+        raise ValueError(f"locks takes at most {_LOCKS_MAX} names, but got {len(unique)}")
+    return sorted(unique, key=str.encode)
 
 
 class GroupClaim(BaseClaim):

@@ -31,7 +31,7 @@ def test_names_are_taken_once_in_the_order_of_their_bytes(client):
     assert not client.get_prefix("")
 
 
-@pytest.mark.parametrize("names", ["ab", [], ["a", ""], ["a", 1], ["a", "\ud800"]])
+@pytest.mark.parametrize("names", ["ab", [], ["a", ""], ["a", 1], ["a", "\ud800"], ["a", *map(str, range(256))]])
 def test_all_names_are_checked_before_the_first_wait(client, names):
     with client.lock("a"), pytest.raises((TypeError, ValueError)):
         client.locks(names, wait=0)

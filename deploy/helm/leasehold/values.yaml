@@ -112,7 +112,7 @@ networkPolicy:
   enabled: true
   # List other sources for the client port under clients, and for the metrics port under scrapers, in the format of a
   # NetworkPolicy's "from". An empty list allows no other source. If you omit a list, that port is open to all sources,
-  # and no other policy can restrict it. A key without a value is refused.
+  # and no other policy can restrict it. A key without a value is refused, unless this chart is a dependency.
   # clients:
   #   - podSelector: {matchLabels: {app: billing}}
   # scrapers:

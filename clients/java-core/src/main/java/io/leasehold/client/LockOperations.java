@@ -84,7 +84,7 @@ public interface LockOperations {
    * that it has. If a lock is lost before the work starts, the call releases the others and begins
    * again. The work is interrupted when any lock is at risk.
    *
-   * @throws IllegalArgumentException if there is no name, or there are more than 1,000
+   * @throws IllegalArgumentException if there is no name, or there are more than 256
    */
   default <E extends Exception> void withLocks(
       Collection<String> names, LockOptions options, HoldsTask<E> work)
@@ -113,7 +113,7 @@ public interface LockOperations {
       throws E, InterruptedException;
 
   /**
-   * * Runs asynchronous work under a lock, with a TTL of 10 seconds and no limit on the wait. See
+   * Runs asynchronous work under a lock, with a TTL of 10 seconds and no limit on the wait. See
    * {@link #withLockAsync(String, LockOptions, Function)} for details.
    */
   default <T> CompletableFuture<T> withLockAsync(

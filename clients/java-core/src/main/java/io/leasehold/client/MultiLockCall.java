@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * Serves one call, on the caller's thread.
  */
 final class MultiLockCall {
-  static final int LOCKS_MAX = 1000;
+  /** The same in all clients. Each check of a hold reads all holds of its call. */
+  static final int LOCKS_MAX = 256;
 
   private record Lock(ClientContext core, String name) {}
 

@@ -2,6 +2,7 @@ package io.leasehold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.WaitTimeout;
@@ -106,6 +107,30 @@ final class LeaderPreferenceTest {
     takeLocks(BUSY, 45);
     assertThat(network.statusCalls).hasValue(3);
     assertThat(network.lockStreams).hasValue(1);
+  }
+
+  @Test
+  void aLeaderBehindASlowerLinkIsNotUsed() {
+    network.beforeStatus =
+        call -> call.stall(Duration.ofMillis(call.memberId == 3 ? 50 : 1).toNanos());
+    network.elect(3);
+    takeLocks(BUSY, 10);
+    assertThat(network.lockStreams).hasValue(1);
+    moveTo(1);
+  }
+
+  @Test
+  void anEndpointThatFailsIsAskedOnceMore() {
+    network.beforeStatus = call -> call.end(Status.UNAVAILABLE);
+    network.elect(3);
+    takeLocks(BUSY, 20);
+    assertThat(network.statusCalls).hasValue(6);
+
+    network.elect(3);
+    takeLocks(BUSY, 4);
+    network.beforeStatus = call -> {};
+    takeLocks(BUSY, 6);
+    assertThat(stream("Exchange").memberId).isEqualTo(3);
   }
 
   @Test

@@ -55,11 +55,14 @@ public class HostResolver extends NameResolverProvider {
     return Address.parseEndpoint(target.getPath().substring(1));
   }
 
-  /** Asks the JDK for the addresses of a host, and blocks. */
-  protected static StatusOr<List<EquivalentAddressGroup>> find(Address address) {
+  /**
+   * Asks the JDK for the addresses of a host, whose name may be spelled in another letter case.
+   * Blocks.
+   */
+  protected static StatusOr<List<EquivalentAddressGroup>> find(Address address, String spelling) {
     try {
       return StatusOr.fromValue(
-          Arrays.stream(InetAddress.getAllByName(address.host()))
+          Arrays.stream(InetAddress.getAllByName(spelling))
               .map(one -> new EquivalentAddressGroup(new InetSocketAddress(one, address.port())))
               .toList());
     } catch (UnknownHostException e) {
@@ -111,7 +114,7 @@ public class HostResolver extends NameResolverProvider {
 
     private void resolve() {
       ResolutionResult result =
-          ResolutionResult.newBuilder().setAddressesOrError(find(address)).build();
+          ResolutionResult.newBuilder().setAddressesOrError(find(address, address.host())).build();
       args.getSynchronizationContext()
           .execute(
               () -> {

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Puts members behind one DNS name, each with a loopback address that a rollout replaces. One
@@ -39,11 +41,7 @@ final class Pods implements AutoCloseable {
 
   /** Starts a client that looks the name up in a hosts file. */
   Adapter client(Adapter.Language language, Path file) {
-    // The JVM's own cache of 30 seconds would outlast a whole rollout of this suite.
-    String jvm =
-        "-Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0 '-Djdk.net.hosts.file="
-            + file
-            + "'";
+    String jvm = "'-Djdk.net.hosts.file=" + file + "'";
     return new Adapter(
         language,
         "client",
@@ -77,8 +75,22 @@ final class Pods implements AutoCloseable {
 
   private void publish() throws IOException {
     Path next = Path.of(hosts + ".next");
-    Files.write(next, addresses().stream().map(address -> address + " " + NAME).toList());
+    Files.write(next, addresses().stream().map(address -> address + " " + spellings()).toList());
     Files.move(next, hosts, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /**
+   * Returns the name in many letter cases. Unlike DNS, the JVM's reader of hosts files heeds them.
+   */
+  private static String spellings() {
+    Stream<String> starts = Stream.of("");
+    int dot = NAME.indexOf('.');
+    for (int i = 0; i < dot; i++) {
+      char letter = NAME.charAt(i);
+      starts =
+          starts.flatMap(start -> Stream.of(start + letter, start + Character.toUpperCase(letter)));
+    }
+    return starts.map(start -> start + NAME.substring(dot)).collect(Collectors.joining(" "));
   }
 
   private TcpRelay.Filter filter(String address, HostPort member) {

@@ -62,6 +62,9 @@ public final class SimulatedNetwork implements Network {
   public final AtomicInteger probes = new AtomicInteger();
   public final AtomicInteger statusCalls = new AtomicInteger();
 
+  /** Runs before a member answers a request for its status. */
+  public volatile Consumer<SimulatedCall<?, ?>> beforeStatus = call -> {};
+
   /** The ID of the leader. The three endpoints have the members 1 to 3. */
   private volatile long leader;
 
@@ -145,6 +148,7 @@ public final class SimulatedNetwork implements Network {
       answerProbe(call, message);
     } else if (message instanceof StatusRequest) {
       statusCalls.incrementAndGet();
+      beforeStatus.accept(call);
       call.send(
           StatusResponse.newBuilder().setHeader(header(call.memberId)).setLeader(leader).build());
     } else if (call.isOpen() && message instanceof LockRequests batch) {

@@ -5,6 +5,7 @@ import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the leader among the configured endpoints of a client that takes many locks, which saves
  * each request the detour over a follower.
  *
- * <p>It searches once in each Raft term. It searches again in that term only if the lock stream has
- * reached the leader and left it. Confined to the network thread.
+ * <p>It searches once in each Raft term, or twice if an endpoint has failed. Beyond that, it
+ * searches only if the lock stream has reached the leader and left it. Confined to the network
+ * thread.
  */
 final class LeaderSearch {
   private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
@@ -28,8 +30,16 @@ final class LeaderSearch {
   /** Spreads the moves of all clients after a leader change. */
   private static final long DELAY_MAX_NANOS = SECOND_NANOS;
 
-  /** The shortest time between two searches in one term. */
+  /** The shortest time between two moves to the same leader. */
   private static final long PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /** Lets the name of a failed endpoint be looked up before the second search. */
+  private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** A leader that always answers this much later than the usual member has a worse link. */
+  private static final long LATER_MAX_NANOS = Duration.ofMillis(5).toNanos();
+
+  private static final int COMPARISONS_MAX = 20;
 
   private record Term(long incarnation, long number) {}
 
@@ -104,18 +114,34 @@ final class LeaderSearch {
     hasReachedLeader = false;
     long delayNanos = (long) (DELAY_MAX_NANOS * platform.jitter().nextShare());
     platform.postAfter(
-        delayNanos, () -> transport.endpoints.all().forEach(endpoint -> ask(endpoint, term)));
+        delayNanos, () -> transport.endpoints.all().forEach(endpoint -> ask(endpoint, term, true)));
   }
 
-  /** A member of another incarnation fails the call, as it does any other. */
-  private void ask(Endpoint endpoint, Term term) {
+  private void ask(Endpoint endpoint, Term term, boolean mayRetry) {
+    if (leaderId != 0 || !term.equals(currentTerm())) {
+      return;
+    }
     endpoint.retryIfFailed();
     var unused =
-        transport
-            .calls()
-            .callAt(endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-            .exceptionally(failure -> StatusResponse.getDefaultInstance())
-            .thenAccept(status -> platform.post(() -> answered(endpoint, term, status)));
+        status(endpoint)
+            .whenComplete(
+                (status, failure) -> {
+                  if (failure == null) {
+                    platform.post(() -> answered(endpoint, term, status));
+                    return;
+                  }
+                  transport.endpoints.disconnectIfUnused(endpoint);
+                  if (mayRetry) {
+                    platform.postAfter(RETRY_NANOS, () -> ask(endpoint, term, false));
+                  }
+                });
+  }
+
+  /** A member of another incarnation fails this call, as it does any other. */
+  private CompletableFuture<StatusResponse> status(Endpoint endpoint) {
+    return transport
+        .calls()
+        .callAt(endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
   }
 
   private void answered(Endpoint endpoint, Term term, StatusResponse status) {
@@ -128,7 +154,34 @@ final class LeaderSearch {
     }
     leaderId = header.getMemberId();
     if (!isAtLeader()) {
-      move.accept(endpoint);
+      compare(endpoint, term, COMPARISONS_MAX);
     }
+  }
+
+  /**
+   * Asks the leader and the usual member together, and moves as soon as the leader is about as
+   * quick.
+   */
+  private void compare(Endpoint leader, Term term, int left) {
+    if (left == 0 || !term.equals(currentTerm())) {
+      transport.endpoints.disconnectIfUnused(leader);
+      return;
+    }
+    var unused =
+        answerTime(leader)
+            .thenCombine(
+                answerTime(transport.endpoints.current()),
+                (atLeader, atUsual) -> atLeader - atUsual <= LATER_MAX_NANOS)
+            .exceptionally(failure -> false)
+            .thenAccept(
+                isNear ->
+                    platform.post(
+                        isNear
+                            ? () -> move.accept(leader)
+                            : () -> compare(leader, term, left - 1)));
+  }
+
+  private CompletableFuture<Long> answerTime(Endpoint endpoint) {
+    return status(endpoint).thenApply(status -> platform.clock().nanoTime());
   }
 }

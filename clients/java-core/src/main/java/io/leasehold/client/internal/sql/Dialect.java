@@ -36,7 +36,7 @@ public interface Dialect {
   default void prepare(String name, long idleSeconds) throws SQLException {}
 
   /**
-   * * Limits the transaction's idle time, locks the lock's row, and stores the token unless the row
+   * Limits the transaction's idle time, locks the lock's row, and stores the token unless the row
    * has a larger one. In that case, and after an exception, the row is not left locked.
    *
    * @param name the lock's name as a {@link #literal}
