@@ -46,7 +46,7 @@ _GRACE_SECONDS = 60
 _GRACE_CHECK_SECONDS = 0.1
 
 
-def _compete(one: str, other: str) -> bool:
+def _compete(one: object, other: object) -> bool:
     """Return whether two modes of one name exclude each other. Readers and writers have a queue of their own."""
     modes = {one, other}
     return modes in ({"WRITE"}, {"READ", "WRITE"}) or modes.isdisjoint({"READ", "WRITE"})

@@ -128,7 +128,7 @@ final class BusyClientsIT {
           cluster.members().stream().collect(Collectors.toMap(it -> it, tap::bytesMoved));
       awaitLocks();
       return Collections.max(
-          cluster.members(), Comparator.comparing(it -> tap.bytesMoved(it) - before.get(it)));
+          cluster.members(), Comparator.comparingLong(it -> tap.bytesMoved(it) - before.get(it)));
     }
 
     void awaitAtLeader() {
