@@ -31,7 +31,7 @@ final class ClientSimulationTest {
   /** A user begins about one acquisition a second, and has about ten background tasks. */
   private static final int REQUESTS_PER_SECOND_MAX = 100;
 
-  /** After a restore, a client checks its latest leases, of which only a busy one has many. */
+  /** After each restore, a client checks its latest leases, of which only a busy one has many. */
   private static final int RECHECKED_LEASES_MAX = 1024;
 
   /** Three members in turn, at least 160 ms apart. */
@@ -51,6 +51,7 @@ final class ClientSimulationTest {
   private long incarnationBegin;
 
   private boolean hasBusyClient;
+  private int restores;
 
   static LongStream seeds() {
     long first = Long.getLong("sim.seed", 1);
@@ -163,6 +164,7 @@ final class ClientSimulationTest {
       backup = member.backup();
     } else if (lot == 500) {
       incarnationBegin += 1_000_000;
+      restores++;
       member.restore(backup, incarnationBegin);
       users.forEach(each -> each.core.incarnations().revisionFell(0, 0));
     } else if (lot < 520) {
@@ -197,7 +199,7 @@ final class ClientSimulationTest {
               .as("the attempts of each request in 5 s")
               .hasSizeLessThan(
                   5 * REQUESTS_PER_SECOND_MAX
-                      + (hasBusyClient && incarnationBegin > 0 ? RECHECKED_LEASES_MAX : 0))
+                      + (hasBusyClient ? restores * RECHECKED_LEASES_MAX : 0))
               .allMatch(attempts -> attempts < 5 * ATTEMPTS_PER_SECOND_MAX);
         }
       }

@@ -25,7 +25,8 @@ final class ForeignVariables {
           "LEASEHOLD_MAVEN_ARGS",
           "LEASEHOLD_NETWORK",
           "LEASEHOLD_PROMETHEUS_IMAGE",
-          "LEASEHOLD_RUNTIME_IMAGE");
+          "LEASEHOLD_RUNTIME_IMAGE",
+          "LEASEHOLD_SECURED_CLUSTER_TOKEN");
 
   /** Variables that Kubernetes injects into each container for a service. */
   private static final Pattern SERVICE =
