@@ -82,7 +82,7 @@ final class PublishedTableTest {
 
   @Test
   void runsAScenarioOnceForAllItsRows() {
-    assertThat(PublishedTables.named("curator").sections().get(0).scenarios()).hasSize(3);
+    assertThat(PublishedTables.named("curator").sections().get(0).scenarios()).hasSize(4);
   }
 
   private static List<Measurement> runs(String scenario, double... rates) {
