@@ -50,7 +50,7 @@ public final class BackupFile {
         out.flush();
         channel.force(true);
       }
-      var unused = Digest.check(part);
+      Digest.check(part);
       Files.move(part, target, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(part);

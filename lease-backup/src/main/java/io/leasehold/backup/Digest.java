@@ -1,5 +1,6 @@
 package io.leasehold.backup;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,6 +33,7 @@ public final class Digest {
    *
    * @throws BackupException if the file has none, or it does not match the content
    */
+  @CanIgnoreReturnValue
   static byte[] check(Path file) throws IOException {
     long left = Files.size(file) - BYTES;
     if (!isExpected(left + BYTES)) {

@@ -24,7 +24,7 @@ public record FileStatus(int hash, long revision, long entries, long bytes) {
    */
   public static FileStatus of(Path path) throws IOException {
     if (Digest.isExpected(Files.size(path))) {
-      var unused = Digest.check(path);
+      Digest.check(path);
     }
     CRC32C hash = new CRC32C();
     long[] revision = {0};

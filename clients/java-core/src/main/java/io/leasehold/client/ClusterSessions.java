@@ -69,9 +69,8 @@ final class ClusterSessions {
                     // It keeps requesting a lease, as the session itself does.
                     begin(opened, Session.start(cluster, main.ttl()));
                   } else {
-                    boolean unusedGone = all.remove(cluster, opened);
-                    boolean unusedEnd =
-                        opened.completeExceptionally(CallFutures.unwrapped(failure));
+                    all.remove(cluster, opened);
+                    opened.completeExceptionally(CallFutures.unwrapped(failure));
                   }
                 });
     return opened;
@@ -85,9 +84,9 @@ final class ClusterSessions {
             waiting.forEach(one -> one.complete(lost.reason()));
           }
         });
-    boolean unused = opened.complete(session);
+    opened.complete(session);
     if (main.isClosed()) {
-      var unusedEnd = session.end();
+      session.end();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.HeldKey;
@@ -70,11 +71,12 @@ public final class DistributedLock implements Lock {
    */
   @Override
   public void lock() {
+    if (local.isHeldByCurrentThread()) {
+      local.lock();
+    } else {
+      WorkScope.awaitUntilStop(() -> lockLocally(Long.MAX_VALUE));
+    }
     boolean unused =
-        local.isHeldByCurrentThread()
-            ? local.tryLock()
-            : WorkScope.awaitUntilStop(() -> lockLocally(Long.MAX_VALUE));
-    unused =
         acquireOrFree(
             session::currentLease,
             WaitTimeout.endless(core.clock()),
@@ -88,10 +90,11 @@ public final class DistributedLock implements Lock {
    */
   @Override
   public void lockInterruptibly() throws InterruptedException {
-    boolean unused =
-        lockLocally(Long.MAX_VALUE)
-            && acquireOrFree(
-                session::currentLease, WaitTimeout.endless(core.clock()), PendingLock::await);
+    if (lockLocally(Long.MAX_VALUE)) {
+      boolean unused =
+          acquireOrFree(
+              session::currentLease, WaitTimeout.endless(core.clock()), PendingLock::await);
+    }
   }
 
   /**
@@ -192,7 +195,7 @@ public final class DistributedLock implements Lock {
    */
   @Override
   public void unlock() {
-    boolean unused = release(true);
+    release(true);
   }
 
   /**
@@ -202,10 +205,12 @@ public final class DistributedLock implements Lock {
    *     another holder may have had it while this thread still worked
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
+  @CanIgnoreReturnValue
   public boolean release() {
     return release(false);
   }
 
+  @CanIgnoreReturnValue
   private boolean release(boolean isToWarn) {
     if (!local.isHeldByCurrentThread()) {
       throw new IllegalMonitorStateException("the lock is not held by this thread");
@@ -375,7 +380,7 @@ public final class DistributedLock implements Lock {
     } finally {
       workHold = outer;
       // A loss that affected the work has already been thrown.
-      boolean unused = release();
+      release();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.GuardedWork;
@@ -73,6 +74,7 @@ public final class Hold implements AutoCloseable {
   @FunctionalInterface
   interface Release {
     /** As {@link HeldKey#release}. */
+    @CanIgnoreReturnValue
     boolean release(boolean isToWarn);
   }
 
@@ -111,6 +113,7 @@ public final class Hold implements AutoCloseable {
    * @return this
    * @throws LeaseLostException if this is not held any more
    */
+  @CanIgnoreReturnValue
   public Hold atMost(Duration most) {
     held.limit(most);
     return this;
@@ -134,7 +137,7 @@ public final class Hold implements AutoCloseable {
       throw new UnsupportedOperationException("this hold shares its lease with a session");
     }
     long endNanos = held.core().clock().nanoTime() + WaitTimeout.nanos(most);
-    Hold unused = atMost(most);
+    atMost(most);
     held.core().kept().endAt(held.lease().kept(), endNanos);
     return this;
   }
@@ -148,6 +151,7 @@ public final class Hold implements AutoCloseable {
    * @throws UnsupportedOperationException if this is a term of an election, or the lock of {@link
    *     DistributedLock#runWhileHeld(HeldWork)}
    */
+  @CanIgnoreReturnValue
   public Hold closeNotBefore(Duration least) {
     if (kind == Kind.REUSED_KEY) {
       throw new UnsupportedOperationException("this hold is always released when it is closed");
@@ -230,6 +234,7 @@ public final class Hold implements AutoCloseable {
    *     Within {@link #once}, {@link LeaseClient#withLock} and {@link LeaseClient#lead}, it keeps
    *     failing even if the lease recovers
    */
+  @CanIgnoreReturnValue
   public long requireHeld() {
     held.stops().requireSafe();
     return held.fencingToken();
@@ -323,6 +328,7 @@ public final class Hold implements AutoCloseable {
     return runWhileHeld(hold -> work.call());
   }
 
+  @CanIgnoreReturnValue
   <T> T guard(GuardedWork.Kind workKind, HeldWork<T> work) throws Exception {
     if (isGivenBack.get()) {
       throw new IllegalStateException("the hold was released");
@@ -378,7 +384,7 @@ public final class Hold implements AutoCloseable {
    */
   @Override
   public void close() {
-    boolean unused = giveBack(true);
+    giveBack(true);
   }
 
   /**
@@ -386,10 +392,12 @@ public final class Hold implements AutoCloseable {
    *
    * @return whether it was certainly held until now; false if it was already lost or released
    */
+  @CanIgnoreReturnValue
   public boolean release() {
     return giveBack(false);
   }
 
+  @CanIgnoreReturnValue
   private boolean giveBack(boolean isToWarn) {
     if (!isGivenBack.compareAndSet(false, true)) {
       return false;

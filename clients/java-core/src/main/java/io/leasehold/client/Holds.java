@@ -49,7 +49,7 @@ public final class Holds implements Iterable<Hold> {
    * @throws LeaseLostException if any of the locks is lost, or has been at risk
    */
   public void requireHeld() {
-    long unused = first().requireHeld();
+    first().requireHeld();
   }
 
   /** Returns a future that completes when {@link Hold#atRisk} does for any of the locks. */

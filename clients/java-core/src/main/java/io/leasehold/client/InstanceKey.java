@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.api.partition.InstanceValue;
 import io.leasehold.api.partition.PartitionMap;
 import io.leasehold.api.partition.PartitionMap.Instance;
@@ -118,6 +119,7 @@ final class InstanceKey {
    * Returns this instance if the map shows its key on a lease. Otherwise writes the key, unless
    * another live process has it.
    */
+  @CanIgnoreReturnValue
   @Nullable Instance join(PartitionMap map, long leaseId) {
     Instance self = find(map);
     if (self == null) {
@@ -155,6 +157,7 @@ final class InstanceKey {
   }
 
   /** Writes the key if it is attached to a lease, or is missing for 0; returns whether it did. */
+  @CanIgnoreReturnValue
   boolean write(long fromLease, boolean isAway, List<Integer> reserved, long toLease) {
     Bytes value = Bytes.of(new InstanceValue(count, isAway, reserved).text());
     return commitIf(fromLease, new Put(key, value, toLease));
@@ -169,9 +172,14 @@ final class InstanceKey {
         Bytes.of(name + "/" + PartitionMap.LEAVING + instance + "@" + Long.toHexString(leaseId));
     Put put =
         new Put(leaving, Bytes.of(new InstanceValue(count, false, List.of()).text()), leaseId);
-    boolean unused = hasLocks ? commitIf(leaseId, delete, put) : commitIf(leaseId, delete);
+    if (hasLocks) {
+      commitIf(leaseId, delete, put);
+    } else {
+      commitIf(leaseId, delete);
+    }
   }
 
+  @CanIgnoreReturnValue
   private boolean commitIf(long leaseId, Operation... changes) {
     Txn txn = Txn.when(Condition.leaseIs(key, leaseId)).then(changes).repeatable();
     return core.holderKeys().commit(txn).succeeded();

@@ -122,7 +122,7 @@ public final class Leadership implements AutoCloseable {
     current = null;
     workEnded.complete(null);
     boolean wasTold = !key.stops().isUndisturbed();
-    boolean unusedRelease = key.release(false);
+    key.release(false);
 
     if (core.clock().nanoTime() - begunNanos >= PAUSE_MAX_NANOS) {
       pauseNanos = PAUSE_MIN_NANOS;
@@ -156,13 +156,12 @@ public final class Leadership implements AutoCloseable {
               return key.isHeld();
             });
     try {
-      boolean unused =
-          hold.guard(
-              GuardedWork.Kind.OWNS_HOLD,
-              held -> {
-                work.run(held);
-                return true;
-              });
+      hold.guard(
+          GuardedWork.Kind.OWNS_HOLD,
+          held -> {
+            work.run(held);
+            return true;
+          });
       return null;
     } catch (Exception | Error e) {
       return e;

@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.KeyClusters;
@@ -380,6 +381,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
      * Lets fenced transactions run on H2 and SQLite, for your own tests. There they check only the
      * hold, and do not stop a former holder. Other databases stay fenced.
      */
+    @CanIgnoreReturnValue
     public Builder allowUnfencedDatabases(boolean isAllowed) {
       allowsUnfenced = isAllowed;
       return this;
@@ -407,6 +409,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
     }
 
     /** Uses TLS for all members, with the given keys and trusted certificates. */
+    @CanIgnoreReturnValue
     public Builder tls(SSLContext context) {
       tls = context;
       return this;
@@ -417,6 +420,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
      * identify the client by the certificate that {@link #tls} may carry. Neither is required while
      * auth is disabled.
      */
+    @CanIgnoreReturnValue
     public Builder user(String name, String password) {
       user = new Transport.User(name, password);
       return this;
@@ -428,6 +432,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
      *
      * @throws IllegalArgumentException if the file cannot be used
      */
+    @CanIgnoreReturnValue
     public Builder tls(Path trustedCa) {
       return tlsFiles(trustedCa, null, null);
     }
@@ -440,6 +445,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
      * @param key PEM file with the key of that certificate
      * @throws IllegalArgumentException if a file cannot be used
      */
+    @CanIgnoreReturnValue
     public Builder tls(Path trustedCa, Path certificate, Path key) {
       return tlsFiles(trustedCa, certificate, key);
     }

@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.ConfirmedWrites;
@@ -75,13 +76,12 @@ public final class NamedRun {
 
   private void runAndRecord(Hold hold, HeldTask<Exception> job) throws Exception {
     try {
-      boolean unused =
-          hold.guard(
-              GuardedWork.Kind.RUN,
-              own -> {
-                job.run(own);
-                return true;
-              });
+      hold.guard(
+          GuardedWork.Kind.RUN,
+          own -> {
+            job.run(own);
+            return true;
+          });
       WorkScope.runShielded(this::recordDespiteInterrupts);
     } catch (Exception | Error e) {
       LOG.warn("run {} of lock {} is not recorded: {}", name, held.exclusiveName(), e.toString());
@@ -130,6 +130,7 @@ public final class NamedRun {
    * @throws IllegalArgumentException if the name is empty, is longer than 200 characters, or
    *     contains a control character
    */
+  @CanIgnoreReturnValue
   public static String checkName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(

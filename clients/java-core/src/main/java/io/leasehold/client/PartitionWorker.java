@@ -119,9 +119,11 @@ final class PartitionWorker {
 
     while (!stop.isDone() && key.isHeld()) {
       consume(hold);
-      boolean unused = key.isLost() || Waits.await(stop, RESTART);
+      if (!key.isLost()) {
+        boolean unused = Waits.await(stop, RESTART);
+      }
       // The consumer may have preserved an interrupt, which its next run must not see.
-      boolean unusedInterrupt = Thread.interrupted();
+      Thread.interrupted();
     }
     finish();
   }
@@ -165,7 +167,7 @@ final class PartitionWorker {
 
   /** Asks the consumer to return, and releases the lock when it has. */
   void stop(HandOverRequest request) {
-    boolean unused = stop.complete(request);
+    stop.complete(request);
   }
 
   /** Postpones the release until a future has completed. */

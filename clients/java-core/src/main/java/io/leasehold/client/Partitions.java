@@ -92,7 +92,7 @@ public final class Partitions implements AutoCloseable {
               core, name, instance == null ? client + Long.toHexString(leaseId) : instance, count);
       PartitionMap before = key.readInstances();
       key.requireSameCount(before, leaseId);
-      var unused = key.join(before, leaseId);
+      key.join(before, leaseId);
       // An instance with another count may have joined in between.
       key.requireSameCount(key.readInstances(), leaseId);
       Partitions partitions = new Partitions(session, key, grace, consumer);
@@ -168,7 +168,7 @@ public final class Partitions implements AutoCloseable {
       }
     }
     if (isComplete && !self.value().reserved().isEmpty()) {
-      boolean unused = key.write(lease.id(), false, List.of(), lease.id());
+      key.write(lease.id(), false, List.of(), lease.id());
     }
   }
 
@@ -204,7 +204,7 @@ public final class Partitions implements AutoCloseable {
       cache.close();
       keyChanged.complete(null);
     }
-    Void unused = all(holding, PartitionWorker::ended).join();
+    all(holding, PartitionWorker::ended).join();
   }
 
   /**

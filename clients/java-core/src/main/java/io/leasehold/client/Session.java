@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
@@ -64,12 +65,13 @@ public final class Session implements AutoCloseable {
 
   private Session(ClientContext core, GrantedLease first, OnLoss onLoss) {
     this(core, first.ttl(), onLoss);
-    boolean unused = keep(first);
+    keep(first);
   }
 
   /** This, as the client knows it. */
   private final class InClient implements OpenSessions.Open {
     @Override
+    @CanIgnoreReturnValue
     public CompletableFuture<Void> end() {
       return Session.this.end();
     }
@@ -111,7 +113,7 @@ public final class Session implements AutoCloseable {
 
     core.sessions().add(open);
     if (core.isClosed()) {
-      var unused = end();
+      end();
     }
     return this;
   }
@@ -163,6 +165,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
+  @CanIgnoreReturnValue
   private synchronized boolean keep(GrantedLease granted) {
     if (!isClosed) {
       ttl = granted.ttl();
@@ -407,6 +410,7 @@ public final class Session implements AutoCloseable {
   }
 
   /** Starts closing the session; the result completes when the lease is revoked, or cannot be. */
+  @CanIgnoreReturnValue
   CompletableFuture<Void> end() {
     synchronized (this) {
       if (isClosed) {

@@ -41,7 +41,7 @@ final class SessionLocks {
   synchronized DistributedLock get(String name) {
     for (Reference<?> gone; (gone = forgotten.poll()) != null; ) {
       if (gone instanceof Named named) {
-        boolean unused = locks.remove(named.name, named);
+        locks.remove(named.name, named);
       }
     }
     Named known = locks.get(name);

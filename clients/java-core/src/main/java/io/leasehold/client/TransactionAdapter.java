@@ -113,7 +113,7 @@ public final class TransactionAdapter<T> {
   <R, E extends Exception> R call(List<Hold> holds, TransactionWork<T, R, E> work)
       throws SQLException, E {
     Fence fence = new Fence(holds.stream().map(Hold::held).toList(), maxIdle);
-    long unused = holds.get(0).requireHeld();
+    holds.get(0).requireHeld();
     try {
       return EnclosingTransactions.runAlone(() -> runner.run(fence, work));
     } catch (SQLException | RuntimeException e) {

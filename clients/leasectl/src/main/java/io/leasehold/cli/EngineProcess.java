@@ -53,6 +53,6 @@ final class EngineProcess {
    */
   private static void end(Process process) {
     process.destroy();
-    var unused = process.onExit().join();
+    process.onExit().join();
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.testkit;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.CertificateSpec;
 import io.leasehold.tls.CertificateSpec.Usage;
@@ -40,10 +41,11 @@ final class ClusterCertificates {
   /** Creates a CA and the members' certificate in a directory. */
   static ClusterCertificates in(Path directory) {
     ClusterCertificates made = new ClusterCertificates(directory);
-    Path unused = made.issue(MEMBERS, MEMBER, Usage.MEMBER, List.of("localhost", "127.0.0.1"));
+    made.issue(MEMBERS, MEMBER, Usage.MEMBER, List.of("localhost", "127.0.0.1"));
     return made;
   }
 
+  @CanIgnoreReturnValue
   private Path issue(String folder, String commonName, Usage usage, List<String> hosts) {
     Path own = directory.resolve(folder);
     try {

@@ -29,7 +29,7 @@ final class ClusterParameters
     if (store(context).get(LeaseholdCluster.class) == null) {
       LeaseholdCluster cluster = LeaseholdCluster.of(annotation.members());
       store(context).put(LeaseholdCluster.class, cluster);
-      LeaseholdCluster unused = cluster.open();
+      cluster.open();
     }
   }
 

@@ -33,7 +33,7 @@ final class LeaseTime implements NanoClock {
     long goal = goalNanos.get();
     if (ahead < goal) {
       // A thread that loses the race finds the time already advanced.
-      boolean unused = aheadNanos.compareAndSet(ahead, Math.min(ahead + stepNanos, goal));
+      aheadNanos.compareAndSet(ahead, Math.min(ahead + stepNanos, goal));
     }
     // Read in this order: both values only grow, so the result is monotonic.
     return aheadNanos.get() + process.nanoTime();

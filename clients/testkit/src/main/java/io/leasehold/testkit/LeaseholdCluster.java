@@ -1,5 +1,6 @@
 package io.leasehold.testkit;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.auth.AuthChange;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
@@ -122,6 +123,7 @@ public final class LeaseholdCluster
   // ---------------------------------------------------------------- life
 
   /** Starts all members and waits until they have a leader. Returns this cluster. */
+  @CanIgnoreReturnValue
   public synchronized LeaseholdCluster open() {
     if (assembly != null) {
       throw new IllegalStateException("the cluster is open");
@@ -139,7 +141,7 @@ public final class LeaseholdCluster
     assembly = opened;
     try {
       opened.start(opened.members());
-      Member unused = leader();
+      leader();
       users.changes(random).forEach(this::apply);
     } catch (RuntimeException e) {
       close();
@@ -170,7 +172,7 @@ public final class LeaseholdCluster
       member.isolate(false);
     }
     assembly().start(all().stream().filter(member -> !member.isRunning()).toList());
-    Member unused = leader();
+    leader();
   }
 
   // ---------------------------------------------------------------- members
@@ -222,6 +224,7 @@ public final class LeaseholdCluster
    * Waits until one reachable member leads and all other reachable members follow it, and returns
    * it. Ignores killed, paused and isolated members.
    */
+  @CanIgnoreReturnValue
   public Member leader() {
     return leading().name();
   }
@@ -352,7 +355,7 @@ public final class LeaseholdCluster
 
   private void awaitLeaderIfPossible() {
     if (hasMajority()) {
-      Member unused = leader();
+      leader();
     }
   }
 
@@ -548,7 +551,7 @@ public final class LeaseholdCluster
   @Override
   public synchronized void beforeAll(ExtensionContext context) {
     if (testClassesDeep++ == 0) {
-      LeaseholdCluster unused = open();
+      open();
     }
   }
 
@@ -557,7 +560,7 @@ public final class LeaseholdCluster
   public synchronized void beforeEach(ExtensionContext context) {
     if (assembly == null) {
       isForOneTest = true;
-      LeaseholdCluster unused = open();
+      open();
     }
   }
 

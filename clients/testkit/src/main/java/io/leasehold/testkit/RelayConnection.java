@@ -115,7 +115,7 @@ final class RelayConnection implements PortRelays.Ready {
       }
       buffer.flip();
       if (buffer.hasRemaining()) {
-        int unused = to.write(buffer);
+        to.write(buffer);
       }
       buffer.compact();
       if (isEnded && !isOver && buffer.position() == 0) {

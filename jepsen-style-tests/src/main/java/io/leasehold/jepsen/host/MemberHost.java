@@ -108,7 +108,7 @@ public final class MemberHost {
             ServerConfig.of(flags, Map.of()), Environment.ofProcess(), this::fail);
     synchronized (this) {
       isStarting = false;
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
     }
     if (exitCode.join() == 0) {
       server.close();

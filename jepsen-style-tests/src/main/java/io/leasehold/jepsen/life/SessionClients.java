@@ -117,7 +117,7 @@ final class SessionClients implements AutoCloseable {
       if (heldNanos >= 0) {
         holds.add(new Held(lockName, name, lock.fencingToken(), fromNanos, heldNanos));
       }
-      boolean unused = lock.release();
+      lock.release();
     }
   }
 

@@ -134,7 +134,7 @@ final class HandOverWorkload implements Workload {
       if (now - unaskedNanos > delayNanos || context.isOver()) {
         break;
       }
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
       LockSupport.parkNanos(MILLISECONDS.toNanos(STEP_MILLIS));
     }
     if (heldNanos >= 0) {

@@ -1,5 +1,6 @@
 package io.leasehold.core.key;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -149,7 +150,7 @@ public final class HotQueues implements RangeView {
       if (op instanceof TxnOp.Range read
           && read.query().sortTarget() == RangeQuery.SortTarget.CREATE
           && isQueue(read.query().range())) {
-        var unused = load(read.query().range().first(), true, bytesMax / UNOBSERVED_SHARE);
+        load(read.query().range().first(), true, bytesMax / UNOBSERVED_SHARE);
       }
     }
   }
@@ -161,6 +162,7 @@ public final class HotQueues implements RangeView {
         && range.equals(KeyBounds.prefix(first));
   }
 
+  @CanIgnoreReturnValue
   private KeyQueue load(ByteArray prefix, boolean isNested, long most) {
     Prefix name = new Prefix(prefix, isNested);
     KeyQueue known = queues.get(name);

@@ -1,5 +1,6 @@
 package io.leasehold.core.state;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
@@ -37,7 +38,7 @@ final class AlarmTable {
   void endAllOf(LongPredicate members) {
     for (AlarmRecord alarm : all()) {
       if (members.test(alarm.memberId())) {
-        boolean unused = end(alarm);
+        end(alarm);
       }
     }
   }
@@ -82,6 +83,7 @@ final class AlarmTable {
     return true;
   }
 
+  @CanIgnoreReturnValue
   private boolean end(AlarmRecord alarm) {
     if (!alarms.remove(alarm)) {
       return false;

@@ -1,5 +1,6 @@
 package io.leasehold.core.state;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
@@ -81,7 +82,7 @@ final class LeaseCommands {
       public void revoke(long leaseId) {
         var revoke =
             new Command.Revoke(LeaseIds.of(leaseId), RevokeCause.REQUESTED, Command.NOT_FENCED);
-        var unused = LeaseCommands.this.revoke(0, revoke, true);
+        LeaseCommands.this.revoke(0, revoke, true);
       }
     };
   }
@@ -119,6 +120,7 @@ final class LeaseCommands {
     lease.endGrant();
   }
 
+  @CanIgnoreReturnValue
   Outcome revoke(long entryTerm, Command.Revoke revoke, boolean isRelease) {
     if (isFencedOff(revoke.fenceTerm(), entryTerm)) {
       return new Outcome.Fenced(revoke.fenceTerm(), entryTerm);

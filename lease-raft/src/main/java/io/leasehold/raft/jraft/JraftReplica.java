@@ -308,7 +308,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
   }
 
   private void transferLeadership() {
-    boolean unused = leader.transfer.start(raft.voters.others());
+    leader.transfer.start(raft.voters.others());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.leasehold.server.auth;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -49,7 +50,7 @@ final class JwtKeys {
       this.algorithm = null;
       this.verifying = null;
       this.signer = null;
-      boolean unused = readIssuerKeys();
+      readIssuerKeys();
       return;
     }
     JWSAlgorithm own = JWSAlgorithm.parse(method);
@@ -121,6 +122,7 @@ final class JwtKeys {
     }
   }
 
+  @CanIgnoreReturnValue
   private synchronized boolean readIssuerKeys() throws KeyFileException {
     Path file = issuerFile;
     if (file == null) {

@@ -79,16 +79,13 @@ final class RenewalPermissionCache implements KeyListener {
 
   /** Caches a search's verdict, unless the keys of the lease have changed since it began. */
   void keep(Verdict note, Lease lease, boolean isAllowed) {
-    boolean unused =
-        verdicts.replace(
-            lease.id(),
-            note,
-            new Verdict(lease, note.user, note.auth, isAllowed, clock.nanoTime()));
+    verdicts.replace(
+        lease.id(), note, new Verdict(lease, note.user, note.auth, isAllowed, clock.nanoTime()));
   }
 
   /** Forgets a search that found no such lease. */
   void drop(Verdict note, long leaseId) {
-    boolean unused = verdicts.remove(leaseId, note);
+    verdicts.remove(leaseId, note);
   }
 
   @Override

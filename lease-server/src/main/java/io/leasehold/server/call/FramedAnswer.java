@@ -1,5 +1,6 @@
 package io.leasehold.server.call;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -65,24 +66,22 @@ public final class FramedAnswer {
     isTakenOver = true;
     answer.run();
     if (isAdmitted) {
-      var unused =
-          onLoop(
-              written -> {
-                transport.takeOver();
-                var unusedHeaders =
-                    encoder()
-                        .writeHeaders(
-                            context, stream.id(), response, 0, false, context.newPromise());
-                var unusedData =
-                    encoder()
-                        .writeData(
-                            context,
-                            stream.id(),
-                            Unpooled.buffer().writeByte(0).writeInt(length),
-                            0,
-                            false,
-                            written);
-              });
+      onLoop(
+          written -> {
+            transport.takeOver();
+            var unusedHeaders =
+                encoder()
+                    .writeHeaders(context, stream.id(), response, 0, false, context.newPromise());
+            var unusedData =
+                encoder()
+                    .writeData(
+                        context,
+                        stream.id(),
+                        Unpooled.buffer().writeByte(0).writeInt(length),
+                        0,
+                        false,
+                        written);
+          });
     }
     return isAdmitted;
   }
@@ -119,13 +118,14 @@ public final class FramedAnswer {
 
   /** Aborts the call. Clients take this code for Unavailable, and may repeat their read. */
   public void reset() {
-    var unused = onLoop(written -> transport.reset(Http2Error.REFUSED_STREAM));
+    onLoop(written -> transport.reset(Http2Error.REFUSED_STREAM));
   }
 
   private Http2ConnectionEncoder encoder() {
     return transport.filter.handler.encoder();
   }
 
+  @CanIgnoreReturnValue
   private CompletableFuture<Void> onLoop(Consumer<ChannelPromise> write) {
     CompletableFuture<Void> result = new CompletableFuture<>();
     Runnable task =
@@ -139,8 +139,11 @@ public final class FramedAnswer {
                   .newPromise()
                   .addListener(
                       done -> {
-                        boolean unused =
-                            done.isSuccess() ? result.complete(null) : result.cancel(false);
+                        if (done.isSuccess()) {
+                          result.complete(null);
+                        } else {
+                          result.cancel(false);
+                        }
                       }));
           context.channel().flush();
         };

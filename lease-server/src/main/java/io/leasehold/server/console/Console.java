@@ -149,8 +149,7 @@ public final class Console implements HttpService {
                   + "For a published port of a container, set LEASEHOLD_OPEN_CONSOLE=true.\n"));
     } else if (exchange.path().equals(PATH) || exchange.path().equals(ROOT)) {
       exchange.headers().set(HttpHeaderNames.LOCATION, PATHS);
-      var unused =
-          exchange.send(HttpResponseStatus.TEMPORARY_REDIRECT, "text/plain", Unpooled.EMPTY_BUFFER);
+      exchange.send(HttpResponseStatus.TEMPORARY_REDIRECT, "text/plain", Unpooled.EMPTY_BUFFER);
     } else if (page == null) {
       exchange.send(Page.text(HttpResponseStatus.NOT_FOUND.code(), "see " + PATHS + "\n"));
     } else {

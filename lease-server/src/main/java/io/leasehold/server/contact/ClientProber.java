@@ -1,5 +1,6 @@
 package io.leasehold.server.contact;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -66,6 +67,7 @@ public final class ClientProber {
     return finding;
   }
 
+  @CanIgnoreReturnValue
   private Finding found(ConnectionState state) {
     if (finding.state() != ConnectionState.CLOSED) {
       finding = new Finding(state, clock.millis());
@@ -108,7 +110,7 @@ public final class ClientProber {
   /** The client has answered a ping of this class. */
   void answered() {
     isAnswered = true;
-    var unused = found(ConnectionState.ANSWERS);
+    found(ConnectionState.ANSWERS);
   }
 
   private void judge(ConnectionProbe probe) {

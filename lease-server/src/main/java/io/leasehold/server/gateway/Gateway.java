@@ -114,9 +114,8 @@ public final class Gateway implements HttpService {
 
   private HttpExchange.Listener refuse(HttpExchange exchange, HttpResponseStatus http, Status why) {
     Status status = why.getDescription() == null ? why.withDescription(http.reasonPhrase()) : why;
-    var unused =
-        exchange.send(
-            http, JsonAnswers.JSON, format.writer().refusal(status, exchange.channel().alloc()));
+    exchange.send(
+        http, JsonAnswers.JSON, format.writer().refusal(status, exchange.channel().alloc()));
     return HttpExchange.SKIPS_BODY;
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.server.gateway;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
@@ -212,6 +213,7 @@ final class JsonAnswers {
   }
 
   /** Ends the call with a refusal. The result reports whether it has left this member. */
+  @CanIgnoreReturnValue
   ChannelFuture refuse(HttpResponseStatus http, Status status) {
     isEnded = true;
     StreamFormat form = stream;

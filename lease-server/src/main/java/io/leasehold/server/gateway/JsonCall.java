@@ -140,7 +140,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
 
   /** Answers in place of the service. */
   private void refuse(HttpResponseStatus http, Status status) {
-    var unused = answers.refuse(http, status);
+    answers.refuse(http, status);
     cancel();
   }
 

@@ -77,7 +77,7 @@ public final class BrowserGuard implements HttpService {
       return HttpExchange.SKIPS_BODY;
     }
     if (exchange.request().method().equals(HttpMethod.OPTIONS)) {
-      var unused = exchange.send(HttpResponseStatus.OK, "text/plain", Unpooled.EMPTY_BUFFER);
+      exchange.send(HttpResponseStatus.OK, "text/plain", Unpooled.EMPTY_BUFFER);
       return HttpExchange.SKIPS_BODY;
     }
     return guarded.begin(exchange);

@@ -1,5 +1,6 @@
 package io.leasehold.server.http;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -121,6 +122,7 @@ public final class HttpExchange {
   }
 
   /** Sends a whole answer. The result reports whether it has left this member. */
+  @CanIgnoreReturnValue
   public ChannelFuture send(HttpResponseStatus status, CharSequence contentType, ByteBuf body) {
     if (isAnswered) {
       body.release();
@@ -140,11 +142,10 @@ public final class HttpExchange {
 
   /** Sends a page as the whole answer. */
   public void send(Page page) {
-    var unused =
-        send(
-            HttpResponseStatus.valueOf(page.status()),
-            page.contentType(),
-            Unpooled.wrappedBuffer(page.body().getBytes(StandardCharsets.UTF_8)));
+    send(
+        HttpResponseStatus.valueOf(page.status()),
+        page.contentType(),
+        Unpooled.wrappedBuffer(page.body().getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Returns whether the head of the answer was sent. */

@@ -1,5 +1,6 @@
 package io.leasehold.server.lock;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Status;
 import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.LockStatus;
@@ -95,13 +96,14 @@ final class Acquisition {
     isAbandoned = true;
     Outcome.LockDecided lock = decision;
     if (lock != null && (lock.state() == LockState.QUEUED || lock.isNew())) {
-      boolean unused = stopWaiting();
+      stopWaiting();
       leave(lock);
     }
   }
 
   /** Removes the claim; returns false if it was decided already. */
   @SuppressWarnings("ReferenceEquality")
+  @CanIgnoreReturnValue
   private boolean stopWaiting() {
     Waiting tried = null;
     for (Waiting claim = waiting; claim != null && claim != tried; claim = waiting) {

@@ -1,5 +1,6 @@
 package io.leasehold.server.lock;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Status;
 import io.leasehold.api.v1.HandOverRequest;
 import io.leasehold.api.v1.HandOverResponse;
@@ -219,7 +220,7 @@ final class HandOverCall {
       response.setHandOver(HandOverMessages.pending(inForce));
     }
     if (refusal != null) {
-      boolean unused = refuse(refusal);
+      refuse(refusal);
     } else {
       call.send(
           response
@@ -231,6 +232,7 @@ final class HandOverCall {
     }
   }
 
+  @CanIgnoreReturnValue
   private boolean refuse(String why) {
     Status refusal = EtcdError.HAND_OVER_REFUSED.because(why);
     call.fail(refusal);

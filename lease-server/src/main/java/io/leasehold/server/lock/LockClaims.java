@@ -1,5 +1,6 @@
 package io.leasehold.server.lock;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
@@ -196,6 +197,7 @@ public final class LockClaims implements KeyListener {
 
   /** Removes a claim; returns false if it has been decided or removed already. */
   @SuppressWarnings("ReferenceEquality")
+  @CanIgnoreReturnValue
   synchronized boolean remove(Claim claim) {
     if (claim.order == 0) {
       return false;

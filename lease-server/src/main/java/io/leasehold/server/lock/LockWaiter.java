@@ -71,7 +71,7 @@ public final class LockWaiter {
     if (first.cancel(false)) {
       Waiting current = waiting;
       if (current != null) {
-        boolean unused = keys.claims().remove(current);
+        keys.claims().remove(current);
       }
       release();
     }
@@ -114,7 +114,7 @@ public final class LockWaiter {
       }
       // A waiter that left meanwhile had no entry to delete yet.
       if (first.isCompletedExceptionally()) {
-        boolean unused = keys.claims().remove(claim);
+        keys.claims().remove(claim);
         release();
       }
     }

@@ -1,5 +1,6 @@
 package io.leasehold.server.memory;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.leasehold.raft.memory.SmallSizes;
@@ -226,6 +227,7 @@ public final class AnswerShare {
     return true;
   }
 
+  @CanIgnoreReturnValue
   private Runnable stopWaiting() {
     Runnable retry = resume;
     resume = null;
@@ -362,7 +364,7 @@ public final class AnswerShare {
       }
       end = code;
       listener = endListener;
-      var unused = stopWaiting();
+      stopWaiting();
       recharge();
       if (isInParts) {
         memory.active.remove(this);

@@ -1,5 +1,6 @@
 package io.leasehold.server.metrics;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -46,7 +47,7 @@ public final class CallMetrics implements ServerInterceptor {
 
   /** Exports a method's counters before its first call, so that a rate includes that call. */
   public void register(MethodDescriptor<?, ?> method) {
-    var unused = of(method);
+    of(method);
   }
 
   /** Counts the start of a call that no interceptor sees. */
@@ -54,6 +55,7 @@ public final class CallMetrics implements ServerInterceptor {
     return new Call(of(method));
   }
 
+  @CanIgnoreReturnValue
   private Method of(MethodDescriptor<?, ?> method) {
     Method known = methods.get(method.getFullMethodName());
     return known != null
@@ -153,9 +155,10 @@ public final class CallMetrics implements ServerInterceptor {
               .tags(tags)
               .description("Calls started by clients.")
               .register(registry);
-      var unused = handled(Status.Code.OK);
+      handled(Status.Code.OK);
     }
 
+    @CanIgnoreReturnValue
     Counter handled(Status.Code code) {
       Counter known = handled.get(code);
       return known != null ? known : handled.computeIfAbsent(code, this::newHandled);

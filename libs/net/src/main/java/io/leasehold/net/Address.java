@@ -1,5 +1,6 @@
 package io.leasehold.net;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.net.IDN;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -54,6 +55,7 @@ public record Address(String scheme, String host, int port) {
    *
    * @throws IllegalArgumentException as {@link #parse} does
    */
+  @CanIgnoreReturnValue
   public static Address parseEndpoint(String text) {
     String host = withoutBrackets(authority(text));
     return isIpv6(host) ? new Address(scheme(text), host, CLIENT_PORT) : parse(text);

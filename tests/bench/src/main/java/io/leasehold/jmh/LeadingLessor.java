@@ -1,5 +1,6 @@
 package io.leasehold.jmh;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
@@ -75,21 +76,23 @@ final class LeadingLessor implements LeaseChangeListener {
   /** Grants leases numbered from 1 on. */
   void grant(int count, Duration ttl) {
     for (int i = 1; i <= count; i++) {
-      var unused = apply(new Command.Grant(id(i), ttl.toMillis()));
+      apply(new Command.Grant(id(i), ttl.toMillis()));
       if (i % TICK_EVERY == 0) {
-        long unusedNext = tick();
+        tick();
       }
     }
-    long unusedNext = tick();
+    tick();
   }
 
   /** Applies an entry with one command. */
+  @CanIgnoreReturnValue
   Outcome apply(Command command) {
     index++;
     return machine.apply(TERM, command);
   }
 
   /** Applies an entry. */
+  @CanIgnoreReturnValue
   List<Outcome> apply(List<Command> commands) {
     index++;
     return machine.apply(TERM, commands.stream().map(LoggedCommand::of).toList());
@@ -122,6 +125,7 @@ final class LeadingLessor implements LeaseChangeListener {
     return nowNanos;
   }
 
+  @CanIgnoreReturnValue
   long tick() {
     return lessor().tick(nowNanos);
   }

@@ -56,7 +56,7 @@ public class LeaseSchedulerBenchmark {
     // Ticks that came late would pass for stalls.
     while (leading.machine().leases().size() > 0) {
       leading.pass(TICK);
-      long unused = leading.tick();
+      leading.tick();
       commands += leading.commit();
     }
     return commands;
@@ -68,7 +68,7 @@ public class LeaseSchedulerBenchmark {
     Duration passed = Duration.ZERO;
     for (; passed.compareTo(TTL.dividedBy(2)) < 0; passed = passed.plus(TICK)) {
       leading.pass(TICK);
-      long unused = leading.tick();
+      leading.tick();
     }
     long nowNanos = leading.nowNanos();
     for (int i = 1; i <= leases; i++) {
@@ -76,7 +76,7 @@ public class LeaseSchedulerBenchmark {
     }
     for (; passed.compareTo(TTL) <= 0; passed = passed.plus(TICK)) {
       leading.pass(TICK);
-      long unused = leading.tick();
+      leading.tick();
     }
     return leading.machine().leases().size();
   }

@@ -1,5 +1,6 @@
 package io.leasehold.harness;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -162,11 +163,13 @@ public final class ChildProcess implements Program, AutoCloseable {
   }
 
   /** Waits until the program has exited, and returns its exit code. */
+  @CanIgnoreReturnValue
   public int awaitExit() {
     return awaitExit(EXIT_MAX);
   }
 
   /** As {@link #awaitExit()}, and kills a program that takes longer. */
+  @CanIgnoreReturnValue
   public int awaitExit(Duration max) {
     try {
       return process.onExit().orTimeout(max.toMillis(), TimeUnit.MILLISECONDS).join().exitValue();

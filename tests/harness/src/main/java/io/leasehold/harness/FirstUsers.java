@@ -30,37 +30,33 @@ public final class FirstUsers {
    */
   public static void add(Channel member, String... others) {
     for (String user : others) {
-      var unusedRole = auth(member).roleAdd(AuthRoleAddRequest.newBuilder().setName(user).build());
-      var unusedPermission =
-          auth(member)
-              .roleGrantPermission(
-                  AuthRoleGrantPermissionRequest.newBuilder()
-                      .setName(user)
-                      .setPerm(
-                          Permission.newBuilder()
-                              .setPermType(Permission.Type.READWRITE)
-                              .setKey(ZERO_BYTE)
-                              .setRangeEnd(ZERO_BYTE))
-                      .build());
+      auth(member).roleAdd(AuthRoleAddRequest.newBuilder().setName(user).build());
+      auth(member)
+          .roleGrantPermission(
+              AuthRoleGrantPermissionRequest.newBuilder()
+                  .setName(user)
+                  .setPerm(
+                      Permission.newBuilder()
+                          .setPermType(Permission.Type.READWRITE)
+                          .setKey(ZERO_BYTE)
+                          .setRangeEnd(ZERO_BYTE))
+                  .build());
       addWithRole(member, user);
     }
     addWithRole(member, ROOT);
-    var unused = auth(member).authEnable(AuthEnableRequest.getDefaultInstance());
+    auth(member).authEnable(AuthEnableRequest.getDefaultInstance());
   }
 
   /** Adds a user without a password, and gives it the role of its name. */
   private static void addWithRole(Channel member, String user) {
-    var unusedUser =
-        auth(member)
-            .userAdd(
-                AuthUserAddRequest.newBuilder()
-                    .setName(user)
-                    .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
-                    .build());
-    var unusedRole =
-        auth(member)
-            .userGrantRole(
-                AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(user).build());
+    auth(member)
+        .userAdd(
+            AuthUserAddRequest.newBuilder()
+                .setName(user)
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
+                .build());
+    auth(member)
+        .userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(user).build());
   }
 
   private static AuthBlockingStub auth(Channel member) {

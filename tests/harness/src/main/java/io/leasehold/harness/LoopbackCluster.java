@@ -63,7 +63,7 @@ public final class LoopbackCluster extends Cluster<MemberProcess> {
 
   /** Leaves a member out from now on, which the cluster has removed. It may still run. */
   public void forget(MemberProcess removed) {
-    boolean unused = members().remove(removed);
+    members().remove(removed);
   }
 
   /**

@@ -110,7 +110,7 @@ public final class SqlServer implements AutoCloseable {
   /** Shuts down, which ends all sessions, and starts again with the same data and port. */
   public void restart() throws IOException {
     process.signal(kind == Kind.POSTGRESQL ? "INT" : "TERM");
-    int unused = process.awaitExit();
+    process.awaitExit();
     process = launch();
   }
 
@@ -141,7 +141,7 @@ public final class SqlServer implements AutoCloseable {
   @Override
   public void close() {
     process.signal(kind == Kind.POSTGRESQL ? "QUIT" : "KILL");
-    int unused = process.awaitExit();
+    process.awaitExit();
     Directories.delete(home);
   }
 }

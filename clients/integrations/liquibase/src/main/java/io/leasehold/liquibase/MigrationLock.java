@@ -2,7 +2,6 @@ package io.leasehold.liquibase;
 
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
-import io.leasehold.client.LossReason;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -50,7 +49,7 @@ final class MigrationLock implements AutoCloseable {
   /** Waits for a time, or until the lock is lost; returns whether it is held. */
   boolean isHeldAfter(Duration time) throws InterruptedException {
     try {
-      LossReason unused = hold.lost().get(time.toNanos(), TimeUnit.NANOSECONDS);
+      hold.lost().get(time.toNanos(), TimeUnit.NANOSECONDS);
       return false;
     } catch (TimeoutException e) {
       return hold.isHeld();
@@ -85,7 +84,7 @@ final class MigrationLock implements AutoCloseable {
         connection.close();
       }
       // The lease may recover. From here on the row protects, until its session has ended.
-      boolean unused = hold.release();
+      hold.release();
     } catch (SQLException e) {
       Scope.getCurrentScope().getLog(getClass()).warning("The connection does not end", e);
     }
@@ -94,7 +93,7 @@ final class MigrationLock implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    boolean unused = hold.release();
+    hold.release();
     cluster.close();
   }
 }

@@ -91,8 +91,7 @@ final class HeldJob {
     Duration atLeast = configuration.getLockAtLeastFor();
     long mostNanos = fromNanos + nanos(configuration.getLockAtMostFor());
     try {
-      Hold unused =
-          hold.expireWithin(until(mostNanos)).closeNotBefore(until(fromNanos + nanos(atLeast)));
+      hold.expireWithin(until(mostNanos)).closeNotBefore(until(fromNanos + nanos(atLeast)));
     } catch (LeaseLostException e) {
       LOG.debug("the lock of job {} is lost", name, e);
       return false;
@@ -122,7 +121,7 @@ final class HeldJob {
 
   private boolean hasExpired() {
     try {
-      long unused = hold.requireHeld();
+      hold.requireHeld();
       return false;
     } catch (LeaseLostException e) {
       return e.reason() == LossReason.EXPIRED;
@@ -142,7 +141,7 @@ final class HeldJob {
     boolean mayStay = atLeast != null && atLeast - LeaseClock.nanoTime() > -SLACK_NANOS;
     // A hold that has just expired here still has its key, which must stay too.
     if (hold.isHeld() || !mayStay) {
-      boolean unused = hold.release();
+      hold.release();
     }
     if (mayStay && atLeast != null) {
       // The lock's lease is no longer renewed. It outlives this process, but may expire a few
@@ -155,7 +154,7 @@ final class HeldJob {
   }
 
   private void free() {
-    boolean unusedRelease = hold.release();
+    hold.release();
     cover.replace(Duration.ZERO);
     var unused =
         client

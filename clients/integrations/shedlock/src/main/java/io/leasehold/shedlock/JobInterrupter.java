@@ -31,7 +31,7 @@ final class JobInterrupter {
   synchronized void stop() {
     isStopped = true;
     if (hasInterrupted && !wasMarked && Thread.currentThread().equals(job)) {
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
     }
   }
 }

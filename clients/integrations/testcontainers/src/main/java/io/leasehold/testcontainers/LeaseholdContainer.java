@@ -1,6 +1,5 @@
 package io.leasehold.testcontainers;
 
-import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import java.time.Duration;
 import org.testcontainers.containers.GenericContainer;
@@ -53,7 +52,7 @@ public final class LeaseholdContainer extends GenericContainer<LeaseholdContaine
     setWaitStrategy(Wait.forHttp("/readyz").forPort(METRICS_PORT).withStartupTimeout(START_MAX));
     if (isOfNoRegistry()) {
       // A registry may have an unrelated image with this name.
-      LeaseholdContainer unused = withImagePullPolicy(name -> false);
+      withImagePullPolicy(name -> false);
     }
   }
 
@@ -99,7 +98,7 @@ public final class LeaseholdContainer extends GenericContainer<LeaseholdContaine
 
   private void requireImage() {
     try {
-      InspectImageResponse unused = getDockerClient().inspectImageCmd(image).exec();
+      getDockerClient().inspectImageCmd(image).exec();
     } catch (NotFoundException e) {
       throw new IllegalStateException(
           "there is no image "

@@ -87,7 +87,7 @@ public final class LeaseholdContainers
     }
     isRunning = true;
     try {
-      Void unused = Startables.deepStart(members).join();
+      Startables.deepStart(members).join();
     } catch (CompletionException e) {
       stop();
       Throwable cause = e.getCause();

@@ -41,10 +41,11 @@ public final class CallFutures {
     var unused =
         raw.whenCompleteAsync(
             (answer, failure) -> {
-              boolean unusedFirst =
-                  failure == null
-                      ? handed.complete(answer)
-                      : handed.completeExceptionally(unwrapped(failure));
+              if (failure == null) {
+                handed.complete(answer);
+              } else {
+                handed.completeExceptionally(unwrapped(failure));
+              }
             },
             executor);
     return handed;

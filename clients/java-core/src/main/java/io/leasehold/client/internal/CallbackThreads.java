@@ -91,7 +91,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
         LOG.warn("a callback failed", e);
       }
       // An interrupt was meant for the callback alone.
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
     }
   }
 

@@ -68,7 +68,7 @@ final class FallbackExecutor implements Executor, AutoCloseable {
   }
 
   private void lookLater() {
-    var unused = owner.executeAt(clock.nanoTime() + LOOK_NANOS, this::look);
+    owner.executeAt(clock.nanoTime() + LOOK_NANOS, this::look);
   }
 
   private void look() {

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,6 +38,7 @@ public final class OwnerThread implements Owner, AutoCloseable {
   }
 
   @Override
+  @CanIgnoreReturnValue
   public Future<?> executeAt(long nanos, Runnable task) {
     return executor.schedule(
         guarded(task), Math.max(0, nanos - clock.nanoTime()), TimeUnit.NANOSECONDS);

@@ -50,7 +50,7 @@ public final class PacedExecutor implements Executor, AutoCloseable {
     }
     if (!waiting.isEmpty() && !isCheckPlanned) {
       isCheckPlanned = true;
-      var unused = owner.executeAt(clock.nanoTime() + BRIEF_NANOS, this::check);
+      owner.executeAt(clock.nanoTime() + BRIEF_NANOS, this::check);
     }
   }
 
@@ -84,7 +84,7 @@ public final class PacedExecutor implements Executor, AutoCloseable {
       for (Runnable task = first; task != null; task = next(this)) {
         task.run();
         // An interrupt was meant for that task alone.
-        boolean unused = Thread.interrupted();
+        Thread.interrupted();
       }
     }
   }

@@ -21,7 +21,7 @@ public final class Waits {
   public static boolean await(Future<?> end, Duration most) {
     boolean wasInterrupted = Thread.interrupted();
     try {
-      Object unused = end.get(most.toNanos(), TimeUnit.NANOSECONDS);
+      end.get(most.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       wasInterrupted = true;
     } catch (TimeoutException | ExecutionException e) {

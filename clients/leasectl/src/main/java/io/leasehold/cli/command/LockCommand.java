@@ -295,7 +295,7 @@ final class LockCommand {
       running = command;
       Signal early = signalled.get();
       if (early != null) {
-        boolean unused = Thread.interrupted();
+        Thread.interrupted();
         command.pass(early);
       }
       var unused =

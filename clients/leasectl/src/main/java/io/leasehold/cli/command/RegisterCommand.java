@@ -79,13 +79,12 @@ final class RegisterCommand {
 
   /** Waits for a signal, but only until a timeout or the completion of something else. */
   private boolean isSignalledWithin(Duration timeout, CompletableFuture<?> other) {
-    var unused =
-        CompletableFuture.anyOf(
-                signalled,
-                other
-                    .thenApply(done -> true)
-                    .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS))
-            .join();
+    CompletableFuture.anyOf(
+            signalled,
+            other
+                .thenApply(done -> true)
+                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS))
+        .join();
     return signalled.isDone();
   }
 

@@ -52,7 +52,7 @@ public final class Signals {
                   }
                   return null;
                 });
-        Object unused = handle.invoke(null, named.newInstance(signal.name()), handler);
+        handle.invoke(null, named.newInstance(signal.name()), handler);
       }
     } catch (ReflectiveOperationException e) {
       System.getLogger(Signals.class.getName())

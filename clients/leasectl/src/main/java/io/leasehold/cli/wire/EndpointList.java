@@ -23,7 +23,7 @@ public final class EndpointList {
     }
     for (String endpoint : endpoints) {
       try {
-        var unused = Address.parseEndpoint(endpoint);
+        Address.parseEndpoint(endpoint);
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(
             "--endpoints "

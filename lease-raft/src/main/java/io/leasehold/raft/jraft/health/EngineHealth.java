@@ -199,12 +199,12 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
 
   @Override
   public void transferLeadership(List<PeerId> candidates) {
-    boolean unused = transfer.start(candidates);
+    transfer.start(candidates);
   }
 
   @Override
   public void yieldToMajority() {
-    boolean unused = transfer.start(voters.others(), majority());
+    transfer.start(voters.others(), majority());
   }
 
   @Override

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.raft.jraft.rpc.DiskReport;
 import io.leasehold.raft.jraft.rpc.Replicators;
@@ -82,11 +83,13 @@ public final class LeadershipTransfer {
    *
    * @return false when this member does not lead, or there is no candidate
    */
+  @CanIgnoreReturnValue
   public boolean start(List<PeerId> candidates) {
     return start(candidates, 1);
   }
 
   /** As {@link #start(List)}, but only if so many candidates make progress. */
+  @CanIgnoreReturnValue
   public boolean start(List<PeerId> candidates, int needed) {
     return search(candidates, needed) != null;
   }

@@ -118,9 +118,7 @@ public final class NodeInternals {
    */
   void correctLeaderContact() {
     if (!node.isLeader(true)) {
-      boolean unused =
-          JraftInternals.NODE_LEADER_CONTACT.compareAndSet(
-              node, Long.MAX_VALUE, Utils.monotonicMs());
+      JraftInternals.NODE_LEADER_CONTACT.compareAndSet(node, Long.MAX_VALUE, Utils.monotonicMs());
     }
   }
 

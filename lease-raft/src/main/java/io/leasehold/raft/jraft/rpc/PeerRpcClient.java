@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.Message;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.PeerAddress;
@@ -63,7 +64,7 @@ final class PeerRpcClient implements RpcClient {
             ((MemberNodeOptions) options).getRaftOptions(), MemoryPlan.CURRENT.replicationBytes());
     ours.replicators().start(Objects.requireNonNull(group), new FollowerLinks());
     for (PeerAddress other : ours.others()) {
-      PeerLinks unused = links(new Endpoint(other.host(), other.port()));
+      links(new Endpoint(other.host(), other.port()));
     }
     planMaintenance(MAINTAIN_MILLIS);
     return true;
@@ -289,6 +290,7 @@ final class PeerRpcClient implements RpcClient {
     }
   }
 
+  @CanIgnoreReturnValue
   private PeerLinks links(Endpoint endpoint) {
     PeerLinks toPeer =
         links.computeIfAbsent(

@@ -331,7 +331,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
     @Override
     public synchronized void close() {
-      boolean unused = open.remove(link);
+      open.remove(link);
       if (!done && !isClosed && !answers.isCancelled()) {
         isClosed = true;
         answers.onCompleted();

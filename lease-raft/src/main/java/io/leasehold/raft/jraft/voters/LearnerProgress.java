@@ -44,7 +44,7 @@ final class LearnerProgress {
 
   /** Polls these learners again, and stops tracking any other member. */
   void ask(Replicators replicators, Collection<PeerId> learners) {
-    boolean unused = level.retainAll(new HashSet<>(learners));
+    level.retainAll(new HashSet<>(learners));
     long needed = formerIndex;
     formerIndex = appliedIndex.getAsLong();
     for (PeerId learner : learners) {
@@ -59,7 +59,7 @@ final class LearnerProgress {
             });
       } catch (RuntimeException e) {
         LOG.warn("cannot send a heartbeat to {}", learner, e);
-        boolean unusedToo = level.remove(learner);
+        level.remove(learner);
       }
     }
   }
@@ -72,6 +72,10 @@ final class LearnerProgress {
             && response != null
             && response.hasLastLogIndex()
             && response.getLastLogIndex() >= needed;
-    boolean unused = isCaughtUp ? level.add(learner) : level.remove(learner);
+    if (isCaughtUp) {
+      level.add(learner);
+    } else {
+      level.remove(learner);
+    }
   }
 }

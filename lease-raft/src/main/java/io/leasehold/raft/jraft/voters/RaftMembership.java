@@ -186,6 +186,6 @@ public final class RaftMembership {
   }
 
   private static void disconnect(NodeImpl from, PeerId peer) {
-    boolean unused = from.getRpcService().disconnect(peer.getEndpoint());
+    from.getRpcService().disconnect(peer.getEndpoint());
   }
 }

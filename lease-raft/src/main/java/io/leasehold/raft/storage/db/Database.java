@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage.db;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.Exceptions;
 import java.io.IOException;
@@ -96,16 +97,16 @@ public final class Database implements DatabaseView, AutoCloseable {
 
   /** Runs an operation; a failure is reported as a failure of {@code what}. Any thread. */
   public void use(String what, Action action) {
-    Object unused =
-        ask(
-            what,
-            current -> {
-              action.on(current);
-              return null;
-            });
+    ask(
+        what,
+        current -> {
+          action.on(current);
+          return null;
+        });
   }
 
   /** Runs a query; a failure is reported as a failure of {@code what}. Any thread. */
+  @CanIgnoreReturnValue
   public <T> @Nullable T ask(String what, Question<T> question) {
     use.readLock().lock();
     try {
@@ -243,13 +244,12 @@ public final class Database implements DatabaseView, AutoCloseable {
   public void flushSoon() {
     try (FlushOptions options =
         new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
-      var unused =
-          ask(
-              "cannot flush the state",
-              current -> {
-                current.flush(options);
-                return true;
-              });
+      ask(
+          "cannot flush the state",
+          current -> {
+            current.flush(options);
+            return true;
+          });
     }
   }
 

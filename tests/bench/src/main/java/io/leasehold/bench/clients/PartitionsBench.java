@@ -69,7 +69,7 @@ public final class PartitionsBench implements Runnable {
 
   private void consume(int partition, Hold hold) throws Exception {
     starts.incrementAndGet();
-    var unused = hold.handOverRequested().get();
+    hold.handOverRequested().get();
   }
 
   private static long cpuMillis(Runnable action, BooleanSupplier isDone) {

@@ -1,5 +1,6 @@
 package io.leasehold.bench.etcd;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 
 /**
@@ -79,13 +80,14 @@ public final class KeepAliveMessages {
         int skipped = (int) varint(in);
         at += skipped;
       } else if ((tag & WIRE_TYPE_MASK) == WIRE_TYPE_VARINT) {
-        long unused = varint(in);
+        varint(in);
       } else {
         throw new IllegalArgumentException("not an answer to a renewal: field " + tag);
       }
     }
   }
 
+  @CanIgnoreReturnValue
   private long varint(ByteBuf in) {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {

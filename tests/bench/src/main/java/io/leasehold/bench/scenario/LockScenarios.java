@@ -97,14 +97,13 @@ final class LockScenarios {
    */
   private static Calls bestCalls(Bench bench) {
     try {
-      var unused =
-          LocksGrpc.newBlockingStub(bench.cluster().leader().channel())
-              .withDeadlineAfter(PROBE_SECONDS_MAX, TimeUnit.SECONDS)
-              .release(
-                  ReleaseRequest.newBuilder()
-                      .setKey(ByteString.copyFromUtf8("lock/1"))
-                      .setToken(1)
-                      .build());
+      LocksGrpc.newBlockingStub(bench.cluster().leader().channel())
+          .withDeadlineAfter(PROBE_SECONDS_MAX, TimeUnit.SECONDS)
+          .release(
+              ReleaseRequest.newBuilder()
+                  .setKey(ByteString.copyFromUtf8("lock/1"))
+                  .setToken(1)
+                  .build());
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
         return LockServiceLane::new;

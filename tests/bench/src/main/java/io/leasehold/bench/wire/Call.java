@@ -1,5 +1,6 @@
 package io.leasehold.bench.wire;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
@@ -81,6 +82,7 @@ public final class Call {
     }
   }
 
+  @CanIgnoreReturnValue
   private ByteBuf frame(int length, boolean isLast) {
     int flags = isLast ? Http2Handler.END_STREAM : 0;
     return connection.frame(length, Http2Handler.DATA, flags, streamId);
@@ -89,7 +91,7 @@ public final class Call {
   /** Says that nothing more will be sent. */
   public void end() {
     if (held == null) {
-      ByteBuf unused = frame(0, true);
+      frame(0, true);
     } else {
       isEndHeld = true;
     }

@@ -118,7 +118,7 @@ public final class Http1Connection {
   private void send(Channel to, byte[] content) {
     ByteBuf request = to.alloc().buffer(head.length + LENGTH_BYTES_MAX + content.length);
     request.writeBytes(head);
-    int unusedLength = ByteBufUtil.writeAscii(request, content.length + "\r\n\r\n");
+    ByteBufUtil.writeAscii(request, content.length + "\r\n\r\n");
     request.writeBytes(content);
     ChannelFuture unused = to.writeAndFlush(request, to.voidPromise());
   }

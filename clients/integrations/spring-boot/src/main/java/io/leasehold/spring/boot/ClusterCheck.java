@@ -35,7 +35,7 @@ public final class ClusterCheck {
    */
   public Map<String, Object> run() throws InterruptedException {
     try {
-      var unused = client.keys().getAsync(KEY).get(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+      client.keys().getAsync(KEY).get(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       throw new UnavailableException("no member has answered within " + PATIENCE, e);
     } catch (ExecutionException e) {

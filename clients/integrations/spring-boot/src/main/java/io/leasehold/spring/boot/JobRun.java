@@ -55,7 +55,7 @@ final class JobRun {
         }
         LOG.warn("run " + name + " has committed nothing, and is retried: " + e);
         // The interrupt by which the lock stopped the method may still be pending.
-        boolean unused = Thread.interrupted();
+        Thread.interrupted();
         if (shutdown.beginsWithin(RETRY_DELAY)) {
           throw e;
         }
@@ -78,15 +78,14 @@ final class JobRun {
 
     void run() throws Exception {
       // A retry waits out the outage, since the other instances may have skipped the run by now.
-      boolean unused =
-          locks.runWithin(
-              method.lock(),
-              isRetry ? Optional.empty() : method.maxWait(),
-              hold -> {
-                hold.once(name, this::callMethod)
-                    .ifPresent(earlier -> LOG.info(method.lock() + " is skipped: " + earlier));
-                return true;
-              });
+      locks.runWithin(
+          method.lock(),
+          isRetry ? Optional.empty() : method.maxWait(),
+          hold -> {
+            hold.once(name, this::callMethod)
+                .ifPresent(earlier -> LOG.info(method.lock() + " is skipped: " + earlier));
+            return true;
+          });
     }
 
     private void callMethod(Hold hold) throws Exception {
@@ -119,7 +118,7 @@ final class JobRun {
   /** Asks the hold, since the method's exception may be about another lock, or hide the cause. */
   private static boolean wasAtRisk(Hold hold) {
     try {
-      long unused = hold.requireHeld();
+      hold.requireHeld();
       return false;
     } catch (LeaseLostException e) {
       return e.reason() != LossReason.CLOSED;

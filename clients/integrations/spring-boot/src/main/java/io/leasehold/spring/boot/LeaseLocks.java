@@ -1,5 +1,6 @@
 package io.leasehold.spring.boot;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.DistributedLock;
 import io.leasehold.client.HeldWork;
 import io.leasehold.client.Hold;
@@ -72,13 +73,14 @@ public final class LeaseLocks implements AutoCloseable {
           DistributedLock lock = session.lock(prefix + name);
           boolean isTaken = isTaken(lock, wait, observation);
           if (isTaken) {
-            Object unused = runAndRelease(lock, work);
+            runAndRelease(lock, work);
           }
           return isTaken;
         });
   }
 
   /** As {@link #tryRun}, and without a timeout as {@link #run}. */
+  @CanIgnoreReturnValue
   boolean runWithin(String name, Optional<Duration> wait, HeldWork<?> work) throws Exception {
     return tryRun(name, wait.orElse(ENDLESS), work);
   }
@@ -93,16 +95,17 @@ public final class LeaseLocks implements AutoCloseable {
   private static boolean isTaken(DistributedLock lock, Duration wait, Observation observation)
       throws InterruptedException {
     boolean isTaken = lock.tryLockThroughOutages(wait);
-    Observation unused = observation.lowCardinalityKeyValue(TAKEN, Boolean.toString(isTaken));
+    observation.lowCardinalityKeyValue(TAKEN, Boolean.toString(isTaken));
     return isTaken;
   }
 
+  @CanIgnoreReturnValue
   private static <T> T runAndRelease(DistributedLock lock, HeldWork<T> work) throws Exception {
     try {
       return lock.runWhileHeld(work);
     } finally {
       // If losing the lock affected the work, an exception was already thrown.
-      boolean unused = lock.release();
+      lock.release();
     }
   }
 

@@ -81,11 +81,11 @@ public final class LeaseholdAutoConfiguration {
             .connectTimeout(properties.connectTimeout());
     Boolean allowsUnfenced = properties.allowUnfencedDatabases();
     if (allowsUnfenced != null) {
-      LeaseClient.Builder unused = builder.allowUnfencedDatabases(allowsUnfenced);
+      builder.allowUnfencedDatabases(allowsUnfenced);
     }
     SslBundle bundle = connection.getSslBundle();
     if (bundle != null) {
-      LeaseClient.Builder unused = builder.tls(bundle.createSslContext());
+      builder.tls(bundle.createSslContext());
       if (bundle.getOptions().isSpecified()) {
         LogFactory.getLog(getClass())
             .warn(
@@ -109,7 +109,7 @@ public final class LeaseholdAutoConfiguration {
               : "leasehold.username is set without leasehold.password");
     }
     if (!user.isEmpty()) {
-      LeaseClient.Builder unused = builder.user(user, secret);
+      builder.user(user, secret);
     }
   }
 

@@ -39,7 +39,7 @@ final class LockedMethod {
         "a maxIdle above 0");
     if (!locked.job().isEmpty()) {
       require(isOnce(), "once = true for job");
-      String unused = NamedRun.checkName(LONGEST_FIRE_TIME + " " + job());
+      NamedRun.checkName(LONGEST_FIRE_TIME + " " + job());
     }
   }
 

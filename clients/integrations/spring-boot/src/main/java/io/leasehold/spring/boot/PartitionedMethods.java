@@ -57,7 +57,7 @@ final class PartitionedMethods implements SmartLifecycle {
     ReflectionUtils.makeAccessible(invocable);
     return (partition, hold) -> {
       try {
-        Object unused = invocable.invoke(bean, partition, hold);
+        invocable.invoke(bean, partition, hold);
       } catch (InvocationTargetException e) {
         ReflectionUtils.rethrowException(e.getTargetException());
       }

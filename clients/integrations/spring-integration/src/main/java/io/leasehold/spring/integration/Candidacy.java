@@ -48,7 +48,7 @@ final class Candidacy implements AutoCloseable {
   }
 
   void stand(LeaseClient client, String name) {
-    boolean unused = election.complete(client.campaign(name, candidate.getId(), ttl, this::on));
+    election.complete(client.campaign(name, candidate.getId(), ttl, this::on));
   }
 
   Context context() {
@@ -116,7 +116,7 @@ final class Candidacy implements AutoCloseable {
           publish(to -> to.publishOnGranted(initiator, this, getRole()));
           if (isRevokedUnderWork && (term == null || equals(term))) {
             // Listeners have gone on starting the leader's work after they were told to stop it.
-            boolean unused = Thread.interrupted();
+            Thread.interrupted();
             publish(to -> to.publishOnRevoked(initiator, this, getRole()));
           }
         }

@@ -142,7 +142,7 @@ public final class LeaseLock implements Lock {
       isBounded = true;
     } finally {
       if (!isBounded) {
-        boolean unused = lock.release();
+        lock.release();
       }
     }
   }
@@ -209,7 +209,7 @@ public final class LeaseLock implements Lock {
       throw Rethrown.<E>as(e);
     } finally {
       // If losing the lock affected the work, an exception was already thrown.
-      boolean unused = lock.release();
+      lock.release();
     }
   }
 

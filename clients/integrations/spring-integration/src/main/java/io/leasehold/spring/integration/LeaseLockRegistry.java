@@ -143,13 +143,12 @@ public final class LeaseLockRegistry
   @Override
   public <E extends Throwable> void executeLocked(Object lockKey, CheckedRunnable<E> runnable)
       throws E, InterruptedException {
-    boolean unused =
-        this.<Boolean, E>executeLocked(
-            lockKey,
-            () -> {
-              runnable.run();
-              return true;
-            });
+    this.<Boolean, E>executeLocked(
+        lockKey,
+        () -> {
+          runnable.run();
+          return true;
+        });
   }
 
   /**
@@ -169,14 +168,13 @@ public final class LeaseLockRegistry
   public <E extends Throwable> void executeLocked(
       Object lockKey, Duration waitLockDuration, CheckedRunnable<E> runnable)
       throws E, InterruptedException, TimeoutException {
-    boolean unused =
-        this.<Boolean, E>executeLocked(
-            lockKey,
-            waitLockDuration,
-            () -> {
-              runnable.run();
-              return true;
-            });
+    this.<Boolean, E>executeLocked(
+        lockKey,
+        waitLockDuration,
+        () -> {
+          runnable.run();
+          return true;
+        });
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.cluster;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.ClientStatistics;
 import io.leasehold.client.LossReason;
@@ -225,6 +226,7 @@ public final class ClientContext implements AutoCloseable {
   }
 
   /** Runs a task on the owner thread after a time; the result cancels it. */
+  @CanIgnoreReturnValue
   public Future<?> after(long nanos, Runnable task) {
     return owner().executeAt(clock().nanoTime() + nanos, task);
   }

@@ -41,7 +41,7 @@ public final class DroppedHolds {
 
   private void planPoll() {
     if (!open.isEmpty() && isPollPlanned.compareAndSet(false, true)) {
-      var unused = core.after(POLL_NANOS, this::poll);
+      core.after(POLL_NANOS, this::poll);
     }
   }
 

@@ -223,7 +223,7 @@ public final class KeyClusters implements AutoCloseable {
             .map(part -> CompletableFuture.runAsync(part.core()::close, KeyClusters::run))
             .toArray(CompletableFuture<?>[]::new);
     main.close();
-    Void unused = CompletableFuture.allOf(closing).join();
+    CompletableFuture.allOf(closing).join();
   }
 
   private static void run(Runnable task) {

@@ -168,7 +168,7 @@ final class Attempts<Q, A> {
   }
 
   private void fail(RuntimeException failure) {
-    boolean unused = result.completeExceptionally(failure);
+    result.completeExceptionally(failure);
   }
 
   private void endAsClosed() {
@@ -217,14 +217,14 @@ final class Attempts<Q, A> {
     } else if (pauseNanos == 0) {
       next();
     } else {
-      var unused = platform.after(pauseNanos, this::next);
+      platform.after(pauseNanos, this::next);
     }
   }
 
   private void refused(Status status, Endpoint endpoint) {
     calls.outage.answered(endpoint.address());
     if (isInDoubt() && whenGone != null && status.getCode() == Status.Code.NOT_FOUND) {
-      boolean unused = result.complete(new Answered<>(whenGone, clock.nanoTime()));
+      result.complete(new Answered<>(whenGone, clock.nanoTime()));
     } else if (isInDoubt() && !Failures.isLeaseNotFound(status)) {
       // The earlier attempt may have taken effect. Only a missing lease proves that its effects
       // are gone.
@@ -317,7 +317,7 @@ final class Attempts<Q, A> {
       answer = message;
       if (!isUnary()) {
         // Only one response is needed. Closing the stream earlier could prevent it.
-        boolean unused = result.complete(new Answered<>(message, departure.sentNanos));
+        result.complete(new Answered<>(message, departure.sentNanos));
       }
     }
 
@@ -333,7 +333,7 @@ final class Attempts<Q, A> {
       }
       if (answer != null) {
         // It is the answer, however the stream ended.
-        boolean unused = result.complete(new Answered<>(answer, departure.sentNanos));
+        result.complete(new Answered<>(answer, departure.sentNanos));
       } else if (isSlow) {
         if (!status.isOk()) {
           problems.merge(endpoint.address(), status, Failures::lastCause);

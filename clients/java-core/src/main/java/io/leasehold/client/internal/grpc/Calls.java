@@ -130,7 +130,7 @@ public final class Calls {
       Function<Status, RuntimeException> exception) {
     CompletableFuture<A> result = new CompletableFuture<>();
     if (isClosed) {
-      boolean unused = result.completeExceptionally(closed());
+      result.completeExceptionally(closed());
       return result;
     }
     endWithClient(result, OnClose.FAIL, () -> result.completeExceptionally(closed()));
@@ -157,7 +157,7 @@ public final class Calls {
         new ClientCall.Listener<A>() {
           @Override
           public void onMessage(A message) {
-            boolean unused = result.complete(message);
+            result.complete(message);
           }
 
           @Override
@@ -166,7 +166,7 @@ public final class Calls {
                 status.isOk()
                     ? Status.UNAVAILABLE.withDescription("the member ended the call unanswered")
                     : status;
-            boolean unused = result.completeExceptionally(exception.apply(end));
+            result.completeExceptionally(exception.apply(end));
           }
         },
         new Metadata());

@@ -87,11 +87,11 @@ final class EndpointSelector {
       failed.clear();
     }
     leftNanos = now;
-    boolean unused = failed.add(endpoint);
+    failed.add(endpoint);
     Endpoint next = next(endpoint);
     if (next == null) {
       failed.clear();
-      unused = failed.add(endpoint);
+      failed.add(endpoint);
       next = next(endpoint);
     }
     if (next == null) {

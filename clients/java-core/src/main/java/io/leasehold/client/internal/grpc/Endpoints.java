@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ClientInterceptor;
 import io.leasehold.api.incarnation.IncarnationPin;
@@ -253,9 +254,10 @@ public final class Endpoints implements AutoCloseable {
    * streams that moved each other would never all find a healthy one.
    */
   void avoid(Endpoint endpoint) {
-    boolean unused = switchFrom(endpoint);
+    switchFrom(endpoint);
   }
 
+  @CanIgnoreReturnValue
   private boolean switchFrom(Endpoint endpoint) {
     // In a rollout, the members that come next have new addresses too.
     lookups.values().forEach(NameLookup::refresh);
@@ -295,8 +297,7 @@ public final class Endpoints implements AutoCloseable {
     try {
       for (Endpoint endpoint : all) {
         // What ends later would find its thread gone.
-        boolean unused =
-            endpoint.channel().awaitTermination(SHUT_DOWN_MILLIS, TimeUnit.MILLISECONDS);
+        endpoint.channel().awaitTermination(SHUT_DOWN_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

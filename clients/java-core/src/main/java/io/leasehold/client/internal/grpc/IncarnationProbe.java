@@ -48,7 +48,7 @@ public final class IncarnationProbe {
         new ClientCall.Listener<>() {
           @Override
           public void onMessage(StatusResponse status) {
-            boolean unused = result.complete(Optional.of(IncarnationReport.of(status)));
+            result.complete(Optional.of(IncarnationReport.of(status)));
           }
 
           @Override
@@ -58,7 +58,7 @@ public final class IncarnationProbe {
               // A server that ignores the header shows its status to users only.
               ask(endpoint, false, result);
             } else {
-              boolean unused = result.complete(report);
+              result.complete(report);
             }
           }
         },

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import io.leasehold.api.incarnation.ClusterIncarnation;
@@ -123,14 +124,14 @@ public final class IncarnationTracker {
       return Status.OK;
     }
     // The member may have joined the client's incarnation since, or the client may have to move.
-    var unused = survey();
+    survey();
     return IncarnationHeaders.refusal(foreign);
   }
 
   /** Notes that an endpoint has answered with another incarnation. */
   void met(String address, ClusterIncarnation foreign) {
     noteStranger(address, foreign);
-    var unused = survey();
+    survey();
   }
 
   /** Moves to the incarnation whose revision is lower than one seen before. On the owner thread. */
@@ -150,7 +151,7 @@ public final class IncarnationTracker {
    */
   void loginFailed() {
     if ((surveysFirst || pin.own().isPresent()) && endpoints().size() > 1) {
-      var unused = survey();
+      survey();
     }
   }
 
@@ -162,12 +163,13 @@ public final class IncarnationTracker {
   }
 
   /** Plans a survey, unless there is one. Its result is OK unless a new client cannot choose. */
+  @CanIgnoreReturnValue
   private synchronized CompletableFuture<Status> survey() {
     CompletableFuture<Status> result = surveying;
     if (result == null) {
       result = new CompletableFuture<>();
       surveying = result;
-      var unused = owner.executeAt(nextSurveyNanos, () -> new Round().start());
+      owner.executeAt(nextSurveyNanos, () -> new Round().start());
     }
     return result;
   }
@@ -185,7 +187,7 @@ public final class IncarnationTracker {
       nextSurveyNanos = clock.nanoTime() + PAUSE_NANOS;
     }
     if (result != null) {
-      boolean unused = result.complete(status);
+      result.complete(status);
     }
   }
 
@@ -210,7 +212,7 @@ public final class IncarnationTracker {
     }
     endSurvey(own.isEmpty() && survey.isDivided() ? undecided(survey) : Status.OK);
     if (verdict == Verdict.PENDING) {
-      var unused = survey();
+      survey();
     }
   }
 
@@ -250,7 +252,7 @@ public final class IncarnationTracker {
       }
       unanswered--;
       if (report.isPresent() && reports.isEmpty()) {
-        var unused = owner.executeAt(clock.nanoTime() + stragglersNanos, this::end);
+        owner.executeAt(clock.nanoTime() + stragglersNanos, this::end);
       }
       report.ifPresent(one -> reports.put(endpoint, one));
       // A host name may have resolved to further members.

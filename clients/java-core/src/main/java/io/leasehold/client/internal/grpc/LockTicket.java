@@ -270,19 +270,17 @@ final class LockTicket extends LockCall implements LockProtocol.Ticket {
 
     @Override
     void answered(LockStatus status) {
-      boolean unused =
-          result.complete(
-              status.getState() == State.RELEASED ? Removal.RELEASED : Removal.WAS_GONE);
+      result.complete(status.getState() == State.RELEASED ? Removal.RELEASED : Removal.WAS_GONE);
     }
 
     @Override
     void unsupported() {
-      boolean unused = result.complete(Removal.BY_DELETE);
+      result.complete(Removal.BY_DELETE);
     }
 
     @Override
     void failed(LeaseholdException failure) {
-      boolean unused = result.completeExceptionally(failure);
+      result.completeExceptionally(failure);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -129,11 +130,12 @@ public final class Login {
         return logIn(channel);
       }
       if (clock.nanoTime() - known.renewNanos >= 0) {
-        var unused = logIn(channel);
+        logIn(channel);
       }
       return CompletableFuture.completedFuture(known);
     }
 
+    @CanIgnoreReturnValue
     private CompletableFuture<Token> logIn(Channel channel) {
       CompletableFuture<Token> result = new CompletableFuture<>();
       synchronized (this) {
@@ -197,14 +199,14 @@ public final class Login {
           silence.exceeded();
         }
         postpone(before);
-        boolean unused = result.completeExceptionally(refusal(status).asException());
+        result.completeExceptionally(refusal(status).asException());
       }
     }
 
     private void has(Token found) {
       silence.respondedAfter(clock.nanoTime() - sentNanos);
       token = found;
-      boolean unused = result.complete(found);
+      result.complete(found);
     }
 
     /** Returns a status with one of the codes that gRPC accepts from call credentials. */

@@ -65,7 +65,7 @@ public final class MemberDiscovery {
 
   private void lookIn(long nanos) {
     if (nextLook != null) {
-      boolean unused = nextLook.cancel(false);
+      nextLook.cancel(false);
     }
     // Spreads the requests of clients that lost the same member.
     long spreadNanos = (long) (nanos * (0.5 + random.nextShare() / 2));

@@ -94,7 +94,7 @@ final class NameLookup {
     Source from = source;
     if (from != null && !isUnderWay) {
       isUnderWay = true;
-      var unused = owner.executeAt(begunNanos + PAUSE_NANOS, () -> begin(from));
+      owner.executeAt(begunNanos + PAUSE_NANOS, () -> begin(from));
     }
   }
 

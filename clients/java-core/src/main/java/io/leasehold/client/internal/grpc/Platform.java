@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.ClientThreads;
 import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.OwnerThread;
@@ -49,10 +50,11 @@ public record Platform(
 
   /** As {@link #post}, after a time. */
   void postAfter(long nanos, Runnable task) {
-    var unused = after(nanos, () -> post(task));
+    after(nanos, () -> post(task));
   }
 
   /** Runs a task on the owner thread after a time. */
+  @CanIgnoreReturnValue
   Future<?> after(long nanos, Runnable task) {
     return owner.executeAt(clock.nanoTime() + nanos, task);
   }

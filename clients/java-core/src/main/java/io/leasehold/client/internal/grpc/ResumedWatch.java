@@ -274,8 +274,7 @@ public final class ResumedWatch {
 
   private void reopen() {
     drop();
-    var unused =
-        platform.after(Backoff.STREAM.pauseNanos(failures++, platform.jitter()), this::open);
+    platform.after(Backoff.STREAM.pauseNanos(failures++, platform.jitter()), this::open);
   }
 
   private void drop() {

@@ -477,7 +477,7 @@ public final class KeepAliveEngine {
     letGo(kept);
     kept.isKept = false;
     wheel.remove(kept);
-    boolean unused = leases.remove(kept.id, kept);
+    leases.remove(kept.id, kept);
     kept.lost(reason);
     counters.lost(leases.size(), reason);
     audience.tell(kept, new LeaseEvent.Lost(kept.id, reason));

@@ -160,7 +160,7 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
     }
     kept.subscriptions(rest);
     if (rest.length == 0) {
-      boolean unused = leases.remove(kept.id(), kept);
+      leases.remove(kept.id(), kept);
       stop.accept(kept);
     }
     return true;
@@ -177,7 +177,7 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
     Subscription[] all = kept.subscriptions();
     if (event instanceof Lost) {
       synchronized (this) {
-        boolean unused = leases.remove(kept.id(), kept);
+        leases.remove(kept.id(), kept);
         all = kept.subscriptions();
       }
     }

@@ -109,7 +109,7 @@ final class Subscription implements KeptLease {
         return;
       }
       if (queue.size() >= EVENTS_WAITING_MAX) {
-        LeaseEvent unused = queue.remove();
+        queue.remove();
       }
       queue.add(event);
       if (isDelivering) {

@@ -367,7 +367,7 @@ public final class Acquisition implements OpenSessions.Open {
         lease = given;
         given.onLoss(over, reason -> decided(Outcome.LEASE_LOST));
       } else if (ownsLease()) {
-        var unused = given.end();
+        given.end();
       }
     }
 

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.lock;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Condition;
@@ -125,11 +126,11 @@ public final class HeldKey {
       removeAfterExtension();
     } else if (reason != LossReason.CLOSED || lease.isLost()) {
       // The holder may never release what it has lost.
-      var unused = remove();
+      remove();
     }
     synchronized (this) {
       if (limitTimer != null) {
-        boolean unused = limitTimer.cancel(false);
+        limitTimer.cancel(false);
       }
     }
   }
@@ -226,7 +227,7 @@ public final class HeldKey {
       throw notSafe("its time cannot be set");
     }
     if (limitTimer != null) {
-      boolean unused = limitTimer.cancel(false);
+      limitTimer.cancel(false);
     }
     long at = core.clock().nanoTime() + WaitTimeout.nanos(most);
     limitNanos = at;
@@ -348,6 +349,7 @@ public final class HeldKey {
    * @return whether this was held until now; also false if the response to the deletion was lost
    *     and the retry was inconclusive
    */
+  @CanIgnoreReturnValue
   public boolean release(boolean isToWarn) {
     return WorkScope.shield(releaseAsync(isToWarn)::join);
   }
@@ -377,12 +379,13 @@ public final class HeldKey {
   /** As {@link #release}, without a wait. */
   public void releaseInBackground() {
     giveUp();
-    var unused = remove();
+    remove();
   }
 
   /**
    * Completes with the first attempt to delete the key, or the lease's loss; false if it was gone.
    */
+  @CanIgnoreReturnValue
   public CompletableFuture<Boolean> remove() {
     CompletableFuture<Boolean> wasThere = new CompletableFuture<>();
     // The cluster's lease ends a little later, which leaves the work that much time to stop.
@@ -462,7 +465,7 @@ public final class HeldKey {
   private boolean endMove(CompletableFuture<TxnResult> moved, long restNanos, boolean isToWarn) {
     if (!moved.isDone() || moved.isCompletedExceptionally()) {
       // The cluster did not respond, so the key is deleted once the time has passed.
-      var unused = core.after(restNanos, this::releaseInBackground);
+      core.after(restNanos, this::releaseInBackground);
       return true;
     }
     entry.abandon();

@@ -163,7 +163,7 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
     if (verifyByNanos == null) {
       long leftNanos = WaitTimeout.nanos(held.lease().kept().remaining());
       verifyByNanos = core.clock().nanoTime() + leftNanos;
-      var unused = core.after(leftNanos, this::loseIfOverdue);
+      core.after(leftNanos, this::loseIfOverdue);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.lock;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.GrantedLease;
 import io.leasehold.client.KeptLease;
 import io.leasehold.client.LeaseEvent;
@@ -207,6 +208,7 @@ public final class OwnedLease implements OpenSessions.Open {
    * ended.
    */
   @Override
+  @CanIgnoreReturnValue
   public CompletableFuture<Void> end() {
     if (isClosed.getAndSet(true)) {
       return ended;
@@ -284,7 +286,7 @@ public final class OwnedLease implements OpenSessions.Open {
    */
   public void awaitRevoke() {
     if (isRevoking()) {
-      boolean unused = WorkScope.shield(() -> OpenSessions.await(ended));
+      WorkScope.shield(() -> OpenSessions.await(ended));
     }
   }
 

@@ -99,7 +99,9 @@ public final class PendingLock {
       var unused = result.thenAccept(held -> held.ifPresent(HeldKey::releaseInBackground));
       throw e;
     } finally {
-      boolean unused = undone.isDone() || WorkScope.shield(() -> Waits.await(undone, removalMax));
+      if (!undone.isDone()) {
+        WorkScope.shield(() -> Waits.await(undone, removalMax));
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.leasehold.client.internal.lock;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Condition;
@@ -83,6 +84,7 @@ final class QueueEntry {
   }
 
   /** Attempts the removal, unless that is under way or done; false if the key was found missing. */
+  @CanIgnoreReturnValue
   CompletableFuture<Boolean> remove() {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     synchronized (this) {
@@ -104,7 +106,7 @@ final class QueueEntry {
    */
   void abandon() {
     ticket = null;
-    var unused = remove();
+    remove();
   }
 
   private void removeFrom(OwnedLease shared, CompletableFuture<Boolean> result) {
@@ -157,7 +159,7 @@ final class QueueEntry {
         retry.failed(
             failure,
             () -> {
-              var unused = remove();
+              remove();
             });
       }
     }

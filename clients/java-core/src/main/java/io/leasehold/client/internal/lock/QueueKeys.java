@@ -103,7 +103,7 @@ public final class QueueKeys {
             planLateScan();
           }
         };
-    var unused = core.after(LATE_SCAN_NANOS, () -> scan(new Retry(core, scans), done));
+    core.after(LATE_SCAN_NANOS, () -> scan(new Retry(core, scans), done));
   }
 
   /**
@@ -152,6 +152,6 @@ public final class QueueKeys {
     synchronized (this) {
       claims.computeIfAbsent(key, unclaimed -> stray).mayHaveStray = true;
     }
-    var unused = stray.remove();
+    stray.remove();
   }
 }

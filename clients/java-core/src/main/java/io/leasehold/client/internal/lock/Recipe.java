@@ -173,10 +173,9 @@ final class Recipe implements LockProtocol.Ticket {
 
   private void held(long revision) {
     retry.succeeded();
-    var unused =
-        core.after(
-            WATCH_AFTER_NANOS,
-            () -> watch(KeyRange.of(request.key()), request.incarnation(), revision, new OwnKey()));
+    core.after(
+        WATCH_AFTER_NANOS,
+        () -> watch(KeyRange.of(request.key()), request.incarnation(), revision, new OwnKey()));
     listener.decided(Outcome.DONE);
   }
 

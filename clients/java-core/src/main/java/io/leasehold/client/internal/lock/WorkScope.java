@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.lock;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -63,7 +64,7 @@ public final class WorkScope {
     noteCleared(failure);
     if (ownsFlag && !isStopped()) {
       ownsFlag = false;
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
     }
     if (works.isEmpty()) {
       CURRENT.remove();
@@ -110,7 +111,7 @@ public final class WorkScope {
   }
 
   private void pollLater() {
-    var unused = works.getLast().held.core().after(POLL_NANOS, this::poll);
+    works.getLast().held.core().after(POLL_NANOS, this::poll);
   }
 
   private synchronized void poll() {
@@ -168,6 +169,7 @@ public final class WorkScope {
    *
    * @throws io.leasehold.client.LeaseLostException if this thread's work must stop
    */
+  @CanIgnoreReturnValue
   public static <T> T awaitUntilStop(Step<T, InterruptedException> wait) {
     boolean wasInterrupted = false;
     try {
@@ -190,6 +192,7 @@ public final class WorkScope {
    * Runs a release, commit, rollback or record without the interrupt flag, and postpones stops
    * until its end.
    */
+  @CanIgnoreReturnValue
   public static <T, X extends Exception> T shield(Step<T, X> step) throws X {
     WorkScope scope = open();
     boolean wasShielded;
@@ -218,12 +221,11 @@ public final class WorkScope {
 
   /** As {@link #shield}, for a step without a result. */
   public static void runShielded(Runnable step) {
-    boolean unused =
-        shield(
-            () -> {
-              step.run();
-              return true;
-            });
+    shield(
+        () -> {
+          step.run();
+          return true;
+        });
   }
 
   private synchronized void endShield() {

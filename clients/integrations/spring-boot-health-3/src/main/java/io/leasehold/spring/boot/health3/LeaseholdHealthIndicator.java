@@ -15,6 +15,6 @@ final class LeaseholdHealthIndicator extends AbstractHealthIndicator {
 
   @Override
   protected void doHealthCheck(Health.Builder builder) throws Exception {
-    Health.Builder unused = builder.up().withDetails(check.run());
+    builder.up().withDetails(check.run());
   }
 }
