@@ -4,6 +4,7 @@ import io.leasehold.client.internal.sql.AdaptedTransaction;
 import io.leasehold.client.internal.sql.EnclosingTransactions;
 import io.leasehold.client.internal.sql.Fence;
 import io.leasehold.client.internal.sql.JdbcTransaction;
+import io.leasehold.client.internal.sql.SqlLibrary;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -45,6 +46,19 @@ public final class TransactionAdapter<T> {
     List<? extends List<?>> run(T transaction, String sql) throws SQLException;
   }
 
+  private record Library<T>(Transaction<T> transactions, Query<T> queries)
+      implements SqlLibrary<T> {
+    @Override
+    public void inTransaction(Consumer<T> work) throws SQLException {
+      transactions.run(work);
+    }
+
+    @Override
+    public List<? extends List<?>> query(T transaction, String sql) throws SQLException {
+      return queries.run(transaction, sql);
+    }
+  }
+
   private interface Runner<T> {
     <R> R run(Fence fence, TransactionWork<T, R, ?> work) throws Exception;
   }
@@ -77,11 +91,12 @@ public final class TransactionAdapter<T> {
   public static <T> TransactionAdapter<T> of(Transaction<T> transaction, Query<T> query) {
     Objects.requireNonNull(transaction, "transaction");
     Objects.requireNonNull(query, "query");
+    SqlLibrary<T> library = new Library<>(transaction, query);
     Runner<T> runner =
         new Runner<>() {
           @Override
           public <R> R run(Fence fence, TransactionWork<T, R, ?> work) throws Exception {
-            return new AdaptedTransaction<>(query, fence, work).run(transaction);
+            return new AdaptedTransaction<>(library, fence, work).run();
           }
         };
     return new TransactionAdapter<>(runner, null);

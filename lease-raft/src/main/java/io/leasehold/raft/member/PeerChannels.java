@@ -3,7 +3,6 @@ package io.leasehold.raft.member;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
-import io.leasehold.core.member.Membership;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.net.PeerConnection;
@@ -12,10 +11,8 @@ import io.leasehold.raft.net.PeerRoutes;
 import io.leasehold.raft.net.UnknownMemberChannel;
 import io.leasehold.tls.port.PeerTls;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Holds one connection to each other member for non-Raft traffic. A connection opens on first use
@@ -87,17 +84,6 @@ public final class PeerChannels implements PeerNetwork, AutoCloseable {
       connection.close();
     }
     return connection;
-  }
-
-  @Override
-  public Set<String> members() {
-    Set<String> names = new HashSet<>();
-    for (Membership member : roster.present()) {
-      if (!member.name().isEmpty()) {
-        names.add(member.name());
-      }
-    }
-    return names;
   }
 
   /** Retries failed connections now, skipping gRPC's backoff. Call periodically. */

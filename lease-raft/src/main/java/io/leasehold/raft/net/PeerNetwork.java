@@ -1,7 +1,6 @@
 package io.leasehold.raft.net;
 
 import io.grpc.Channel;
-import java.util.Set;
 
 /** Connects services other than Raft to the peer ports of other members. Any thread. */
 public interface PeerNetwork {
@@ -10,7 +9,4 @@ public interface PeerNetwork {
    * and again after it broke. Calls to a member that is unknown here fail as unavailable.
    */
   Channel channel(String memberName);
-
-  /** Returns the names of all members, this one among them. */
-  Set<String> members();
 }

@@ -9,6 +9,7 @@ import io.leasehold.harness.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,25 @@ final class PackageCyclesTest {
         .filteredOn(edge -> Graphs.reachableNodes(uses, edge.target()).contains(edge.source()))
         .as("imports in a cycle")
         .isEmpty();
+  }
+
+  @Test
+  void theFenceImportsNoTypeOfTheApiThatImportsTheFence() throws IOException {
+    String fence = CLIENT_API + ".internal.sql";
+    List<String> usersOfTheFence = new ArrayList<>();
+    List<String> linesOfTheFence = new ArrayList<>();
+    for (Path file : sources()) {
+      List<String> lines = Files.readAllLines(file);
+      if (lines.contains("package " + fence + ";")) {
+        linesOfTheFence.addAll(lines);
+      } else if (lines.stream().anyMatch(line -> line.startsWith("import " + fence))) {
+        usersOfTheFence.add(CLIENT_API + "." + file.getFileName().toString().replace(".java", ""));
+      }
+    }
+    assertThat(linesOfTheFence).isNotEmpty();
+    assertThat(usersOfTheFence)
+        .isNotEmpty()
+        .allSatisfy(user -> assertThat(linesOfTheFence).doesNotContain("import " + user + ";"));
   }
 
   private static List<Path> sources() throws IOException {

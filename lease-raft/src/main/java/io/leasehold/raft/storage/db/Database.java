@@ -426,10 +426,6 @@ public final class Database implements DatabaseView, AutoCloseable {
   }
 
   /** Returns a one-line exception for a failed operation. */
-  StateStoreException failure(String what, Throwable cause) {
-    return failure(dir, what, cause);
-  }
-
   private static StateStoreException failure(Path path, String what, Throwable cause) {
     return new StateStoreException(path + ": " + what + ": " + reason(cause), cause);
   }

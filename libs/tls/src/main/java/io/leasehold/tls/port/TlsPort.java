@@ -37,7 +37,6 @@ public final class TlsPort implements AutoCloseable {
   private static final int CHECKERS = 2;
   private static final long CHECKER_IDLE_SECONDS = 10;
 
-  private final String name;
   private final ReloadingTlsContexts live;
   private final boolean takesPlainText;
   private final Set<Integer> plainPorts;
@@ -50,7 +49,7 @@ public final class TlsPort implements AutoCloseable {
   /**
    * Reads the files, and starts polling them.
    *
-   * @param name the port's name in logs and metrics: client, peer or metrics
+   * @param name the port's name in logs: client, peer or metrics
    * @param takesPlainText whether clients may speak plain text as well as TLS, on every port
    * @param plainPorts the numbers of ports that serve only plain text, alongside TLS ports
    * @throws TlsException if one of the files cannot be used
@@ -63,7 +62,6 @@ public final class TlsPort implements AutoCloseable {
       InstantSource wallClock,
       LongSupplier nanoTime)
       throws TlsException {
-    this.name = name;
     this.live = new ReloadingTlsContexts(name + " port", settings, wallClock);
     this.takesPlainText = takesPlainText;
     this.plainPorts = Set.copyOf(plainPorts);
@@ -169,11 +167,6 @@ public final class TlsPort implements AutoCloseable {
 
   SslHandler newClientHandler(ByteBufAllocator memory, String host, int port) {
     return live.current().client().newHandler(memory, host, port, checkers);
-  }
-
-  /** Returns what the port is called in metrics. */
-  public String name() {
-    return name;
   }
 
   /** Returns the expiry time of the certificate in use, in seconds since 1970. */

@@ -1,19 +1,18 @@
 package io.leasehold.client.internal.sql;
 
-import io.leasehold.client.TransactionAdapter;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the fence's statements through the query function of a {@link TransactionAdapter}. */
-record AdaptedSession<T>(TransactionAdapter.Query<T> query, T transaction) implements SqlSession {
+/** Runs the fence's statements through a database library. */
+record AdaptedSession<T>(SqlLibrary<T> library, T transaction) implements SqlSession {
   private static final Logger LOG = LoggerFactory.getLogger(AdaptedSession.class);
 
   @Override
   public String execute(String sql) throws SQLException {
-    List<? extends List<?>> rows = query.run(transaction, sql);
+    List<? extends List<?>> rows = library.query(transaction, sql);
     return rows.isEmpty() ? "" : Objects.toString(rows.get(0).get(0), "");
   }
 

@@ -1,14 +1,11 @@
 package io.leasehold.client.internal.sql;
 
-import io.leasehold.client.TransactionAdapter;
 import io.leasehold.client.TransactionWork;
 import java.util.concurrent.Callable;
 
-/**
- * Runs a fenced transaction through the two functions of a {@link TransactionAdapter}. One thread.
- */
+/** Runs a fenced transaction through a database library. One thread. */
 public final class AdaptedTransaction<T, R> {
-  private final TransactionAdapter.Query<T> query;
+  private final SqlLibrary<T> library;
   private final Fence fence;
   private final TransactionWork<T, R, ?> work;
 
@@ -31,17 +28,16 @@ public final class AdaptedTransaction<T, R> {
     }
   }
 
-  public AdaptedTransaction(
-      TransactionAdapter.Query<T> query, Fence fence, TransactionWork<T, R, ?> work) {
-    this.query = query;
+  public AdaptedTransaction(SqlLibrary<T> library, Fence fence, TransactionWork<T, R, ?> work) {
+    this.library = library;
     this.fence = fence;
     this.work = work;
   }
 
   /** Returns the work's result once it is committed. */
-  public R run(TransactionAdapter.Transaction<T> transaction) throws Exception {
+  public R run() throws Exception {
     try {
-      transaction.run(this::attempt);
+      library.inTransaction(this::attempt);
     } catch (CheckedFailure e) {
       for (Throwable suppressed : e.getSuppressed()) {
         e.failure.addSuppressed(suppressed);
@@ -67,7 +63,7 @@ public final class AdaptedTransaction<T, R> {
   private R runFenced(T transaction) throws Exception {
     R result;
     try {
-      fence.raise(new AdaptedSession<>(query, transaction));
+      fence.raise(new AdaptedSession<>(library, transaction));
       fence.requireNoRisk();
       result = work.run(transaction);
       fence.requireCommittable();

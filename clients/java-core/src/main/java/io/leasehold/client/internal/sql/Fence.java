@@ -4,7 +4,6 @@ import io.leasehold.client.Bytes;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.RefusedException;
-import io.leasehold.client.SqlFence;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.HeldKey;
 import java.sql.SQLException;
@@ -22,7 +21,9 @@ import org.slf4j.LoggerFactory;
  * commit. One thread.
  */
 public final class Fence {
-  private static final Logger LOG = LoggerFactory.getLogger(SqlFence.class);
+  /** Named after the public class, under which users configure it. */
+  static final Logger LOG = LoggerFactory.getLogger("io.leasehold.client.SqlFence");
+
   private static final int NAME_BYTES_MAX = 1024;
 
   /** Below the limits of all databases. */
@@ -76,7 +77,7 @@ public final class Fence {
     return Dialect.of(session, core.allowsUnfenced());
   }
 
-  /** Fences the session's transaction; see {@link SqlFence#raise}. */
+  /** Fences the session's transaction; see {@code SqlFence.raise}. */
   public void raise(SqlSession session) throws SQLException {
     Dialect database = dialectOf(session);
     dialect = database;
@@ -150,7 +151,7 @@ public final class Fence {
     rows.forEach(row -> row.held.stops().requireCommittable(row.riskMark));
   }
 
-  /** See {@link SqlFence#requireCommittable}. */
+  /** Throws if a lock has been at risk, or the work has ended the transaction. */
   public void requireCommittable() throws SQLException {
     // After a long pause the connection has ended too, but the lost lock is the better report.
     requireNoRisk();

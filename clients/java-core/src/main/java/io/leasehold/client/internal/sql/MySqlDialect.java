@@ -1,14 +1,10 @@
 package io.leasehold.client.internal.sql;
 
-import io.leasehold.client.SqlFence;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Fences a transaction on MySQL or MariaDB, where the idle limit is a setting of the session. */
 final class MySqlDialect implements Dialect {
-  private static final Logger LOG = LoggerFactory.getLogger(SqlFence.class);
   private static final String NO_SUCH_SAVEPOINT = "42000";
 
   private final SqlSession session;
@@ -132,7 +128,7 @@ final class MySqlDialect implements Dialect {
     try {
       return session.execute(sql);
     } catch (SQLException | RuntimeException e) {
-      LOG.warn("the connection is discarded, because {} failed: {}", sql, e.toString());
+      Fence.LOG.warn("the connection is discarded, because {} failed: {}", sql, e.toString());
       replacesIdle = false;
       session.discard();
       return "";
