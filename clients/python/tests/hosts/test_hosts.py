@@ -92,9 +92,14 @@ def test_celerys_forked_workers_take_turns(start, run, monkeypatch):
     monkeypatch.setenv("CELERY_RESULT_BACKEND", f"file://{os.getcwd()}")
     start("-c", "from celery_tasks import *; client.holder('before the fork'); app.worker_main(['worker', '-c2'])")
     output = run("""
-        from celery_tasks import import_feed
-        print([result.get() for result in [import_feed.delay("news") for _ in range(4)]])
+        from celery_tasks import client, import_feed
+        with client.lock("feed-news"), client.view("feed-news/") as queue:
+            results = [import_feed.delay("news") for _ in range(4)]
+            next(keys for keys in queue if len(keys) == 3)
+            print("both workers wait:", not any(result.ready() for result in results))
+        print([result.get() for result in results])
         """)
+    assert "both workers wait: True" in output
     assert len(set(re.findall(r"imported news with token (\d+)", output))) == 4, output
 
 

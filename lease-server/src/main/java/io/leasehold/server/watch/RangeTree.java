@@ -1,5 +1,6 @@
 package io.leasehold.server.watch;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import java.util.LinkedHashSet;
@@ -53,22 +54,24 @@ final class RangeTree<T> {
     }
   }
 
-  /** Visits the values of ranges that contain the key. */
-  void forEachAt(ByteArray key, Consumer<T> visitor) {
-    visit(root, key, visitor);
+  /** Visits the values of ranges that contain the key, and returns how many ranges it examined. */
+  @CanIgnoreReturnValue
+  int forEachAt(ByteArray key, Consumer<T> visitor) {
+    return visit(root, key, visitor);
   }
 
-  private static <T> void visit(@Nullable Node<T> node, ByteArray key, Consumer<T> visitor) {
+  private static <T> int visit(@Nullable Node<T> node, ByteArray key, Consumer<T> visitor) {
     if (node == null || (node.maxEnd != null && node.maxEnd.compareTo(key) <= 0)) {
-      return;
+      return 0;
     }
-    visit(node.left, key, visitor);
+    int examined = 1 + visit(node.left, key, visitor);
     if (node.range.first().compareTo(key) <= 0) {
       if (node.range.contains(key)) {
         node.values.forEach(visitor);
       }
-      visit(node.right, key, visitor);
+      examined += visit(node.right, key, visitor);
     }
+    return examined;
   }
 
   private @Nullable Node<T> find(KeyBounds range) {

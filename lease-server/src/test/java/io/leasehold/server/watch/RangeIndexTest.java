@@ -46,18 +46,20 @@ final class RangeIndexTest {
     }
   }
 
-  /** A flat list would take some ten billion comparisons here, and the test would not end. */
+  /** The ranges arrive in order, so an unbalanced tree would be a list. */
   @Test
   void looksAtFewOfManyRanges() {
-    RangeIndex<Integer> index = new RangeIndex<>();
-    int ranges = 100_000;
+    RangeTree<Integer> tree = new RangeTree<>();
+    int ranges = 10_000;
     for (int i = 0; i < ranges; i++) {
-      index.add(KeyBounds.prefix(ByteArray.utf8(String.format("service/%06d/", i))), i);
+      tree.add(KeyBounds.prefix(ByteArray.utf8(String.format("service/%06d/", i))), i);
     }
     for (int i = 0; i < ranges; i++) {
       List<Integer> found = new ArrayList<>();
-      index.forEachAt(ByteArray.utf8(String.format("service/%06d/member", i)), found::add);
+      int examined =
+          tree.forEachAt(ByteArray.utf8(String.format("service/%06d/member", i)), found::add);
       assertThat(found).isEqualTo(List.of(i));
+      assertThat(examined).isBetween(1, 50);
     }
   }
 

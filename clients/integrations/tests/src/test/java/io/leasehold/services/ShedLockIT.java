@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.client.KeptLease;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.shedlock.LeaseLockProvider;
@@ -132,14 +133,18 @@ final class ShedLockIT {
   }
 
   @Test
-  void liveClientReleasesPromptlyAfterLockAtLeastFor() {
+  void liveClientReleasesAfterLockAtLeastForWithoutWaitingForAnExpiry() {
+    Duration atLeast = Duration.ofMillis(2100);
     long begin = System.nanoTime();
-    take(LONG, Duration.ofMillis(2100)).unlock();
+    take(LONG, atLeast).unlock();
     assertThat(isFree()).isFalse();
+    long leaseId = otherClient.holder("shedlock/" + job).orElseThrow().leaseId();
+
+    // The lease cannot expire while the test renews it, so only the client can free the lock.
+    KeptLease renewed = otherClient.leases().keepAlive(leaseId, event -> {});
     awaitFree();
-    // The lease on which the lock stays lives for three seconds at least.
-    assertThat(Duration.ofNanos(System.nanoTime() - begin))
-        .isBetween(Duration.ofMillis(2100), Duration.ofSeconds(3));
+    renewed.close();
+    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(atLeast);
   }
 
   @Test

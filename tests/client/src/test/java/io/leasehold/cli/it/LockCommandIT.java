@@ -181,7 +181,8 @@ final class LockCommandIT extends WithLeasectl {
     Conditions.letPass(Duration.ofSeconds(5));
     assertThat(program.isRunning()).isTrue();
     assertThat(holder("blinked")).isEqualTo(before);
-    assertThat(System.currentTimeMillis() - lastMarkMillis()).isLessThan(1000);
+    long nowMillis = System.currentTimeMillis();
+    Conditions.await("the command still works", SOON, () -> lastMarkMillis() > nowMillis);
   }
 
   @Test

@@ -33,10 +33,11 @@ final class ClientLeasesIT extends WithClient {
 
   @Test
   void leaseCanBeGrantedListedQueriedAndRevoked() {
+    long askedNanos = System.nanoTime();
     GrantedLease lease = client.leases().grant(TTL);
     assertThat(lease.ttl()).isEqualTo(TTL);
-    long leftNanos = lease.validUntilNanos() - System.nanoTime();
-    assertThat(leftNanos).isBetween(TTL.toNanos() * 9 / 10, TTL.toNanos() * 99 / 100);
+    assertThat(lease.validUntilNanos() - askedNanos).isGreaterThan(TTL.toNanos() * 9 / 10);
+    assertThat(lease.validUntilNanos() - System.nanoTime()).isLessThan(TTL.toNanos() * 99 / 100);
     long unused = client.keys().put(Bytes.of("a/1"), Bytes.of("v"), lease.id());
     LeaseStatus status = client.leases().timeToLive(lease.id(), true).orElseThrow();
     assertThat(status.grantedTtl()).isEqualTo(TTL);

@@ -16,6 +16,8 @@ import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.Server;
+import io.leasehold.sockets.HostPort;
+import io.leasehold.sockets.TcpRelay;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -92,23 +95,36 @@ final class ClientLocksIT extends WithClient {
 
   @Test
   void reentrantLockingSendsNoRequest() {
-    try (Session session = client.openSession(TTL)) {
+    SentBytes sent = new SentBytes(cluster.leader().machine().client(), new AtomicLong());
+    try (TcpRelay relay = new TcpRelay(new HostPort("127.0.0.1", 0), () -> sent);
+        LeaseClient relayed =
+            LeaseClient.builder("127.0.0.1:" + relay.port()).discoverMembers(false).build();
+        Session session = relayed.openSession(Duration.ofMinutes(5))) {
       DistributedLock lock = session.lock("l/again");
       lock.lock();
       long token = lock.fencingToken();
-      long started = System.nanoTime();
+      long before = sent.count().get();
       for (int i = 0; i < 1000; i++) {
         assertThat(lock.tryLock()).isTrue();
       }
-      assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(Duration.ofSeconds(1));
       for (int i = 0; i < 1000; i++) {
         lock.unlock();
       }
+      assertThat(sent.count().get() - before).as("less than a byte for each call").isLessThan(2000);
       assertThat(lock.isHeld()).isTrue();
       assertThat(lock.fencingToken()).isEqualTo(token);
       lock.unlock();
       assertThat(lock.isHeld()).isFalse();
       assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    }
+  }
+
+  /** Counts the bytes that a client sends to a member. */
+  private record SentBytes(HostPort target, AtomicLong count) implements TcpRelay.Filter {
+    @Override
+    public boolean passes(boolean isFromCaller, byte[] bytes, int length) {
+      count.addAndGet(isFromCaller ? Math.max(0, length) : 0);
+      return true;
     }
   }
 
@@ -128,6 +144,8 @@ final class ClientLocksIT extends WithClient {
                     try {
                       assertThat(inside.incrementAndGet()).isEqualTo(1);
                       tokens.add(lock.fencingToken());
+                      // The round trip gives a second thread the time to enter.
+                      assertThat(entries("l/threads/")).hasSize(1);
                       inside.decrementAndGet();
                     } finally {
                       lock.unlock();
@@ -150,16 +168,19 @@ final class ClientLocksIT extends WithClient {
         Session last = client.openSession(TTL)) {
       one.lock("l/line").lock();
       assertThat(impatient.lock("l/line").tryLock(Duration.ofMillis(200))).isFalse();
-      Thread waiting =
-          new Thread(
-              () ->
-                  assertThatThrownBy(() -> impatient.lock("l/line").lockInterruptibly())
-                      .isInstanceOf(InterruptedException.class));
+      awaitQueue("l/line/", 1);
+      FutureTask<Boolean> wait =
+          new FutureTask<>(
+              () -> {
+                impatient.lock("l/line").lockInterruptibly();
+                return true;
+              });
+      Thread waiting = new Thread(wait);
       waiting.start();
-      Conditions.letPass(Duration.ofMillis(200));
+      awaitQueue("l/line/", 2);
       waiting.interrupt();
-      waiting.join(10_000);
-      assertThat(waiting.isAlive()).isFalse();
+      assertThatThrownBy(() -> wait.get(20, TimeUnit.SECONDS))
+          .hasCauseInstanceOf(InterruptedException.class);
       one.lock("l/line").unlock();
       assertThat(last.lock("l/line").tryLock()).isTrue();
     }
@@ -325,24 +346,15 @@ final class ClientLocksIT extends WithClient {
     try (Session session = client.openSession(TTL)) {
       DistributedLock lock = session.lock("l/etcdctl");
       lock.lock();
-      try (ChildProcess waiting =
-          Etcdctl.start(cluster.endpoints(), "lock", "l/etcdctl", "--ttl=5", "sleep", "2")) {
+      try (ChildProcess etcdctl = Etcdctl.start(cluster.endpoints(), "lock", "l/etcdctl")) {
         awaitQueue("l/etcdctl/", 2);
-        assertThat(waiting.isRunning()).isTrue();
+        assertThat(etcdctl.output()).isEmpty();
         lock.unlock();
-        Conditions.await(
-            "etcdctl has the lock",
-            SOON,
-            () -> {
-              boolean isMine = lock.tryLock();
-              if (isMine) {
-                lock.unlock();
-              }
-              return !isMine;
-            });
-        assertThat(waiting.isRunning()).isTrue();
+        etcdctl.awaitOutput("l/etcdctl/");
+        assertThat(lock.tryLock()).isFalse();
+        etcdctl.signal("INT");
         assertThat(lock.tryLock(SOON)).isTrue();
-        assertThat(waiting.awaitExit(SOON)).isZero();
+        assertThat(etcdctl.awaitExit(SOON)).isZero();
       }
     }
   }

@@ -116,6 +116,7 @@ final class RecipesIT extends WithClient {
   @Test
   void grantAnewSessionGetsANewLeaseAfterARevoke() {
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
+    long after;
     try (Session session = client.openSession(TTL, OnLoss.GRANT_ANEW)) {
       session.addListener(heard::add);
       long before = session.leaseId();
@@ -124,7 +125,9 @@ final class RecipesIT extends WithClient {
       Conditions.await(
           "it is told", SOON, () -> heard.contains(new LeaseEvent.Granted(session.leaseId())));
       assertThat(session.lossReason()).isEmpty();
+      after = session.leaseId();
+      assertThat(client.leases().list()).contains(after).doesNotContain(before);
     }
-    assertThat(client.leases().list()).isNotNull();
+    assertThat(client.leases().list()).doesNotContain(after);
   }
 }

@@ -11,10 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +25,8 @@ final class SharedHoldsIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration NOW = Duration.ZERO;
 
-  private static Future<Hold> start(Callable<Hold> acquire) {
-    FutureTask<Hold> result = new FutureTask<>(acquire);
+  private static <T> Future<T> start(Callable<T> task) {
+    FutureTask<T> result = new FutureTask<>(task);
     Thread thread = new Thread(result);
     thread.setDaemon(true);
     thread.start();
@@ -59,39 +60,34 @@ final class SharedHoldsIT extends WithClient {
 
   @Test
   void writersExcludeAllOtherHolders() throws Exception {
-    AtomicInteger readers = new AtomicInteger();
-    AtomicInteger writers = new AtomicInteger();
-    AtomicInteger meetings = new AtomicInteger();
-    List<Future<Hold>> all = new ArrayList<>();
+    List<String> holders = new CopyOnWriteArrayList<>();
+    List<Future<Void>> all = new ArrayList<>();
     try (Session one = client.openSession(TTL);
         Session two = client.openSession(TTL)) {
       for (int i = 0; i < 6; i++) {
         DistributedReadWriteLock lock = (i % 2 == 0 ? one : two).readWriteLock("rw/meet");
-        boolean isWriter = i < 2;
-        all.add(
-            start(
-                () -> {
-                  Hold hold = isWriter ? lock.write() : lock.read();
-                  for (int n = 0; n < 10; n++) {
-                    AtomicInteger mine = isWriter ? writers : readers;
-                    int same = mine.incrementAndGet();
-                    int others = isWriter ? readers.get() : writers.get();
-                    if (others > 0 || (isWriter && same > 1)) {
-                      meetings.incrementAndGet();
-                    }
-                    mine.decrementAndGet();
-                    hold.close();
-                    hold = isWriter ? lock.write() : lock.read();
-                  }
-                  hold.close();
-                  return hold;
-                }));
+        String role = i < 2 ? "writer" : "reader";
+        all.add(start(Executors.callable(() -> holdRepeatedly(lock, role, holders), null)));
       }
-      for (Future<Hold> each : all) {
-        assertThat(each.get(60, TimeUnit.SECONDS).isHeld()).isFalse();
+      for (Future<Void> each : all) {
+        each.get(60, TimeUnit.SECONDS);
       }
     }
-    assertThat(meetings).hasValue(0);
+  }
+
+  private void holdRepeatedly(DistributedReadWriteLock lock, String role, List<String> holders) {
+    for (int round = 0; round < 10; round++) {
+      try (Hold hold = role.equals("writer") ? lock.write() : lock.read()) {
+        holders.add(role);
+        // A write takes as long as an acquire, so a wrongly admitted holder would meet this one.
+        client.keys().put("rw/work", Long.toString(hold.fencingToken()));
+        List<String> present = List.copyOf(holders);
+        holders.remove(role);
+        if (present.contains("writer")) {
+          assertThat(present).containsExactly("writer");
+        }
+      }
+    }
   }
 
   @Test
