@@ -31,11 +31,15 @@ down: ## Stop the local cluster.
 
 .PHONY: test
 test: ## Run the unit tests, the simulation and the layering rules; starts no clusters.
-	$(MVN) -DexcludedGroups=cluster $(UNIT_TESTS)
+	$(MVN) $(UNIT_TESTS)
 
 .PHONY: verify
-verify: ## Run the static checks, the unit tests and the basic cluster tests.
+verify: ## Run the static checks, the unit tests, and real members for leases, locks and failover.
 	$(MVN) verify
+
+.PHONY: verify-cluster
+verify-cluster: ## Run the other tests of real members: keys, watches, member changes, damaged files.
+	$(MVN) -Dgroups='cluster & !tools & !long & !containers' -P '!tagged-modules' $(ARGS) verify
 
 .PHONY: fmt
 fmt: ## Format all sources; fixes a failed format check.
@@ -74,8 +78,13 @@ verify-long: ## Run the long tests, and those of verify-tools.
 .PHONY: coverage
 coverage: ## Write a JaCoCo report of each module's unit tests; MODULE=lease-core selects one.
 	find . -name jacoco.exec -delete
-	$(MVN) -P coverage $(if $(MODULE),-pl $(MODULE) -am) $(UNIT_TESTS)
+	$(MVN) -P 'coverage,!tagged-modules' -Dgroups='!tools & !long & !containers' $(if $(MODULE),-pl $(MODULE) -am) $(UNIT_TESTS)
 	@find $(or $(MODULE),.) -path '*/target/site/jacoco/index.html'
+
+.PHONY: mutations
+mutations: ## List the changes to the lessor and the lock table that no unit test notices; ARGS=-DtargetClasses=Name.
+	$(MVN) -pl lease-core -P mutations test-compile pitest:mutationCoverage $(ARGS)
+	@echo lease-core/target/pit-reports/index.html
 
 .PHONY: sim
 sim: ## Run the simulation; SEED=n traces one run, RUNS=n sets the count, VARIANT=name injects a bug.

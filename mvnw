@@ -13,7 +13,8 @@ MAVEN_LEAST=3.8.6
 MAVEN_VERSION=3.9.11
 MAVEN_ZIP_SHA512=03e2d65d4483a3396980629f260e25cac0d8b6f7f2791e4dc20bc83f9514db8d0f05b0479e699a5f34679250c49c8e52e961262ded468a20de0be254d8207076
 MAVEN_ARCHIVE=https://archive.apache.org/dist/maven/maven-3
-TEST_FORKS_MAX=4
+TEST_FORKS_MAX=3
+MODULES_AT_ONCE_MAX=4
 
 root=$(cd "$(dirname "$0")" && pwd)
 . "$root/deploy/scripts/jdk.sh"
@@ -31,14 +32,16 @@ is_at_least() {
 JAVA_HOME=$(jdk_default) || fail "$(jdk_complaint)"
 export JAVA_HOME
 
-# The number of test JVMs for each of the two modules that are built at a time. Each JVM may start clusters, so the
-# upper limit protects the memory of a laptop with many cores.
+# Half of the cores build and test one module each; .mvn/maven.config sets 2 for fewer than 6 cores. Each module has
+# several test JVMs, which may start clusters, so the upper limits protect the memory of a laptop with many cores.
+half=$(($(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) / 2))
+case " $* ${MAVEN_ARGS:-}" in
+  *' -T'* | *' --threads'*) ;;
+  *) [ "$half" -le 2 ] || set -- "-T$((half < MODULES_AT_ONCE_MAX ? half : MODULES_AT_ONCE_MAX))" "$@" ;;
+esac
 case "$* ${MAVEN_ARGS:-}" in
   *-Dtest.forks=*) ;;
-  *)
-    cores=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
-    set -- "-Dtest.forks=$((cores / 2 < TEST_FORKS_MAX ? cores / 2 + 1 : TEST_FORKS_MAX))" "$@"
-    ;;
+  *) set -- "-Dtest.forks=$((half < TEST_FORKS_MAX ? half + 1 : TEST_FORKS_MAX))" "$@" ;;
 esac
 # This collector needs the least CPU time. A JVM that is given two collectors does not start.
 case "${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in

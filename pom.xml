@@ -163,7 +163,7 @@
     <!-- The JDK that scripts use in tests. Each further JDK would train CDS or AOT caches of its own. -->
     <it.jdk>${java.home}</it.jdk>
     <!-- Selects tests by their JUnit tags. See docs/internals/testing.md. -->
-    <groups>!tools &amp; !long &amp; !containers</groups>
+    <groups>!cluster &amp; !tools &amp; !long &amp; !containers</groups>
     <!-- The output of each test class goes to a file beside its report. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>

@@ -176,6 +176,8 @@ install_for_verify() {
   command -v promtool >/dev/null || unpack_program promtool prometheus "the tests of the alerts" || failed+=("no promtool")
 }
 
+install_for_cluster() { install_for_verify; }
+
 install_for_tools() {
   install_for_verify
   need chromium chromium "the tests in a browser"

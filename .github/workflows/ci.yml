@@ -20,8 +20,8 @@ jobs:
       matrix:
         stage: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
-          && '["lint", "gates", "verify", "tools", "etcd", "long", "life"]'
-          || '["lint", "gates", "verify", "tools"]') }}
+          && '["lint", "gates", "verify", "cluster", "tools", "etcd", "long", "life"]'
+          || '["lint", "gates", "verify", "cluster", "tools"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ matrix.stage == 'long' && 360 || 90 }}
     # The tests use Debian's packages, and root for network namespaces and loop devices.

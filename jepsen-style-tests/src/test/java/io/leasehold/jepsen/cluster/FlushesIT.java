@@ -8,6 +8,7 @@ import io.leasehold.harness.MemberProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the device flushes of a member on ext4 with a journal. */
 @Timeout(120)
+@Tag("cluster")
 final class FlushesIT {
   private static final int PUTS = 200;
 

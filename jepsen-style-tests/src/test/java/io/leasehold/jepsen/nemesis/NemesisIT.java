@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(900)
+@Tag("cluster")
 final class NemesisIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path home;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members on IPv6 addresses, wildcard addresses and addresses that change. */
 @Timeout(300)
+@Tag("cluster")
 final class AddressesIT {
   private static final Duration MAX = Duration.ofSeconds(60);
   private static final String IPV6_LOOPBACK = "[::1]";

@@ -34,10 +34,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the responses to invalid requests, and that the cluster loses nothing because of them. */
+@Tag("cluster")
 final class BadInputIT extends OnSharedCluster {
   @TempDir static Path home;
 

@@ -15,13 +15,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that leases which are not renewed expire on time despite leader changes. */
-@Tag("tools")
 @Timeout(240)
 final class CheckpointIT {
   private static final int LEASES = 20;

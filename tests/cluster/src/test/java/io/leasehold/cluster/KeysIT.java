@@ -27,8 +27,10 @@ import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.harness.MemberProcess;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Tests keys through the leader and a follower. */
+@Tag("cluster")
 final class KeysIT extends OnSharedCluster {
 
   private PutRequest.Builder putOf(String name, String value) {

@@ -29,12 +29,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member with the chart's heap serves more lists at once than fit into its memory. */
 @Timeout(120)
+@Tag("cluster")
 final class ListBurstsIT {
   private static final int KEYS = 100;
   private static final int LIST_BYTES = 5_000_000;

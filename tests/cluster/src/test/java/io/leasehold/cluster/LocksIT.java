@@ -27,9 +27,11 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests etcd's lock and election services. */
+@Tag("cluster")
 final class LocksIT extends OnSharedCluster {
   private static final Duration SHORT_TTL = Duration.ofSeconds(2);
 

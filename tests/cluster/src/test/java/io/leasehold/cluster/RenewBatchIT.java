@@ -20,12 +20,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code leasehold.v1} batch renewals through leaders and followers. */
 @Timeout(180)
+@Tag("cluster")
 final class RenewBatchIT {
   private static final long TTL_SECONDS = 600;
   private static final int BATCH_MAX = 4096;

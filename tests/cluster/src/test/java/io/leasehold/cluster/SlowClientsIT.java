@@ -57,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that many slow clients of large values exhaust neither the heap nor direct memory. */
 @Timeout(300)
+@Tag("cluster")
 final class SlowClientsIT {
   private static final int CLIENTS = 100;
   private static final int BYTES = 1_500_000;

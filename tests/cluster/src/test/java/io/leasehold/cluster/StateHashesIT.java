@@ -12,12 +12,14 @@ import io.leasehold.harness.MetricsPage;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that real members compare their states, and only report a difference. */
 @Timeout(300)
+@Tag("cluster")
 final class StateHashesIT {
   static final String DIFFERS = "this member's state differs from that of ";
 

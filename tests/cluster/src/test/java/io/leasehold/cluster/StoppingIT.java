@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests graceful shutdown of members. */
 @Timeout(180)
+@Tag("cluster")
 final class StoppingIT {
 
   @TempDir Path home;

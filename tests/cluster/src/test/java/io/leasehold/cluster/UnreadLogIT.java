@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a member serves and exits while its standard error is a full pipe. */
 @Timeout(180)
+@Tag("cluster")
 final class UnreadLogIT {
   @Test
   void memberBecomesLeaderAndExits(@TempDir Path home) {

@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests watches on the leader and on a follower. */
+@Tag("cluster")
 final class WatchIT extends OnSharedCluster {
 
   private WatchCreateRequest.Builder watcherOf(String name, long startRevision) {

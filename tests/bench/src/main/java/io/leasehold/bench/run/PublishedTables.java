@@ -33,7 +33,9 @@ final class PublishedTables {
               "Locks a second in the first ten seconds",
               "--seconds 10",
               0,
-              List.of(row("own lease, 256 in flight ¹", PublishedScenarios.COLD, "perSecond"))),
+              List.of(
+                  row("own lease, 256 in flight ¹", PublishedScenarios.COLD, "perSecond"),
+                  row("etcd's recipe, 64 locks", PublishedScenarios.RECIPE_COLD, "perSecond"))),
           new TableSection(
               "At 50 locks a second, on young members ³",
               "--warm-up 1 --seconds 3 --rate 50",

@@ -124,6 +124,11 @@ final class LockScenarios {
     return sessions(bench, LockServiceLane::new, clients, clients, locks);
   }
 
+  /** Returns lanes of etcd's recipe, each with its own connection, lease and lock. */
+  static List<LockLane> withRecipe(Bench bench, int clients) throws InterruptedException {
+    return sessions(bench, LockRecipeLane::new, clients, clients, clients);
+  }
+
   private static List<LockLane> sessions(
       Bench bench, Calls calls, int sessions, int connections, int locks)
       throws InterruptedException {

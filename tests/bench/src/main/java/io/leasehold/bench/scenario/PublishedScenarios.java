@@ -24,6 +24,11 @@ public final class PublishedScenarios {
           "acquire-cold",
           "acquire-256 on members that have just started",
           bench -> bench.measure(LockScenarios.withOwnLeases(bench, 256), 0, bench.seconds(10)));
+  public static final Scenario RECIPE_COLD =
+      Scenario.fresh(
+          "recipe-cold",
+          "recipe-64 on members that have just started",
+          bench -> bench.measure(LockScenarios.withRecipe(bench, 64), 0, bench.seconds(10)));
   public static final Scenario PYTHON =
       Scenario.any("python", "256 free locks in flight from Python", PublishedScenarios::python);
   public static final Scenario NODE =

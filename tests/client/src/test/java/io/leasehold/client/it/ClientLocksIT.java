@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests locks through the client. */
-@Tag("tools")
 @SuppressWarnings({
   "LockNotBeforeTry", // the sessions end with the test, and their locks with them
   "deprecation" // Deprecated calls must keep working.
@@ -247,6 +246,7 @@ final class ClientLocksIT extends WithClient {
   }
 
   @Test
+  @Tag("tools")
   void locksWithTheirOwnLeasesQueueWithEtcdctlAndEndTheirLeases() throws Exception {
     Etcdctl.assumeInstalled();
     Hold first = client.tryHold("l/mixed", Duration.ZERO, TTL).orElseThrow();
@@ -294,6 +294,7 @@ final class ClientLocksIT extends WithClient {
   }
 
   @Test
+  @Tag("tools")
   void lostAnswersCostNeitherTheLockNorItsRelease() throws Exception {
     assumeTrue(server == Server.LEASEHOLD, "etcd remembers no release");
     try (NetworkLink link = new NetworkLink(cluster.follower().clientPort());
@@ -341,6 +342,7 @@ final class ClientLocksIT extends WithClient {
   }
 
   @Test
+  @Tag("tools")
   void aLockOfEtcdctlExcludesOursAndTheOtherWayRound() throws Exception {
     Etcdctl.assumeInstalled();
     try (Session session = client.openSession(TTL)) {
