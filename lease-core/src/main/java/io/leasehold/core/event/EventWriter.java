@@ -79,11 +79,24 @@ final class EventWriter {
   }
 
   void putText(String text) {
-    if (text.isEmpty()) {
-      putByte(0);
-    } else {
+    if (!isAscii(text)) {
       putArray(text.getBytes(StandardCharsets.UTF_8));
+      return;
     }
+    putNumber(text.length());
+    reserve(text.length());
+    for (int i = 0; i < text.length(); i++) {
+      bytes[length++] = (byte) text.charAt(i);
+    }
+  }
+
+  private static boolean isAscii(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > Byte.MAX_VALUE) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private void putArray(byte[] value) {

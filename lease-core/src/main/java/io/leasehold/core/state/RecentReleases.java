@@ -2,6 +2,7 @@ package io.leasehold.core.state;
 
 import io.leasehold.core.key.ByteArray;
 import java.nio.ByteBuffer;
+import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ final class RecentReleases {
   /** A weaker hash would let one user supersede the attempts of another. */
   private final MessageDigest digest;
 
+  private final ByteBuffer digested;
+
   private long sequence;
   private long hash;
 
@@ -37,6 +40,7 @@ final class RecentReleases {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-256", e);
     }
+    this.digested = ByteBuffer.allocate(digest.getDigestLength());
   }
 
   synchronized void reload() {
@@ -55,9 +59,19 @@ final class RecentReleases {
 
   /** Returns the record of a key; one with a token and an attempt of 0 if there is none. */
   synchronized ReleaseRecord of(ByteArray key) {
-    long keyHash = ByteBuffer.wrap(digest.digest(key.array())).getLong();
+    long keyHash = hashOf(key);
     ReleaseRecord known = records.get(keyHash);
     return known != null ? known : new ReleaseRecord(keyHash, 0, 0, 0);
+  }
+
+  private long hashOf(ByteArray key) {
+    digest.update(key.array());
+    try {
+      digest.digest(digested.array(), 0, digested.capacity());
+    } catch (DigestException e) {
+      throw new IllegalStateException("the buffer has the digest's length", e);
+    }
+    return digested.getLong(0);
   }
 
   /** Records that a lease which came with a lock has ended without a release. */

@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class EventReaderTest {
 
@@ -42,6 +43,16 @@ final class EventReaderTest {
   void emptyRecordHasNoEvents() {
     assertThat(read(ByteArray.EMPTY)).isEmpty();
     assertThat(MergedEvents.isMerged(ByteArray.EMPTY)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "deploy", "déploy 🚀", "\u007f", "\u0080"})
+  void textIsWrittenAsUtf8(String text) {
+    EventWriter asText = new EventWriter();
+    EventWriter asBytes = new EventWriter();
+    asText.putText(text.repeat(300));
+    asBytes.putBytes(ByteArray.utf8(text.repeat(300)));
+    assertThat(asText.toBytes()).isEqualTo(asBytes.toBytes());
   }
 
   @Test

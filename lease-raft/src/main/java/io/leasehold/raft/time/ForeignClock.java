@@ -32,6 +32,9 @@ final class ForeignClock implements NanoClock {
     }
   }
 
+  /** Seconds and nanoseconds. The JIT compiler cannot avoid allocating an array for each call. */
+  private static final ThreadLocal<long[]> TIMESPEC = ThreadLocal.withInitial(() -> new long[2]);
+
   private final int clockId;
 
   /**
@@ -40,14 +43,14 @@ final class ForeignClock implements NanoClock {
    */
   ForeignClock(int clockId) throws ReflectiveOperationException {
     this.clockId = clockId;
-    if (read(new long[2]) != 0) {
+    if (read(TIMESPEC.get()) != 0) {
       throw new IllegalStateException("no clock " + clockId);
     }
   }
 
   @Override
   public long nanoTime() {
-    long[] timespec = new long[2]; // does not escape this method, so it is not allocated
+    long[] timespec = TIMESPEC.get();
     int unused = read(timespec);
     return timespec[0] * SECOND + timespec[1];
   }

@@ -3,7 +3,6 @@ package io.leasehold.raft.jraft.rpc;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
-import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
@@ -483,9 +482,7 @@ final class PeerLink {
       if (!call.hasEntries() && companion == null) {
         observer().answered(receivedNanos - call.sentNanos());
       }
-      Message answer =
-          ProtobufMsgFactory.newMessageByProtoClassName(
-              frame.getMessageType(), frame.getBody().toByteArray());
+      Message answer = RaftMessages.parse(frame);
       if (answer instanceof AppendEntriesResponse && !frame.getNoWaiters()) {
         transport.appends().awaitsCommits(new Endpoint(peer.host(), peer.port()));
       }

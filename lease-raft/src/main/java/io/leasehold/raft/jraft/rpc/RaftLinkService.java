@@ -2,7 +2,6 @@ package io.leasehold.raft.jraft.rpc;
 
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
-import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.RaftRpcFactory;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
@@ -232,9 +231,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       }
       link.received();
 
-      Message request =
-          ProtobufMsgFactory.newMessageByProtoClassName(
-              frame.getMessageType(), frame.getBody().toByteArray());
+      Message request = RaftMessages.parse(frame);
       RpcProcessor<?> processor = processors.get(request.getClass().getName());
       if (processor == null || !started) {
         LOG.debug("no processor for {} from {}", frame.getMessageType(), caller);

@@ -88,7 +88,7 @@ public final class HolderQueries {
   /** Records the leases that an entry ended. On the apply thread. */
   public void applied(EntryEvents events) {
     recentEnds.add(events);
-    if (events.ended().stream().anyMatch(LastRenewals::wasAnyRenewed)) {
+    if (hasRenewedLease(events)) {
       try {
         thread.execute(
             () -> {
@@ -99,6 +99,15 @@ public final class HolderQueries {
         LOG.debug("the member is stopping; last renewals are no longer recorded", e);
       }
     }
+  }
+
+  private static boolean hasRenewedLease(EntryEvents events) {
+    for (var ended : events.ended()) {
+      if (LastRenewals.wasAnyRenewed(ended)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
