@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +64,7 @@ final class SharedHoldsIT extends WithClient {
       for (int i = 0; i < 6; i++) {
         DistributedReadWriteLock lock = (i % 2 == 0 ? one : two).readWriteLock("rw/meet");
         String role = i < 2 ? "writer" : "reader";
-        all.add(start(Executors.callable(() -> holdRepeatedly(lock, role, holders), null)));
+        all.add(start(() -> holdRepeatedly(lock, role, holders)));
       }
       for (Future<Void> each : all) {
         each.get(60, TimeUnit.SECONDS);
@@ -73,7 +72,8 @@ final class SharedHoldsIT extends WithClient {
     }
   }
 
-  private void holdRepeatedly(DistributedReadWriteLock lock, String role, List<String> holders) {
+  private Void holdRepeatedly(DistributedReadWriteLock lock, String role, List<String> holders)
+      throws InterruptedException {
     for (int round = 0; round < 10; round++) {
       try (Hold hold = role.equals("writer") ? lock.write() : lock.read()) {
         holders.add(role);
@@ -86,6 +86,7 @@ final class SharedHoldsIT extends WithClient {
         }
       }
     }
+    return null;
   }
 
   @Test
