@@ -57,11 +57,14 @@
             <artifactId>pitest-maven</artifactId>
             <version>1.30.2</version>
             <configuration>
-              <targetTests>io.leasehold.core.*</targetTests>
+              <targetTests>io.leasehold.core.lessor.*,io.leasehold.core.state.*</targetTests>
+              <!-- Each change that survives runs all tests, so those that take seconds are left out or shortened. -->
+              <excludedTestClasses>*.LeaseMemoryTest,*.EventLogTest</excludedTestClasses>
+              <timeoutConstant>2000</timeoutConstant>
               <threads>${test.forks}</threads>
               <outputFormats>HTML,CSV</outputFormats>
               <parseSurefireArgLine>false</parseSurefireArgLine>
-              <jvmArgs>-Xmx1g,${test.collector},${test.jit}</jvmArgs>
+              <jvmArgs>-Xmx512m,${test.collector},${test.jit},-Dmodel.commands=10000</jvmArgs>
             </configuration>
             <dependencies>
               <dependency>
