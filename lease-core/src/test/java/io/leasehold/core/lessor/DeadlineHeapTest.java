@@ -50,35 +50,36 @@ class DeadlineHeapTest {
 
   @Test
   void bulkFillingThenRestoringOrderYieldsAscendingKeys() {
-    Random random = new Random(11);
-    for (int i = 0; i < 50_000; i++) {
-      long key = random.nextLong() >>> 8;
-      heap.append(key, lease(key));
-    }
+    List<Long> keys = new Random(11).longs(50_000, 0, 1L << 56).boxed().toList();
+    keys.forEach(key -> heap.append(key, lease(key)));
     heap.restoreOrder();
-    assertThat(drain()).hasSize(50_000).isSorted();
+    assertThat(drain()).isEqualTo(keys.stream().sorted().toList());
   }
 
   @Test
   void dropGoneRemovesEndedLeasesAndKeepsTheOrder() {
-    List<Lease> leases = new ArrayList<>();
+    List<Long> live = new ArrayList<>();
     Random random = new Random(13);
     for (int i = 0; i < 20_000; i++) {
-      Lease lease = lease(i);
-      lease.schedule(i, false);
-      leases.add(lease);
-      heap.push(random.nextInt(1_000_000), lease);
-    }
-    for (int i = 0; i < 20_000; i += 2) {
-      leases.get(i).markGone();
+      long key = random.nextInt(1_000_000);
+      Lease lease = lease(key);
+      lease.schedule(key, false);
+      heap.push(key, lease);
+      if (i % 3 == 0) {
+        live.add(key);
+      } else {
+        lease.markGone();
+      }
     }
     heap.dropGone();
-    assertThat(drain()).hasSize(10_000).isSorted();
+    assertThat(drain()).isEqualTo(live.stream().sorted().toList());
   }
 
+  /** Removes all entries, each of which must have its key as its lease ID, and returns the keys. */
   private List<Long> drain() {
     List<Long> keys = new ArrayList<>();
     while (!heap.isEmpty()) {
+      assertThat(heap.top().id()).isEqualTo(heap.topKey());
       keys.add(heap.topKey());
       heap.pop();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.lessor.LessorFixture.SlowRenewal;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests recording and clearing checkpoints, and lease time. */
@@ -222,5 +223,70 @@ class LessorCheckpointTest {
     assertThat(life)
         .isBetween(
             LONG_TTL, LONG_TTL.plus(perChange.multipliedBy(changes)).plus(Duration.ofSeconds(1)));
+  }
+
+  @Test
+  void checkpointBetweenTwoMillisecondsIsNeitherShortNorLong() {
+    bench.grant(1, LONG_TTL);
+    long deadline = bench.clock.nanoTime() + LONG_TTL.toNanos();
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.minusMillis(1));
+    bench.pass(Duration.ofNanos(1_900_000));
+    bench.commitNext();
+
+    // Lease time is recorded again at a full millisecond.
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.minusMillis(1));
+    bench.pass(Duration.ofNanos(1_100_000));
+    bench.commitNext();
+    long left = deadline - bench.clock.nanoTime();
+    assertThat(bench.replicatedRemainingNanos(1)).isBetween(left, left + 1_000_000);
+  }
+
+  private void checkpoint(long... leaseIds) {
+    for (long leaseId : leaseIds) {
+      bench.grant(leaseId, LONG_TTL);
+    }
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.commitAll();
+  }
+
+  @Test
+  void renewalsOfOneTickShareAClearing() {
+    checkpoint(1, 2);
+    List<SlowRenewal> renewals = List.of(new SlowRenewal(), new SlowRenewal(), new SlowRenewal());
+    for (int i = 0; i < renewals.size(); i++) {
+      bench.lessor.renewThroughLog(1 + i % 2, bench.clock.nanoTime(), renewals.get(i));
+    }
+    bench.tick();
+    assertThat(bench.lessor.waiting()).isEqualTo(3);
+
+    bench.commitNext();
+    assertThat(renewals).extracting(renewal -> renewal.result).containsOnly("renewed");
+    assertThat(bench.proposals).isEmpty();
+    assertThat(bench.lessor.waiting()).isZero();
+  }
+
+  @Test
+  void slowClearingPostponesTheNextCheckpointButNoExpiry() {
+    checkpoint(1);
+    bench.renewThroughLog(1);
+    bench.apply(bench.proposals.remove().command());
+    Duration ttl = LessorFixture.CHECKPOINT_INTERVAL.plusSeconds(1);
+    bench.grant(2, ttl);
+
+    bench.pass(ttl.plus(TICK));
+    bench.commitAll();
+    assertThat(bench.isAlive(2)).isFalse();
+    assertThat(bench.replicatedRemainingNanos(1)).isEqualTo(LONG_TTL.toNanos());
+  }
+
+  @Test
+  void renewalThatARevokeHasOvertakenFailsWithTheTerm() {
+    checkpoint(1);
+    SlowRenewal renewal = bench.renewThroughLog(1);
+    bench.lessor.revoke(1, result -> {});
+    bench.commitNext();
+    assertThat(renewal.result).isEqualTo("waiting");
+    bench.changeLeader();
+    assertThat(renewal.result).isEqualTo("failed");
   }
 }

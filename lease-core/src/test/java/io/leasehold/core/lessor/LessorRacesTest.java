@@ -2,12 +2,15 @@ package io.leasehold.core.lessor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.core.lease.Lease;
 import io.leasehold.core.log.ProposalResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests requests that meet a grant, a removal or a demotion that is still in progress. */
 final class LessorRacesTest {
@@ -57,6 +60,7 @@ final class LessorRacesTest {
     bench.tick();
     bench.grantSlowly(1, TTL, bench::refuseNext);
     assertThat(bench.renew(1)).isEqualTo(TTL.toMillis());
+    assertThat(bench.lessor.waiting()).as("pending revokes").isZero();
   }
 
   @Test
@@ -178,5 +182,39 @@ final class LessorRacesTest {
         .complete(new ProposalResult.Applied(1, bench.machine.apply(2, clearing.command())));
     bench.tick();
     assertThat(renewal.result).isEqualTo("failed");
+  }
+
+  /** Rule S1: a renewal whose compare-and-set loses to an earlier renewal must try again. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void renewalIsNotLostToAConcurrentOne(boolean isThroughLog) throws InterruptedException {
+    bench.grant(1, TTL);
+    Lease lease = bench.machine.leases().get(1);
+    Lessor lessor = bench.lessor;
+    Thread rival =
+        new Thread(
+            () -> {
+              while (!Thread.currentThread().isInterrupted()) {
+                lessor.renew(1, Lease.deadlineNanos(lease.word()) - TTL.toNanos() + 100);
+              }
+            });
+    rival.start();
+    try {
+      for (int i = 0; i < 20_000; i++) {
+        // So far ahead that the rival's small steps cannot reach it.
+        long now = Lease.deadlineNanos(lease.word()) + Duration.ofMinutes(1).toNanos();
+        if (isThroughLog) {
+          lessor.renewThroughLog(1, now, answer -> {});
+          bench.tick();
+          bench.commitAll();
+        } else {
+          lessor.renew(1, now);
+        }
+        assertThat(Lease.deadlineNanos(lease.word()) - now).isGreaterThanOrEqualTo(TTL.toNanos());
+      }
+    } finally {
+      rival.interrupt();
+      rival.join();
+    }
   }
 }

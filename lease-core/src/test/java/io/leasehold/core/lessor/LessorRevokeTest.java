@@ -225,4 +225,26 @@ class LessorRevokeTest {
     bench.commitAll();
     assertThat(renewal.result).isEqualTo("not found");
   }
+
+  @Test
+  void pendingRevokeOfADueLeaseDelaysNoOtherExpiry() {
+    bench.grant(1, TTL);
+    bench.grant(2, TTL.plus(TICK));
+    bench.lessor.revoke(1, result -> {});
+    bench.tick();
+    bench.proposals.clear();
+    bench.pass(TTL.plus(TICK.multipliedBy(2)));
+    bench.commitAll();
+    assertThat(bench.isAlive(2)).isFalse();
+  }
+
+  @Test
+  void revokeThatWaitsInTheInboxFailsWithTheTerm() {
+    bench.grant(1, TTL);
+    List<ProposalResult> results = new ArrayList<>();
+    bench.lessor.revoke(1, results::add);
+    bench.changeLeader();
+    assertThat(results)
+        .containsExactly(new ProposalResult.Rejected(ProposalResult.Rejection.NOT_LEADER));
+  }
 }

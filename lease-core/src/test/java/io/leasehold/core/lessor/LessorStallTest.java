@@ -82,4 +82,35 @@ class LessorStallTest {
     bench.pass(Duration.ofMillis(300));
     assertThat(bench.proposals).hasSize(1);
   }
+
+  @Test
+  void leaseThatFallsDueAfterAStallIsPostponedTooAndNoLonger() {
+    bench.grant(1, LONG_TTL);
+    bench.pass(LONG_TTL.minusSeconds(4));
+    bench.commitAll();
+    bench.clock.advance(Duration.ofSeconds(3).plus(TICK));
+    bench.tick();
+    // A second, shorter pause must not end the postponement of 3 seconds.
+    bench.clock.advance(Duration.ofMillis(500));
+    bench.tick();
+
+    bench.pass(Duration.ofMillis(2400));
+    bench.commitAll();
+    assertThat(bench.isAlive(1)).isTrue();
+    bench.pass(TICK.multipliedBy(2));
+    bench.commitAll();
+    assertThat(bench.isAlive(1)).isFalse();
+  }
+
+  @Test
+  void shortLeaseThatIsRenewedDuringAPostponementEndsInTime() {
+    Duration ttl = Duration.ofSeconds(2);
+    bench.grant(1, ttl);
+    bench.clock.advance(LONG_TTL);
+    bench.tick();
+    assertThat(bench.renew(1)).isEqualTo(ttl.toMillis());
+    bench.pass(ttl.plus(TICK));
+    bench.commitAll();
+    assertThat(bench.isAlive(1)).isFalse();
+  }
 }

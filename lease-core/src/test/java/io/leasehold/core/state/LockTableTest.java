@@ -368,4 +368,42 @@ class LockTableTest {
     assertThat(rule("a", Mode.NESTED, 1).key(-26, 0)).hasToString("a/-1a");
     assertThat(LOCK.key(-26, 0)).hasToString("a/ffffffffffffffe6");
   }
+
+  @Test
+  void refusedTryKeepsItsEarlierAttemptFromTakingTheLock() {
+    long token = acquire(LOCK, 1, 1).token();
+    assertThat(((LockDecided) machine.apply(1, request(LOCK, 2, 2, false))).state())
+        .isEqualTo(NOT_ACQUIRED);
+    release(1, token, 1);
+    assertThat(acquire(LOCK, 2, 1).state()).isEqualTo(SUPERSEDED);
+  }
+
+  @Test
+  void copyOfTheLatestAttemptGetsTheSameAnswer() {
+    long token = acquire(LOCK, 10, 2).token();
+    LockDecided copy = acquire(LOCK, 10, 2);
+    assertThat(copy.state()).isEqualTo(HELD);
+    assertThat(copy.token()).isEqualTo(token);
+  }
+
+  @Test
+  void releaseOfADeletedKeyEndsItsLeaseButThatOfAnotherTokenDoesNot() {
+    long token = acquire(LOCK, 10, 1).token();
+    assertThat(release(10, token + 1, 0)).isEqualTo(LOST);
+    assertThat(machine.leases().get(10)).isNotNull();
+
+    TxnOp delete = new TxnOp.DeleteRange(KeyBounds.single(LOCK.key(10, 0)), false);
+    machine.apply(1, new Command.Transact(Transaction.of(delete)));
+    assertThat(release(10, token, 0)).isEqualTo(LOST);
+    assertThat(machine.leases().get(10)).isNull();
+  }
+
+  @Test
+  void plainKeysDoNotHideTheLockFromAReleaseOfAnotherName() {
+    acquire(rule("m", Mode.EXCLUSIVE, 1), 10, 1);
+    put(ByteArray.utf8("b"), 10);
+    put(ByteArray.utf8("z"), 10);
+    assertThat(release(10, 0, 2)).isEqualTo(LOST);
+    assertThat(machine.leases().get(10)).isNotNull();
+  }
 }
