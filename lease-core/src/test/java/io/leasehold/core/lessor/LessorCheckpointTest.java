@@ -227,10 +227,13 @@ class LessorCheckpointTest {
 
   @Test
   void checkpointBetweenTwoMillisecondsIsNeitherShortNorLong() {
+    bench.pass(Duration.ofNanos(300_000));
+    bench.changeLeader();
+    bench.pass(Duration.ofNanos(200_000));
     bench.grant(1, LONG_TTL);
     long deadline = bench.clock.nanoTime() + LONG_TTL.toNanos();
     bench.pass(LessorFixture.CHECKPOINT_INTERVAL.minusMillis(1));
-    bench.pass(Duration.ofNanos(1_900_000));
+    bench.pass(Duration.ofNanos(1_700_000));
     bench.commitNext();
 
     // Lease time is recorded again at a full millisecond.

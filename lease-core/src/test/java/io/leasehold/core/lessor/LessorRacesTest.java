@@ -7,6 +7,7 @@ import io.leasehold.core.log.ProposalResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,18 +192,20 @@ final class LessorRacesTest {
     bench.grant(1, TTL);
     Lease lease = bench.machine.leases().get(1);
     Lessor lessor = bench.lessor;
+    AtomicInteger rivalRenewals = new AtomicInteger();
     Thread rival =
         new Thread(
             () -> {
               while (!Thread.currentThread().isInterrupted()) {
                 lessor.renew(1, Lease.deadlineNanos(lease.word()) - TTL.toNanos() + 100);
+                rivalRenewals.incrementAndGet();
               }
             });
     rival.start();
     try {
-      for (int i = 0; i < 20_000; i++) {
+      for (int i = 0; i < 20_000 || rivalRenewals.get() < 2_000_000; i++) {
         // So far ahead that the rival's small steps cannot reach it.
-        long now = Lease.deadlineNanos(lease.word()) + Duration.ofMinutes(1).toNanos();
+        long now = Lease.deadlineNanos(lease.word()) + Duration.ofSeconds(10).toNanos();
         if (isThroughLog) {
           lessor.renewThroughLog(1, now, answer -> {});
           bench.tick();
