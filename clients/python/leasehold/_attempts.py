@@ -16,6 +16,9 @@ Attempt = Callable[[Member], Coroutine[object, None, T]]
 # A member that does not answer for this long counts as failed.
 SILENCE_SECONDS = 3.0
 
+# The same limit for a leader that gets only lock requests. If it hangs, its followers soon elect a successor.
+LEADER_SILENCE_SECONDS = 1.0
+
 # The most attempts that stay open. A renewal starts after 3/9 of the TTL and is repeated every 1/9, so six
 # attempts start before the lease is lost.
 _OPEN_MAX = 6
@@ -38,10 +41,12 @@ class Attempts(Generic[T]):
         """Start an attempt, and another after each silence. Raise Unavailable once all of them have failed."""
         members, end = self._members, clock() + _ROUND_SECONDS
         awaited: set[asyncio.Task[T]] = set()
+        leader = member if members.is_only_for_locks(member) else None
         repeats = 0
         while clock() < end:
             member = member or members.current
-            latest, due = self._start(attempt, member), clock() + patience
+            seconds = LEADER_SILENCE_SECONDS if leader and not repeats else patience
+            latest, due = self._start(attempt, member), clock() + seconds
             awaited = awaited.intersection(self._open) | {latest}
             while True:
                 change = members.next_change()
@@ -50,12 +55,13 @@ class Attempts(Generic[T]):
                 done = [task for task in awaited if task.done()]
                 if not done and not change.done():
                     if not latest.done():
-                        members.failed(member, f"no answer within {patience:.1f} s")
+                        members.failed(member, f"no answer within {seconds:.1f} s")
                     break
                 for task in done:
                     awaited.remove(task)
                     if not awaited or not isinstance(task.exception(), Unavailable):
-                        return self._accept(task, is_repeated=repeats > 0)
+                        # A late answer of the leader must not replace the usual member.
+                        return self._accept(task, prefers_member=repeats > 0 and self._open[task] != leader)
                     del self._open[task]
                 if latest in done:
                     due = clock() + members.pause_seconds(repeats)
@@ -76,13 +82,13 @@ class Attempts(Generic[T]):
         self._open[task] = member
         return task
 
-    def _accept(self, task: "asyncio.Task[T]", is_repeated: bool) -> T:
+    def _accept(self, task: "asyncio.Task[T]", prefers_member: bool) -> T:
         older = list(self._open)[: list(self._open).index(task)]
         member = self._open.pop(task)
         answer = task.result()
         for needless in older:
             self._cancel(needless)
-        if is_repeated:
+        if prefers_member:
             self._members.prefer(member)
         return answer
 

@@ -21,7 +21,6 @@ _SINGLE_SECONDS = 60
 class _Request(NamedTuple):
     kind: Kind
     body: Callable[[], Json | None]
-    member: Member | None
     answer: "asyncio.Future[Json | Exception]"
 
     def finish(self, answer: Json | Exception) -> None:
@@ -30,18 +29,19 @@ class _Request(NamedTuple):
 
 
 class Batches:
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Cluster, stream_member: Callable[[], Member | None]) -> None:
         # When a request of a refused batch was last sent alone. The others have waited behind it.
         self.resent_at = 0.0
         self._to_resend = 0
         self._cluster = cluster
+        self._stream_member = stream_member
         self._queue: deque[_Request] = deque()
         self._draining: asyncio.Task[None] | None = None
         self._single_until = 0.0
 
-    async def send(self, kind: Kind, body: Callable[[], Json | None], member: Member | None = None) -> Json:
+    async def send(self, kind: Kind, body: Callable[[], Json | None]) -> Json:
         """Send a request as Cluster.ask does. The body is made for each attempt; None withdraws the request."""
-        request = _Request(kind, body, member, asyncio.get_running_loop().create_future())
+        request = _Request(kind, body, asyncio.get_running_loop().create_future())
         self._queue.append(request)
         self._drain_soon()
         if isinstance(answer := await request.answer, Exception):
@@ -63,7 +63,9 @@ class Batches:
             spawn(self._answer(batch)).add_done_callback(lambda _: slots.release())
 
     async def _answer(self, batch: list[_Request]) -> None:
-        first = next((request.member for request in reversed(batch) if request.member), None)
+        # Any other member would have to relay an acquire to the member of the stream.
+        has_acquire = any(request.kind == "acquire" for request in batch)
+        first = self._cluster.members.leader or (self._stream_member() if has_acquire else None)
         try:
             if not await self._cluster.ask(lambda member: self._attempt(member, batch), first):
                 self._single_until = clock() + _SINGLE_SECONDS

@@ -58,7 +58,8 @@ class Cluster:
         self.members = Members(settings)
         # A call takes one of the slots first.
         self.slots = asyncio.Semaphore(_CALLS_MAX)
-        self.calls = Pool(settings, _CALLS_MAX)
+        # Keeps connections to both the usual member and the leader.
+        self.calls = Pool(settings, 2 * _CALLS_MAX)
         self.renewals = Pool(settings, 2)
         self._logins = Pool(settings, 1)
         self._connecting: asyncio.Task[Error | None] | None = None
@@ -149,6 +150,11 @@ class Cluster:
             _, message = await pool.post(member, path, headers, body)
             return self._result(headers, message)
 
+    async def status(self, pool: Pool, member: Member) -> Json:
+        """Return a member's status or error. A failure neither counts against the member nor causes a login."""
+        _, message = await pool.post(member, "/v3/maintenance/status", await self._authorized(), {})
+        return message
+
     async def send_batch(self, member: Member, requests: list[Json]) -> list[Json | Exception] | None:
         """Make one attempt, and return the status or error of each request; None if the member takes no batches."""
         headers = await self._authorized()
@@ -172,20 +178,22 @@ class Cluster:
             return error
 
     async def stream(
-        self, path: str, new_request: Callable[[], Json], seconds: float, *further: Json
+        self, path: str, new_request: Callable[[], Json], seconds: float, *further: Json, first: Member | None = None
     ) -> AsyncGenerator[tuple[Origin, Json], None]:
         """Open a stream with one or more requests, and yield its messages until it is silent for ``seconds``.
 
         Raise Unavailable if the stream breaks.
         """
-        opened = await self._open_stream(path, new_request, *further)
+        opened = await self._open_stream(path, new_request, first, *further)
         with closing(opened.connection), self._using(opened.origin.member):
             yield opened.origin, opened.first
             with suppress(TimeoutError):
                 while True:
                     yield opened.origin, self._result(opened.headers, await within(seconds, _next(opened.later)))
 
-    async def _open_stream(self, path: str, new_request: Callable[[], Json], *further: Json) -> _Opened:
+    async def _open_stream(
+        self, path: str, new_request: Callable[[], Json], first_member: Member | None, *further: Json
+    ) -> _Opened:
         unused: list[Connection] = []
 
         async def open_(member: Member) -> _Opened:
@@ -202,7 +210,7 @@ class Cluster:
             return _Opened(Origin(member, headers[INCARNATION], request), headers, connection, first, messages)
 
         try:
-            opened = await self.ask(open_)
+            opened = await self.ask(open_, first_member)
             unused.remove(opened.connection)
             return opened
         finally:

@@ -9,12 +9,13 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Literal
 
-from ._attempts import SILENCE_SECONDS
+from ._attempts import LEADER_SILENCE_SECONDS, SILENCE_SECONDS
 from ._batches import Batches
 from ._claims import BaseClaim, WritingClaim
 from ._cluster import NO_STREAM, Cluster, Origin, encode
 from ._errors import Error, NotAcquired, Refused, Unavailable
-from ._http import Json
+from ._http import Json, Member
+from ._leader_search import LeaderSearch
 from ._leases import CLOSED, MAX_HOLD_ENDED, RELEASED, Lease, Leases
 from ._members import log
 from ._metrics import Meter
@@ -38,6 +39,9 @@ _BURST_SECONDS_EACH = 0.01
 
 # A stream stays for this long after an acquire has reached it, whatever happens to other acquires.
 _UNREACHED_SECONDS = 1
+
+# How often a member sends a heartbeat on the stream.
+_HEARTBEAT_SECONDS = 1
 
 # After the close, work keeps its renewals for this long.
 _GRACE_SECONDS = 60
@@ -85,16 +89,19 @@ class _Stream:
         members = locks.cluster.members
         if members.is_failing:
             await members.pause()
+        leader = members.leader
         messages = locks.cluster.stream(
             "/leasehold/v1/locks/follow",
             lambda: {"stream": str(locks.leases.new_id()), "heartbeats": True},
-            SILENCE_SECONDS,
+            _HEARTBEAT_SECONDS + LEADER_SILENCE_SECONDS if members.is_only_for_locks(leader) else SILENCE_SECONDS,
+            first=leader,
         )
         try:
             async with aclosing(messages):
                 async for origin, message in messages:
                     self.origin = origin
                     self.opened.set()
+                    locks.leader_search.observe(origin.member, origin.incarnation, message.get("header", {}))
                     for response in message.get("responses", []):
                         entry = locks.attempts.get(int(response.get("status", {}).get("attempt", 0)))
                         if entry and "error" in response:
@@ -105,15 +112,18 @@ class _Stream:
                     if "responses" not in message and (not locks.claims or origin.member not in members.all):
                         return
             members.failed(origin.member, "its stream is silent")
-        except Refused as refusal:
-            self.refusal = refusal
-        except Unavailable:
-            pass
+        except (Refused, Unavailable) as error:
+            if leader:
+                # The usual member may still serve the stream.
+                members.leave_leader(leader)
+            elif isinstance(error, Refused):
+                self.refusal = error
         finally:
             self.opened.set()
             self.ended.set()
 
     def close(self) -> None:
+        self.opened.set()
         self.ended.set()
         self._task.cancel()
 
@@ -137,6 +147,7 @@ class _Entry:
         self._first_incarnation = ""
         self._task = spawn(self._follow())
         locks.unanswered.add(self)
+        locks.leader_search.count_acquire()
 
     async def _follow(self) -> None:
         """Repeat the acquire for each new stream. That also checks a held lock in another incarnation."""
@@ -191,7 +202,7 @@ class _Entry:
             stream_id = origin.request["stream"]
             return {**self._request, "attempt": self._attempt, "token": str(self.token), "stream": stream_id}
 
-        return await locks.batches.send("acquire", body, origin.member)
+        return await locks.batches.send("acquire", body)
 
     def told(self, status: Json, incarnation: str) -> None:
         """Take an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise."""
@@ -454,7 +465,8 @@ class Locks:
     def __init__(self, cluster: Cluster, leases: Leases) -> None:
         self.cluster = cluster
         self.leases = leases
-        self.batches = Batches(cluster)
+        self.batches = Batches(cluster, self._stream_member)
+        self.leader_search = LeaderSearch(cluster)
         self.claims: set[BaseClaim] = set()
         self.released = Signal()
         self.unanswered: set[_Entry] = set()
@@ -471,6 +483,12 @@ class Locks:
         self.ended_leases: deque[int] = deque(maxlen=_RELEASED_MAX)
         self._stream: _Stream | None = None
         cluster.members.on_move = lambda: spawn(self.revoke(list(self.ended_leases)))
+        # Each entry then repeats its acquire on a new stream, and so keeps its key.
+        cluster.members.on_leader_change = lambda: self._stream and self._stream.close()
+
+    def _stream_member(self) -> Member | None:
+        stream = self._stream
+        return stream.origin.member if stream and stream.origin and not stream.ended.is_set() else None
 
     def forget(self, claim: BaseClaim) -> None:
         self.claims.discard(claim)

@@ -35,7 +35,10 @@ class Members:
         self.lost_one = Signal()
         # In a forked child, the members that the parent's client knew.
         self.inherited: Members | None = None
-        self._configured: list[Member] = []
+        self.configured: list[Member] = []
+        # The configured member that gets the lock requests of a busy client, until it fails.
+        self.leader: Member | None = None
+        self.on_leader_change: Callable[[], object] = lambda: None
         # Runs when the client has chosen an incarnation, or moved to another.
         self.on_move: Callable[[], object] = lambda: None
         self._settings = settings
@@ -53,7 +56,7 @@ class Members:
 
     @property
     def all(self) -> list[Member]:
-        return self._configured + self.spares
+        return self.configured + self.spares
 
     @property
     def current(self) -> Member:
@@ -82,10 +85,26 @@ class Members:
         if member in self.all:
             self._index = self.all.index(member)
 
+    def use_leader(self, member: Member | None) -> None:
+        """Send lock requests to a configured member; with None, to the current member."""
+        leader = member if member in self.configured else None
+        if leader != self.leader:
+            self.leader = leader
+            self.on_leader_change()
+
+    def leave_leader(self, member: Member) -> None:
+        if member == self.leader:
+            self.use_leader(None)
+
+    def is_only_for_locks(self, member: Member | None) -> bool:
+        """Return whether a member is in use as the leader, while another member gets the other requests."""
+        return member is not None and member == self.leader and member != self.current
+
     def failed(self, member: Member, problem: str) -> None:
         """Use the next member, and look up all names. After a round of failures, look for another incarnation."""
         self.note(member, problem)
         self._addresses.refresh(self._settings.endpoints)
+        self.leave_leader(member)
         if member != self.current:
             return
         self._index = self.all.index(member) + 1
@@ -97,7 +116,7 @@ class Members:
             self._failing_since = clock()
         self._failures += 1
         self.lost_one.notify()
-        if self._failures >= len(self._configured):
+        if self._failures >= len(self.configured):
             self._seek_spares()
         if self._failures >= len(self.all) and (not self._surveying or self._surveying.done()):
             self._surveying = spawn(self._survey())
@@ -120,13 +139,15 @@ class Members:
         """Keep the current member if its address remains. New addresses come next, since a rollout ends old ones."""
         found = self._addresses.of(self._settings.endpoints)
         if not self.incarnation:
-            self._configured = found
-        elif set(found) != set(self._configured):
+            self.configured = found
+        elif set(found) != set(self.configured):
             current, position = self.current, self._index % len(self.all)
-            former = self._configured[position:] + self._configured[:position]
+            former = self.configured[position:] + self.configured[:position]
             added = [member for member in found if member not in former]
-            self._configured = [member for member in former[:1] + added + former[1:] if member in found]
+            self.configured = [member for member in former[:1] + added + former[1:] if member in found]
             self._index = self.all.index(current) if current in self.all else 0
+            if self.leader not in self.configured:
+                self.use_leader(None)
             self.next_change().set_result(None)
 
     def pause_seconds(self, refusals: int) -> float:
@@ -167,7 +188,7 @@ class Members:
         for member in self._addresses.of([endpoint]):
             if member not in self.all and await self.serves(member) and self.is_failing:
                 self.spares.append(member)
-                self._index = len(self._configured)
+                self._index = len(self.configured)
         del self._seeking[endpoint]
 
     async def leave_spares(self) -> None:
@@ -178,13 +199,13 @@ class Members:
                 self.spares
                 and report.has_leader
                 and report.incarnation == self.incarnation
-                and member in self._configured
+                and member in self.configured
             ):
-                self.spares, self._index = [], self._configured.index(member)
+                self.spares, self._index = [], self.configured.index(member)
 
     async def _ask_configured(self) -> dict[Member, Report]:
         await self._addresses.wait(self._settings.endpoints)
-        members = self._configured
+        members = self.configured
         # A name may have addresses that never answer, such as localhost's for IPv6.
         answers = zip(members, await asyncio.gather(*map(self._probes.ask, members)), strict=True)
         return {member: report for member, report in answers if report}
@@ -208,6 +229,7 @@ class Members:
                 log.warning("the client uses incarnation %s, but %s", chosen, found)
             self.incarnation, self.advertised = chosen, []
             self.prefer(next(member for member, report in reports.items() if report == led[chosen]))
+            self.use_leader(None)
             self.on_move()
 
     def _choose(self, reports: dict[Member, Report], led: dict[str, Report]) -> str:

@@ -73,6 +73,7 @@ class Options(TypedDict, total=False):
     key: str | os.PathLike[str]
     timeout: Duration
     discover_members: bool
+    prefer_leader: bool
     allow_unfenced_databases: bool
     on_lock: Callable[[LockEvent], object] | None
 
@@ -102,6 +103,7 @@ class Settings:
         self.namespace, self.user, self.password = map(text, ("namespace", "user", "password"))
         self._files = [text(name).strip() for name in ("cacert", "cert", "key")]
         self.discovers_members = options.get("discover_members", True)
+        self.prefers_leader = options.get("prefer_leader", True)
         unfenced = options.get("allow_unfenced_databases", os.getenv("LEASE_CLIENT_ALLOW_UNFENCED_DATABASES"))
         self.allows_unfenced = _is_true("allow_unfenced_databases", unfenced)
         self.timeout = seconds_of(options.get("timeout", 10.0))
