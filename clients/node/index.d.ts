@@ -27,6 +27,8 @@ export interface Options {
   timeout?: number | undefined;
   /** Whether to use the addresses that members advertise when no endpoint works; true by default. */
   discoverMembers?: boolean | undefined;
+  /** Whether a client that takes many locks sends its lock requests to the leader; true by default. */
+  preferLeader?: boolean | undefined;
   /**
    * Lets tests run transactions on SQLite, which cannot stop a former holder. Defaults to
    * LEASE_CLIENT_ALLOW_UNFENCED_DATABASES.

@@ -13,6 +13,9 @@ const { clock, timeout } = require("./time.js");
 /** A member that does not answer for this long counts as failed. */
 const SILENCE_SECONDS = 3;
 
+/** The same limit for a leader that gets only lock requests. If it hangs, its followers soon elect a successor. */
+const LEADER_SILENCE_SECONDS = 1;
+
 // The most attempts that stay open. A renewal starts after 3/9 of the TTL and is repeated every 1/9, so six
 // attempts start before the lease is lost.
 const OPEN_MAX = 6;
@@ -41,7 +44,7 @@ class Attempts {
   firstAnswer(attempt, { member: first, patience = SILENCE_SECONDS, seconds = Infinity } = {}) {
     const members = this.#members;
     const end = clock() + Math.min(seconds, ROUND_SECONDS);
-    const silence = `no answer within ${patience.toFixed(1)} s`;
+    const beginsAtLeader = first && members.isOnlyForLocks(first);
     let [started, failed, isOver] = [0, 0, false];
     let cancelTimer = () => {};
     let stopListening = () => {};
@@ -49,9 +52,12 @@ class Attempts {
       const start = async (member = members.current) => {
         cancelTimer();
         stopListening();
+        const isAtLeader = beginsAtLeader && !started;
+        const limit = isAtLeader ? LEADER_SILENCE_SECONDS : patience;
+        const silence = `no answer within ${limit.toFixed(1)} s`;
         if (started && clock() >= end) return reject(new Unavailable(silence, { cause: new Error(silence) }));
         const number = ++started;
-        cancelTimer = timeout(patience, () => {
+        cancelTimer = timeout(limit, () => {
           members.failed(member, silence);
           void start();
         });
@@ -61,7 +67,8 @@ class Attempts {
         });
         try {
           resolve(await this.#run(attempt, member));
-          if (started > 1 && !isOver) members.prefer(member);
+          // A late answer of the leader must not replace the usual member.
+          if (started > 1 && !isOver && !isAtLeader) members.prefer(member);
         } catch (error) {
           if (++failed === started || !(error instanceof Unavailable)) return reject(error);
           if (isOver || number < started) return;
@@ -109,4 +116,4 @@ class Attempts {
   }
 }
 
-module.exports = { SILENCE_SECONDS, Attempts };
+module.exports = { LEADER_SILENCE_SECONDS, SILENCE_SECONDS, Attempts };

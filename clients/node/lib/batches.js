@@ -6,7 +6,7 @@ const { afterInput, clock } = require("./time.js");
 /**
  * @typedef {import("./http.js").Target} Target
  * @typedef {import("./http.js").LockStatus} LockStatus
- * @typedef {{kind: "acquire" | "release", body: () => object | null, member?: Target["member"]}} Request
+ * @typedef {{kind: "acquire" | "release", body: () => object | null}} Request
  * @typedef {Request & {resolve: (status: LockStatus) => void, reject: (error: unknown) => void}} Waiting
  */
 
@@ -20,14 +20,19 @@ class Batches {
   resentAt = 0;
   #toResend = 0;
   #cluster;
+  #streamMember;
   /** @type {Waiting[]} */
   #queue = [];
   #isDraining = false;
   #singleUntil = 0;
 
-  /** @param {import("./cluster.js").Cluster} cluster */
-  constructor(cluster) {
+  /**
+   * @param {import("./cluster.js").Cluster} cluster
+   * @param {() => Target["member"] | undefined} streamMember
+   */
+  constructor(cluster, streamMember) {
     this.#cluster = cluster;
+    this.#streamMember = streamMember;
   }
 
   /**
@@ -35,9 +40,9 @@ class Batches {
    * @param {Request} request
    * @returns {Promise<LockStatus>}
    */
-  send({ kind, body, member }) {
+  send({ kind, body }) {
     if (!this.#isDraining) void this.#drain();
-    return new Promise((resolve, reject) => this.#queue.push({ kind, body, member, resolve, reject }));
+    return new Promise((resolve, reject) => this.#queue.push({ kind, body, resolve, reject }));
   }
 
   async #drain() {
@@ -57,7 +62,9 @@ class Batches {
 
   /** @param {Waiting[]} batch */
   async #answer(batch) {
-    const member = batch.filter((request) => request.member).at(-1)?.member;
+    // Any other member would have to relay an acquire to the member of the stream.
+    const hasAcquire = batch.some(({ kind }) => kind === "acquire");
+    const member = this.#cluster.members.leader ?? (hasAcquire ? this.#streamMember() : undefined);
     try {
       if (await this.#cluster.ask((target) => this.#attempt(target, batch), { member })) return;
       this.#singleUntil = clock() + SINGLE_SECONDS;

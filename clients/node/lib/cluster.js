@@ -174,6 +174,16 @@ class Cluster {
   }
 
   /**
+   * Returns a member's status or error. A failure neither counts against the member nor causes a login.
+   * @param {Pool} pool
+   * @param {Target} target
+   */
+  async status(pool, target) {
+    const [message] = await pool.call(target, "/v3/maintenance/status", await this.#authorized(), {});
+    return message;
+  }
+
+  /**
    * Makes one attempt, and returns the status or error of each request; null if the member takes no batches.
    * @param {Target} target
    * @param {object[]} requests
@@ -199,11 +209,13 @@ class Cluster {
    * @param {string} path
    * @param {() => Request} newRequest
    * @param {number} seconds
+   * @param {Target["member"]} [member] the member to ask first
    * @returns {AsyncGenerator<[Origin<Request>, Message]>}
    */
-  async *stream(path, newRequest, seconds) {
-    const { origin, headers, first, later } = await this.ask((target) =>
-      this.#openStream(target, path, newRequest(), seconds),
+  async *stream(path, newRequest, seconds, member) {
+    const { origin, headers, first, later } = await this.ask(
+      (target) => this.#openStream(target, path, newRequest(), seconds),
+      { member },
     );
     try {
       yield [origin, first];

@@ -34,6 +34,11 @@ class Members {
   advertised = [];
   /** @type {Member[]} the advertised members that are in use because no configured member works */
   spares = [];
+  /** @type {Member[]} */
+  configured = [];
+  /** @type {Member | undefined} the configured member that gets the lock requests of a busy client, until it fails */
+  leader;
+  onLeaderChange = () => {};
   lostOne = new Signal();
   isClosed = false;
   /** Runs when the client has chosen an incarnation, or moved to another. */
@@ -48,8 +53,6 @@ class Members {
   #listeners = new Set();
   /** @type {Map<string, {problem: string, time: number}>} */
   #problems = new Map();
-  /** @type {Member[]} */
-  #configured = [];
   /** @type {Map<string, Promise<unknown>>} */
   #seeking = new Map();
   #index = 0;
@@ -67,7 +70,7 @@ class Members {
   }
 
   get all() {
-    return [...this.#configured, ...this.spares];
+    return [...this.configured, ...this.spares];
   }
 
   get current() {
@@ -108,6 +111,30 @@ class Members {
   }
 
   /**
+   * Sends lock requests to a configured member; without one, to the current member.
+   * @param {Member | undefined} member
+   */
+  useLeader(member) {
+    const leader = member && includes(this.configured, member) ? member : undefined;
+    if (leader?.text === this.leader?.text) return;
+    this.leader = leader;
+    this.onLeaderChange();
+  }
+
+  /** @param {Member} member */
+  leaveLeader(member) {
+    if (member.text === this.leader?.text) this.useLeader(undefined);
+  }
+
+  /**
+   * Returns whether a member is in use as the leader, while another member gets the other requests.
+   * @param {Member} member
+   */
+  isOnlyForLocks(member) {
+    return member.text === this.leader?.text && member.text !== this.current.text;
+  }
+
+  /**
    * Uses the next member, and looks up all names. After a round of failures, looks for another incarnation.
    * @param {Member} member
    * @param {string} problem
@@ -115,14 +142,15 @@ class Members {
   failed(member, problem) {
     this.note(member, problem);
     this.#addresses.refresh(this.#settings.endpoints);
+    this.leaveLeader(member);
     if (member.text !== this.current.text || this.isClosed) return;
     const position = this.#index % this.all.length;
     // A spare's address may be another cluster's by the time it answers again.
     this.spares = this.spares.filter(({ text }) => text !== member.text);
-    this.#index = position < this.#configured.length ? position + 1 : position;
+    this.#index = position < this.configured.length ? position + 1 : position;
     this.lostOne.notify();
     if (!this.isFailing) this.#failingSince = clock();
-    if (++this.#failures >= this.#configured.length) this.#seekSpares();
+    if (++this.#failures >= this.configured.length) this.#seekSpares();
     if (this.#failures >= this.all.length && !this.#isSurveying) {
       this.#isSurveying = true;
       void this.#survey().finally(() => (this.#isSurveying = false));
@@ -152,14 +180,15 @@ class Members {
   /** Keeps the current member if its address remains. New addresses come next, since a rollout ends old ones. */
   #updateConfigured() {
     const found = this.#addresses.of(this.#settings.endpoints);
-    const added = found.filter((member) => !includes(this.#configured, member));
+    const added = found.filter((member) => !includes(this.configured, member));
     if (!this.incarnation) {
-      this.#configured = found;
-    } else if (added.length || found.length < this.#configured.length) {
+      this.configured = found;
+    } else if (added.length || found.length < this.configured.length) {
       const [current, position] = [this.current, this.#index % this.all.length];
-      const former = [...this.#configured.slice(position), ...this.#configured.slice(0, position)];
-      this.#configured = [...former.slice(0, 1), ...added, ...former.slice(1)].filter((it) => includes(found, it));
+      const former = [...this.configured.slice(position), ...this.configured.slice(0, position)];
+      this.configured = [...former.slice(0, 1), ...added, ...former.slice(1)].filter((it) => includes(found, it));
       this.#index = this.#indexOf(current);
+      if (this.leader && !includes(this.configured, this.leader)) this.useLeader(undefined);
       for (const listener of [...this.#listeners]) listener();
     }
   }
@@ -217,7 +246,7 @@ class Members {
       if (this.has(member)) continue;
       if ((await this.serves(member)) && this.isFailing) {
         this.spares.push(member);
-        this.#index = this.#configured.length;
+        this.#index = this.configured.length;
       }
     }
   }
@@ -239,7 +268,7 @@ class Members {
   async #askConfigured() {
     await this.#addresses.wait(this.#settings.endpoints);
     if (this.isClosed) return [];
-    return (await Promise.all(this.#configured.map((member) => this.#probes.ask(member)))).flat();
+    return (await Promise.all(this.configured.map((member) => this.#probes.ask(member)))).flat();
   }
 
   async #survey() {
@@ -258,6 +287,7 @@ class Members {
       warn(`the client moves from incarnation ${this.incarnation} to ${chosen.incarnation}, and checks its locks`);
     [this.incarnation, this.advertised] = [chosen.incarnation, []];
     this.#index = this.#indexOf(chosen.member);
+    this.useLeader(undefined);
     this.onMove();
     if (reports.some(({ incarnation }) => incarnation !== this.incarnation)) {
       warn(`the client uses incarnation ${this.incarnation}, but ${found}`);

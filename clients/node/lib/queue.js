@@ -1,9 +1,10 @@
 // Keeps keys in the queues of locks, through the service leasehold.v1.Locks.
 "use strict";
-const { SILENCE_SECONDS } = require("./attempts.js");
+const { LEADER_SILENCE_SECONDS, SILENCE_SECONDS } = require("./attempts.js");
 const { Batches } = require("./batches.js");
 const { encode, NO_STREAM } = require("./cluster.js");
 const { Refused, textOf, Unavailable, warn } = require("./errors.js");
+const { LeaderSearch } = require("./leader-search.js");
 const { Lease, randomId, RELEASED } = require("./leases.js");
 const { clock, Signal } = require("./time.js");
 
@@ -18,6 +19,9 @@ const RELEASED_MAX = 1024;
 
 // A stream stays for this long after an acquire has reached it, whatever happens to other acquires.
 const UNREACHED_SECONDS = 1;
+
+// How often a member sends a heartbeat on the stream.
+const HEARTBEAT_SECONDS = 1;
 
 /** Holds what all locks of a client share. */
 class Queues {
@@ -43,8 +47,11 @@ class Queues {
   constructor(cluster, leases) {
     this.cluster = cluster;
     this.leases = leases;
-    this.batches = new Batches(cluster);
+    this.batches = new Batches(cluster, () => (this.#stream?.isEnded ? undefined : this.#stream?.origin?.member));
+    this.leaderSearch = new LeaderSearch(cluster);
     cluster.members.onMove = () => void this.revoke([...this.#endedLeases]);
+    // Each entry then repeats its acquire on a new stream, and so keeps its key.
+    cluster.members.onLeaderChange = () => this.#stream?.close();
   }
 
   /** @param {bigint} leaseId */
@@ -94,15 +101,19 @@ class Stream {
   }
 
   async #read() {
-    const { cluster, attempts, unanswered } = this.#queues;
+    const { cluster, attempts, unanswered, leaderSearch } = this.#queues;
     const newRequest = () => ({ stream: `${randomId()}`, heartbeats: true });
     if (cluster.members.isFailing) await cluster.members.pause();
+    const { leader } = cluster.members;
+    const hasMoved = leader && cluster.members.isOnlyForLocks(leader);
+    const silence = hasMoved ? HEARTBEAT_SECONDS + LEADER_SILENCE_SECONDS : SILENCE_SECONDS;
     try {
-      for await (const [origin, message] of cluster.stream("/leasehold/v1/locks/follow", newRequest, SILENCE_SECONDS)) {
+      for await (const [origin, message] of cluster.stream("/leasehold/v1/locks/follow", newRequest, silence, leader)) {
         const isNeeded = (attempts.size || unanswered.size) && cluster.members.has(origin.member);
         if (this.isEnded || (this.origin && !isNeeded && !message.responses)) return;
         this.origin = origin;
         this.changed.notify();
+        leaderSearch.observe(origin.member, origin.incarnation, message.header);
         for (const { status, error } of message.responses ?? []) {
           const entry = attempts.get(Number(status?.attempt));
           if (entry && error) return;
@@ -112,7 +123,9 @@ class Stream {
       }
       if (this.origin) cluster.members.failed(this.origin.member, "its stream is silent");
     } catch (error) {
-      if (error instanceof Refused) this.refusal = error;
+      // The usual member may still serve the stream.
+      if (leader) cluster.members.leaveLeader(leader);
+      else if (error instanceof Refused) this.refusal = error;
     } finally {
       this.close();
     }
@@ -151,6 +164,7 @@ class Entry {
     this.#request = request;
     this.lease = new Lease(request.ttl);
     queues.unanswered.add(this);
+    queues.leaderSearch.countAcquire();
     void this.#follow();
   }
 
@@ -203,7 +217,7 @@ class Entry {
    * @param {Stream} stream
    * @param {Origin} origin
    */
-  #send(stream, { member, incarnation, request }) {
+  #send(stream, { incarnation, request }) {
     const [queues, former] = [this.#queues, this.#attempt];
     const body = () => {
       if (stream.isEnded || this.lease.loss || incarnation !== queues.cluster.members.incarnation) return null;
@@ -224,7 +238,7 @@ class Entry {
         stream: request.stream,
       };
     };
-    return queues.batches.send({ kind: "acquire", body, member });
+    return queues.batches.send({ kind: "acquire", body });
   }
 
   /**

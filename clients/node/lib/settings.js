@@ -41,7 +41,7 @@ class Settings {
    * @param {import("../index.js").Options} options
    */
   constructor(endpoints, options) {
-    checkOptions(options, [...TEXTS, "timeout", "discoverMembers", "allowUnfencedDatabases", "onLock"]);
+    checkOptions(options, [...TEXTS, "timeout", "discoverMembers", "preferLeader", "allowUnfencedDatabases", "onLock"]);
     /** @param {typeof TEXTS[number]} name */
     const text = (name) => options[name] ?? process.env[`LEASE_CLIENT_${name.toUpperCase()}`] ?? "";
     // With a line end in it, members take the value of a lock for that of a candidate.
@@ -50,6 +50,7 @@ class Settings {
     this.user = text("user");
     this.password = text("password");
     this.discoversMembers = options.discoverMembers ?? true;
+    this.prefersLeader = options.preferLeader ?? true;
     this.allowsUnfenced = allowsUnfenced(options.allowUnfencedDatabases);
     this.timeout = options.timeout ?? 10;
     if (!(this.timeout > 0)) throw new RangeError(`timeout must be more than 0 seconds: ${this.timeout}`);
