@@ -16,7 +16,7 @@ const REQUESTS_MAX = 128;
 const SINGLE_SECONDS = 60;
 
 class Batches {
-  /** When a request of a refused batch was last sent alone. The others have waited behind it. */
+  /** When a request of a refused batch was last resent as a single call. Later requests have queued behind it. */
   resentAt = 0;
   #toResend = 0;
   #cluster;

@@ -12,7 +12,7 @@ const AUTO_COMMIT = "the fence needs a transaction, but the connection is in aut
 // An error frees the row at once, and fails all statements until the rollback.
 const ABORT = "DO $$ BEGIN RAISE 'leasehold_fence has a larger token'; END $$";
 const READ_ROW = "SELECT CONCAT(token, ' ', uses) FROM leasehold_fence";
-// The limit of Linux.
+// Linux rejects a longer TCP keepalive time.
 const KEEPALIVE_SECONDS_MAX = 32767;
 const NO_SAVEPOINT_ERRNO = 1305;
 

@@ -10,7 +10,7 @@ const COMMENT = /\/\*[^]*?\*\/|(?:--|#).*/g;
 const BEGIN = /^\s*(?:BEGIN\b(?!\s+NOT\s+ATOMIC)|START\s+TRANSACTION\b)/i;
 const COMMIT = /^\s*(?:COMMIT|END)\b/i;
 const ROLLBACK = /^\s*(?:ROLLBACK|ABORT)\b(?!\s+(?:WORK\s+|TRANSACTION\s+)?TO\b)/i;
-// So much of a statement is searched for its first words.
+// The search for a statement's first words reads at most this many characters.
 const HEAD_LENGTH_MAX = 4096;
 
 /** @type {Map<string | symbol, string>} the statements that mysql2 has methods for */

@@ -39,7 +39,7 @@ class StaleSnapshot extends LeaseholdError {
 }
 
 /**
- * Also knows Node's own errors under jest, where they are no instances of the test's Error.
+ * Returns whether a value is an error. Under jest, `instanceof Error` is false for Node's own errors.
  * @param {unknown} error
  * @returns {error is Error}
  */

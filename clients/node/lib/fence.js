@@ -12,7 +12,7 @@ const { timeout } = require("./time.js");
  */
 
 const NAME_BYTES_MAX = 1024;
-// Below the limits of all databases.
+// All supported databases accept an idle timeout of this length.
 const IDLE_SECONDS_MAX = 24 * 24 * 3600;
 
 class Fence {

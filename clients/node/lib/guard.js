@@ -127,7 +127,7 @@ class Guard {
   /** Returns why the work must stop, if it must: because of this guard, or an enclosing one. */
   currentStop() {
     this.#check();
-    // Work that outlasts the stopped work around it must still stop. A hold without work can be used again.
+    // Inner work must stop even after the stopped outer work has ended. A hold without work stays usable.
     const inherited = this.enclosing.map((scope) => scope.stop ?? (this.uses ? scope.stopAtClose : undefined));
     const stop = this.ownStop() ?? inherited.find(Boolean);
     if (stop) this.stopped.abort(stop);
@@ -179,7 +179,7 @@ class Guard {
     this.#subject.lease().changed.notify();
   }
 
-  /** @param {string} title names what its stopped work has asked for */
+  /** @param {string} title the lock or lease that the stopped work has tried to take */
   warnOfRefusal(title) {
     if (this.#hasWarnedOfRefusal) return;
     this.#hasWarnedOfRefusal = true;

@@ -10,7 +10,7 @@ const { scopeOf } = require("./scopes.js");
 const { clock } = require("./time.js");
 const { Transaction } = require("./transaction.js");
 
-// The same in all clients. Each check of a hold reads all holds of its call.
+// All clients have this limit, because each check of one lock reads the state of all locks in its group.
 const LOCKS_MAX = 256;
 
 /**

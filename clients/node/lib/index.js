@@ -34,7 +34,7 @@ const { Write } = require("./writes.js");
 // How long a close waits for work other than that of lead.
 const WORK_SECONDS = 1;
 
-// A close that has used up its timeout still waits this long for the release of what guards no work.
+// Even after its timeout, a close waits this long to release the locks and leases that no work uses.
 const RELEASE_SECONDS_MIN = 0.25;
 
 // After the close, work keeps its renewals for this long.
@@ -135,7 +135,7 @@ class Client {
     const newHold = (name) => this.#newHold(name, this.#request("EXCLUSIVE", name, ttl, wait));
     /** @type {Holds} */
     const holds = new Holds(this.#cluster, ordered, newHold, () => this.#forget(holds.guard));
-    // The group precedes its locks, so that a close has reached it when the work learns of the close through a hold.
+    // Added before its locks, so that a close stops the group before the work can see a stopped lock.
     this.#guards.add(holds.guard);
     await this.#take(holds.guard, () => holds.acquire(wait, signal, maxHold));
     return holds.run(work);
@@ -240,7 +240,7 @@ class Client {
     checkOptions(options, ["reason", "to", "within", "token"]);
     const { reason, to, within } = options;
     const request = { name: encode(this.#key(name)), reason, to, within_millis: millis(within) };
-    // The call may be repeated, and must not hit the next holder then.
+    // A retry of this call must not reach the next holder.
     const token = options.token || (await this.holder(name))?.token;
     if (!token) throw new Refused(`lock ${name} is not held`);
     const answer = await this.#cluster.call("/leasehold/v1/locks/hand-over", { ...request, token: `${token}` });

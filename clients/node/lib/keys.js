@@ -51,7 +51,7 @@ class Writer {
     while (!isLost()) {
       try {
         const stored = (await this.#cluster.call("/v3/kv/range", { key, keys_only: true })).kvs?.[0];
-        // With this, an attempt that arrives late undoes no later put.
+        // This comparison keeps a delayed attempt from overwriting a later put.
         const unchanged = { key, target: "MOD", mod_revision: stored?.mod_revision ?? "0" };
         if (!isLost() && (await this.#putIf(unchanged, { key, value }))) return;
       } catch (error) {

@@ -26,7 +26,7 @@ class Leadership {
   /** @type {Hold | undefined} set while the work runs */
   #hold;
   #timeOut = () => {};
-  /** @type {Promise<void>} ends the waits without a limit, so that a process can exit after a close has timed out */
+  /** @type {Promise<void>} ends waits without a timeout, so that the process can exit after a close times out */
   #endedOrTimedOut;
 
   /**
@@ -76,7 +76,7 @@ class Leadership {
   async #repeat() {
     while (!this.#isClosed) {
       const hold = this.#candidate.newHold();
-      // With this, no block within the work releases the hold.
+      // Counts as one use, so that no block within the work releases the hold.
       hold.guard.uses++;
       hold.guard.isTerm = true;
       // The leadership decides for how long the process stays alive.

@@ -1,4 +1,4 @@
-// Renews leases, and tells their state by the clock.
+// Renews leases, and computes their state from the local clock.
 "use strict";
 const { Attempts, SILENCE_SECONDS } = require("./attempts.js");
 const { Refused, warn } = require("./errors.js");
@@ -190,10 +190,10 @@ class Leases {
     this.#groups.add(group);
     /** @type {Lease[]} */
     let undecided = [];
-    // A program that blocks the event loop leaves too few turns for a new connection.
+    // Connects in advance: a program that blocks the event loop would delay the connect, and so the first renewal.
     if (!renewals.hasConnection)
       void this.#cluster.ask((target) => this.#renew([], target), { seconds: 0 }).catch(() => {});
-    // For as long as the program has last blocked the event loop, it may do so again. The renewal comes before that.
+    // Renews early by the time for which the program has last blocked the event loop, in case it does so again.
     for (let failures = 0, blocked = 0; group.leases.size;) {
       const begun = clock();
       if (begun + blocked >= group.due) [group.due, undecided] = [clock() + group.ttl / 3, [...group.leases]];
@@ -204,7 +204,7 @@ class Leases {
         blocked = Math.max(0, clock() - begun - pause);
         continue;
       }
-      // Three members can be asked before a lease is at risk.
+      // Leaves time to ask three members before a lease is at risk.
       const patience = Math.min(Math.max(0.25, group.ttl / 9), SILENCE_SECONDS);
       const due = () => (clock() >= group.due ? [...group.leases] : undecided);
       try {
@@ -233,7 +233,7 @@ class Leases {
    */
   async #renew(batch, target) {
     const leases = batch.filter((lease) => lease.state() !== "lost");
-    // After a suspension, their own timers are late.
+    // After the machine was suspended, the leases' own timers fire late.
     for (const lease of leases) if (lease.state() === "at_risk") lease.changed.notify();
     const granted = new Set(leases.filter((lease) => lease.isGranted));
     const request = { lease_ids: leases.map((lease) => `${lease.id}`) };

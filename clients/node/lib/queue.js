@@ -17,7 +17,7 @@ const { clock, Signal } = require("./time.js");
 // How many released locks are remembered. An older one that a restore brings back expires with its TTL.
 const RELEASED_MAX = 1024;
 
-// A stream stays for this long after an acquire has reached it, whatever happens to other acquires.
+// After an acquire has succeeded on a stream, failures of other acquires do not close that stream for this long.
 const UNREACHED_SECONDS = 1;
 
 // How often a member sends a heartbeat on the stream.
@@ -213,7 +213,7 @@ class Entry {
   }
 
   /**
-   * Makes one attempt. Its copies for further members have the same number, so that the answer to each counts.
+   * Sends one acquire. Retries on other members keep its attempt number, so that any of their answers is valid.
    * @param {Stream} stream
    * @param {Origin} origin
    */
@@ -242,7 +242,7 @@ class Entry {
   }
 
   /**
-   * Takes an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise.
+   * Applies a status of the latest attempt. The stream's HELD may precede the call's QUEUED; a token may rise.
    * @param {import("./http.js").LockStatus} status
    * @param {string} incarnation
    */

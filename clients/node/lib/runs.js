@@ -70,7 +70,7 @@ class NamedRun {
     }
   }
 
-  /** Throws if a stop can have reached the work. This decides both its commits and its record. */
+  /** Throws if the work may have been interrupted. Such a run must neither commit nor be recorded as done. */
   requireRecordable() {
     this.#guard.requireNoRiskSince(this.#guard.risks);
     if (this.reportedStop) throw this.reportedStop;
@@ -105,7 +105,7 @@ class NamedRun {
         const found = runs.find((line) => parse(line).name === this.name);
         if (found) return found;
         if (!isHeld) throw this.#lost();
-        // With this, an attempt that arrives late undoes no later one.
+        // This comparison keeps a delayed attempt from overwriting a later record.
         const unchanged = { key, target: "MOD", mod_revision: stored?.mod_revision ?? "0" };
         const value = encode([...lines, ...runs].slice(0, RUNS_MAX).join("\n"));
         if (await this.#entry.ifHeld([unchanged], [{ request_put: { key, value } }])) return null;

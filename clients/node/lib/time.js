@@ -4,7 +4,7 @@
 const { os, timers } = require("./node.js");
 
 /**
- * Returns a function as it is without fake timers. Those that are installed later cannot reach it.
+ * Returns the real timer function, even if fake timers are installed now or later.
  * @template {"setTimeout" | "clearTimeout" | "setImmediate"} Name
  * @param {Name} name
  * @returns {typeof timers[Name]}
@@ -19,7 +19,7 @@ function requireRealTimers() {
   if (setTimeout.name.includes("createTimer")) throw new TypeError("load leasehold before mock.timers.enable()");
 }
 
-// A timeout takes so many turns of the event loop, which is enough for a new connection with TLS and its answer.
+// A timeout lasts at least this many turns of the event loop, enough to connect with TLS and receive an answer.
 const TIMEOUT_STEPS = 5;
 
 let [greatestLag, lagReadAt] = [-Infinity, NaN];

@@ -50,7 +50,7 @@ class Transaction {
     } catch (error) {
       const failure = withoutAbortError(error);
       if (this.#mayHaveCommitted || failure instanceof LockLost) throw failure;
-      // A pause ends both the lock and the connection, and callers handle the former.
+      // A long pause ends both the lock and the connection. Report the lost lock, which callers handle.
       this.#requireNoRisk({ cause: failure });
       this.#loan?.explain(failure);
       throw failure;
@@ -132,7 +132,7 @@ class Transaction {
    */
   async #runWork(dialect, work) {
     await dialect.mark();
-    // The pool or the fence may have waited.
+    // The lock may have become at risk during the wait for a connection or for the fence.
     this.#requireNoRisk();
     try {
       const result = checkResult(await new Scope(this.#database).run(work));

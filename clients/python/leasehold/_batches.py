@@ -30,7 +30,7 @@ class _Request(NamedTuple):
 
 class Batches:
     def __init__(self, cluster: Cluster, stream_member: Callable[[], Member | None]) -> None:
-        # When a request of a refused batch was last sent alone. The others have waited behind it.
+        # When a request of a refused batch was last resent as a single call. Later requests have queued behind it.
         self.resent_at = 0.0
         self._to_resend = 0
         self._cluster = cluster

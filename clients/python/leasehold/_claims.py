@@ -94,7 +94,7 @@ class BaseClaim(ABC):
         return self.own_stop() or self._inherited_stop()
 
     def _inherited_stop(self) -> Stop | None:
-        # Work that outlasts the stopped work around it must still stop. A hold without work can be used again.
+        # Inner work must stop even after the stopped outer work has ended. A hold without work stays usable.
         inherited = (scope.stop or (scope.stop_at_close if self.scopes else None) for scope in self.enclosing)
         return next(filter(None, inherited), None)
 
@@ -217,7 +217,7 @@ class WritingClaim(BaseClaim):
         async def write() -> None:
             while True:
                 stored = (await self._cluster.call("/v3/kv/range", {**target, "keys_only": True})).get("kvs", [{}])[0]
-                # With this, an attempt that arrives late undoes no later put.
+                # This comparison keeps a delayed attempt from overwriting a later put.
                 unchanged = {**target, "target": "MOD", "mod_revision": stored.get("mod_revision", "0")}
                 if await self._put_if(unchanged, {**target, "value": encode(value.encode())}):
                     return

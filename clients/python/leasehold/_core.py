@@ -26,13 +26,14 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-# Outlasts each release and close. A finalizer may hold a lock that the client's thread needs, such as that of a log.
+# The longest wait for a release or close. The wait needs a limit, because a finalizer may hold a mutex that the
+# client's thread needs, such as that of a log handler.
 END_SECONDS = SILENCE_SECONDS + 1
 
 # How long a close waits for with blocks.
 _BLOCKS_SECONDS = 1
 
-# Also keeps those of a parent process, whose finalizers would act on its connections.
+# A forked child also keeps its parent's cores here, because their finalizers would close the parent's connections.
 _cores: set["Core"] = set()
 
 
@@ -87,7 +88,10 @@ class Core:
     def submit(
         self, work: Callable[[], Coroutine[object, None, T]], closed: Callable[[], T] = _closed, is_end: bool = False
     ) -> Result[T]:
-        """Start work. If the client is closed, the result is that of ``closed``. An end outlasts its caller's wait."""
+        """Start work on the client's thread. If the client is closed, the result is that of ``closed``.
+
+        With ``is_end``, the work goes on even if the caller's wait is cancelled.
+        """
         result: Result[T] = Result()
         tasks: list[asyncio.Task[T]] = []
 
@@ -249,7 +253,7 @@ class Cores:
             new = Core(self._settings or self._read_settings(), is_lazy=not self._settings)
             if core and core.is_inherited and not core.is_stopped:
                 new.cluster.members.inherited = core.cluster.members
-            # Threads that come at once agree on one. A lock might be held at a fork, and then for ever.
+            # setdefault gives concurrent threads the same core. A mutex that is held at a fork would stay locked.
             core = self._current = self._successors.setdefault(core, new)
             if core is not new:
                 new.close()

@@ -29,9 +29,9 @@ from ._sql import (
 from ._tasks import run_blocking
 
 _NAME_BYTES_MAX = 1024
-# Below the limits of all databases.
+# All supported databases accept an idle timeout of this length.
 _IDLE_SECONDS_MAX = 24 * 24 * 3600
-# The limit of Linux.
+# Linux rejects a longer TCP keepalive time.
 _KEEPALIVE_SECONDS_MAX = 32767
 _WARNING_TTLS = 2
 _AUTO_COMMIT = "the fence needs a transaction, but the connection is in auto-commit mode"

@@ -14,7 +14,7 @@ from ._tasks import clock, spawn
 
 _WORST_FIRST = ("lost", "at_risk", "alive")
 
-# The same in all clients. Each check of a hold reads all holds of its call.
+# All clients have this limit, because each check of one lock reads the state of all locks in its group.
 _LOCKS_MAX = 256
 
 

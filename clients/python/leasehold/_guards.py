@@ -114,7 +114,7 @@ class AsyncGuard(Guard):
             await release
         cancelled_outer = [it for it in stopped_task_scopes() if it.cancellations and it.owner == scope.owner]
         if kind is not asyncio.CancelledError:
-            # The block has swallowed their cancellation, or replaced it with an error.
+            # The block has swallowed the cancellation of the outer scopes, or replaced it with an error.
             for outer in cancelled_outer:
                 outer.cancel_again()
         if loss and (not kind or (kind is asyncio.CancelledError and is_own_cancellation and not cancelled_outer)):

@@ -32,13 +32,13 @@ if TYPE_CHECKING:
 
 _BACKOFF_SECONDS_MIN, _BACKOFF_SECONDS_MAX = 1, 10
 
-# A close that has used up its timeout still waits this long for the release of what guards no work.
+# Even after its timeout, a close waits this long to release the locks and leases that no work uses.
 _RELEASE_SECONDS_MIN = 0.25
 
-# Waits for a result for some seconds, in the way of a thread or a task.
+# Waits for a result with a timeout in seconds. Threads block in it, and tasks await it.
 Wait = Callable[[Result[None], float], Awaitable[None]]
 
-# The term whose work is the caller.
+# The claim of the leadership under which the calling code runs.
 _term: contextvars.ContextVar[Claim] = contextvars.ContextVar("leasehold.term")
 
 
@@ -85,7 +85,7 @@ class BaseLeadership(ABC):
         self._is_closed = False
         self._pending: Result[None] = Result()
         self._ended: Result[None] = Result()
-        # Ends the waits without a limit, so that a process can exit after a close that has timed out.
+        # Wakes callers that wait without a timeout, so that the process can exit after a close has timed out.
         self._ended_or_timed_out: Result[None] = Result()
         self._has_closed_client = False
         core.leaderships.add(self)
@@ -114,7 +114,7 @@ class BaseLeadership(ABC):
             self._pending.cancel()
 
     def _limit_waits(self, deadline: float) -> None:
-        """Time out on the client's thread, since the work and some signal handlers cannot wait in their close."""
+        """Run the timeout of a close on the client's thread, because the work and some signal handlers cannot block."""
 
         async def expire() -> None:
             try:

@@ -1,4 +1,4 @@
-"""Renews leases, and tells their state by the clock."""
+"""Renews leases, and computes their state from the local clock."""
 
 import math
 import os
@@ -158,7 +158,7 @@ class Leases:
                     # Timers stand still while the machine is suspended.
                     await group.changed.wait(min(group.due - clock(), 0.5))
                     continue
-                # Three members can be asked before a lease is at risk.
+                # Leaves time to ask three members before a lease is at risk.
                 patience = min(max(0.25, group.ttl / 9), SILENCE_SECONDS)
                 try:
                     undecided = await attempts.first_answer(partial(self._renew, group, undecided), patience)
@@ -180,7 +180,7 @@ class Leases:
             if lease.state == "lost":
                 lease.end(lease.loss)
             elif lease.state == "at_risk":
-                # After a suspension, its own timer is late.
+                # After the machine was suspended, the lease's own timer fires late.
                 lease.changed.notify()
         was_granted = {lease: lease.is_granted for lease in leases if not lease.loss}
         if not was_granted:

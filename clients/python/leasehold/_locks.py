@@ -37,7 +37,7 @@ _ANSWER_SECONDS_MIN = 1
 # In a burst of acquires, each adds this to the time that a first answer may take.
 _BURST_SECONDS_EACH = 0.01
 
-# A stream stays for this long after an acquire has reached it, whatever happens to other acquires.
+# After an acquire has succeeded on a stream, failures of other acquires do not close that stream for this long.
 _UNREACHED_SECONDS = 1
 
 # How often a member sends a heartbeat on the stream.
@@ -186,7 +186,7 @@ class _Entry:
         return False
 
     async def _send(self, stream: _Stream, origin: Origin) -> Json:
-        """Make one attempt. Its copies for further members have the same number, so that the answer to each counts."""
+        """Send one acquire. Retries on other members keep its attempt number, so that any of their answers is valid."""
         locks, former = self._locks, self._attempt
 
         def body() -> Json | None:
@@ -205,7 +205,7 @@ class _Entry:
         return await locks.batches.send("acquire", body)
 
     def told(self, status: Json, incarnation: str) -> None:
-        """Take an answer to the latest attempt. The stream may overtake the call, and a waiter's token may rise."""
+        """Apply a status of the latest attempt. The stream's HELD may precede the call's QUEUED; a token may rise."""
         self._locks.unanswered.discard(self)
         self._locks.has_answer = True
         state = status.get("state", "")

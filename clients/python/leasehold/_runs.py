@@ -94,7 +94,7 @@ class NamedRun:
         return self.reported_stop or ("its task was cancelled" if is_cancelled else "")
 
     def require_recordable(self) -> None:
-        """Fail if a stop can have reached the work. This decides both its commits and its record."""
+        """Fail if the work may have been interrupted. Such a run must neither commit nor be recorded as done."""
         if reason := self._interruption():
             raise LockLost(f"run {self.name} was told to stop, and is not recorded: {reason}")
 
@@ -150,7 +150,7 @@ class NamedRun:
                 return found
             if not is_held:
                 raise self._lost()
-            # With this, an attempt that arrives late undoes no later one.
+            # This comparison keeps a delayed attempt from overwriting a later record.
             unchanged = {**key, "target": "MOD", "mod_revision": stored.get("mod_revision", "0")}
             put = {**key, "value": encode("\n".join((lines + runs)[:_RUNS_MAX]).encode())}
             if await self._claim.if_held([unchanged], [{"request_put": put}]):

@@ -24,7 +24,7 @@ _scopes: ContextVar[tuple[Scope, ...]] = ContextVar("leasehold.scopes", default=
 
 
 class Stop(NamedTuple):
-    """Describes why the work under a claim must stop. Only a risk outside a run or term can pass."""
+    """Describes why the work under a claim must stop. Only an overdue renewal outside a run or term is not final."""
 
     claim: BaseClaim
     reason: str
@@ -132,7 +132,7 @@ class TaskScope(Scope):
             self.claim.mark_runs(self.claim.stop_reason())
 
     def uncancel(self) -> bool:
-        """Withdraw its cancellations, and return whether they were the only ones. Python 3.10 counts no others."""
+        """Undo this scope's cancellations, and return whether none remains. Python 3.10 cannot detect other ones."""
         return 0 in [getattr(self._task, "uncancel", int)() for _ in range(self.cancellations)]
 
 
@@ -185,7 +185,7 @@ def unless_stopped(result: Result[T]) -> T:
 
 
 async def unless_stopped_async(result: Result[T]) -> T:
-    """Wait for a result until the enclosing work must stop. Work that a stop cancels gets a cancellation here too."""
+    """Wait for a result until the enclosing work must stop. Then raise LockLost, or cancel a stopped task."""
     try:
         with _ending_at_stop(result):
             return await result

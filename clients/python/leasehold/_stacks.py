@@ -78,7 +78,7 @@ class Stack(ABC):
                 raise
 
     async def _discard(self) -> None:
-        # Only sessions of MariaDB and MySQL are changed. This also works where close() would return it to a pool.
+        # Only MariaDB and MySQL have session settings to discard. close() might return the connection to a pool.
         await self.query("KILL CONNECTION_ID()")
 
     def _require_statement(self, is_async: bool) -> None:

@@ -131,7 +131,7 @@ class Result(Generic[T]):
         return self._outcome is not None
 
     def finish(self, outcome: Callable[[], T]) -> None:
-        """Take a function that returns the value or raises the error. The first one counts."""
+        """Set the outcome, as a function that returns the value or raises the error. Later calls are ignored."""
         self._outcome = self._outcome or outcome
         self._wake()
 

@@ -127,7 +127,7 @@ class Transaction(Generic[T_co]):
             await finish_despite_stops(self._ends.__aexit__(type(failure), failure, failure.__traceback__))
         except Exception as e:
             log.warning("the rollback failed, which is harmless only if the connection has ended: %r", e)
-        # A pause ends both the lock and the connection, and callers handle the former.
+        # A long pause ends both the lock and the connection. Report the lost lock, which callers handle.
         if isinstance(failure, Exception) and not isinstance(failure, LockLost):
             self._fence.require_no_risk(cause=failure)
 

@@ -84,7 +84,7 @@ async def find_holder(cluster: Cluster, lock: str) -> Holder | None:
 
 async def ask_holder(cluster: Cluster, lock: str, reason: str, to: str, within: Duration | None, token: int) -> bool:
     request = {"reason": reason, "to": to, "within_millis": 0 if within is None else millis(within)}
-    # The call may be repeated, and must not hit the next holder then.
+    # A retry of this call must not reach the next holder.
     if not token:
         if not (holder := await find_holder(cluster, lock)):
             raise Refused(f"lock {lock} is not held")
