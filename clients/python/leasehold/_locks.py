@@ -483,8 +483,12 @@ class Locks:
         self.ended_leases: deque[int] = deque(maxlen=_RELEASED_MAX)
         self._stream: _Stream | None = None
         cluster.members.on_move = lambda: spawn(self.revoke(list(self.ended_leases)))
-        # Each entry then repeats its acquire on a new stream, and so keeps its key.
-        cluster.members.on_leader_change = lambda: self._stream and self._stream.close()
+        cluster.members.on_leader_change = self._close_stream
+
+    def _close_stream(self) -> None:
+        """Make each entry repeat its acquire on a new stream. The entry keeps its key."""
+        if self._stream:
+            self._stream.close()
 
     def _stream_member(self) -> Member | None:
         stream = self._stream
