@@ -8,6 +8,10 @@ import { connect, NotAcquired, runName } from "../lib/index.js";
 import { script } from "./adapter-script.js";
 
 const NAME = process.env.LEASE_CLIENT_NAME;
+const OPTIONS = {
+  discoverMembers: "ADAPTER_DISCOVERS" in process.env,
+  preferLeader: !("ADAPTER_IGNORES_LEADER" in process.env),
+};
 const holds = new Map();
 const leaderships = new Map();
 /** How the current work of each leadership is to end. */
@@ -15,7 +19,7 @@ const endings = new Map();
 const views = {};
 const blocks = [];
 let connected, database, fence, run, transaction;
-const client = () => (connected ??= connect(undefined, { discoverMembers: "ADAPTER_DISCOVERS" in process.env }));
+const client = () => (connected ??= connect(undefined, OPTIONS));
 
 if (process.env.ADAPTER_HOSTS) {
   dns.lookup = async () => {
@@ -50,6 +54,10 @@ const commands = {
     hold(mode, name, { ttl: Number(ttl), wait: Number(wait), ...preference })
       .catch((error) => (error instanceof NotAcquired ? "not_acquired" : `error ${error.message}`))
       .then((result) => holds.set(name, result));
+  },
+  async take(name, ttl) {
+    holds.set(name, await hold("lock", name, { ttl: Number(ttl) }));
+    return `${holds.get(name).token}`;
   },
   state(name) {
     const held = holds.get(name);

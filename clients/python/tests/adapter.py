@@ -17,6 +17,10 @@ import leasehold
 import leasehold.aio
 
 NAME = os.environ["LEASE_CLIENT_NAME"]
+OPTIONS = {
+    "discover_members": "ADAPTER_DISCOVERS" in os.environ,
+    "prefer_leader": "ADAPTER_IGNORES_LEADER" not in os.environ,
+}
 threads = ThreadPoolExecutor(1000)
 holds = {}
 runs = {}
@@ -24,7 +28,7 @@ leaderships = {}
 endings = {}
 transactions = {}
 database = {}
-client = functools.cache(lambda: leasehold.connect(discover_members="ADAPTER_DISCOVERS" in os.environ))
+client = functools.cache(lambda: leasehold.connect(**OPTIONS))
 observe = functools.cache(lambda name: client().observe(name))
 discover = functools.cache(lambda service: client().discover(service))
 script = adapter_script.answer
@@ -53,6 +57,11 @@ def hold(mode, name, **options):
 def acquire(mode, name, ttl, wait, priority=None):
     options = {"priority": int(priority), "priority_after": 1} if priority else {}
     holds[name] = threads.submit(hold, mode, name, ttl=int(ttl), wait=float(wait), **options)
+
+
+def take(name, ttl):
+    acquire("lock", name, ttl, 3600)
+    return holds[name].result().token
 
 
 def state(name):

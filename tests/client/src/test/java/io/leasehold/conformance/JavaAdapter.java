@@ -41,6 +41,7 @@ public final class JavaAdapter {
   private final LeaseClient client =
       LeaseClient.fromEnvironment()
           .discoverMembers(System.getenv("ADAPTER_DISCOVERS") != null)
+          .preferLeader(System.getenv("ADAPTER_IGNORES_LEADER") == null)
           .build();
   private final ServiceRegistry registry = client.registry();
   private final Map<String, FutureTask<Optional<Hold>>> holds = new HashMap<>();
@@ -85,6 +86,10 @@ public final class JavaAdapter {
                 () -> acquire(words[1], words[2], seconds(words[3]), seconds(words[4]), priority));
         holds.put(words[2], hold);
         new Thread(hold).start();
+      }
+      case "take" -> {
+        answer(new String[] {"acquire", "lock", name, words[2], "3600"});
+        return Long.toString(hold(name).fencingToken());
       }
       case "release" -> {
         Optional.ofNullable(elections.remove(name)).ifPresent(LeaderElection::close);
