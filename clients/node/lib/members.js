@@ -142,6 +142,7 @@ class Members {
   failed(member, problem) {
     this.note(member, problem);
     this.#addresses.refresh(this.#settings.endpoints);
+    if (this.isOnlyForLocks(member)) this.#tryLast(member);
     this.leaveLeader(member);
     if (member.text !== this.current.text || this.isClosed) return;
     const position = this.#index % this.all.length;
@@ -161,6 +162,17 @@ class Members {
       this.#hasWarned = true;
       warn(`no member serves requests: ${this.problems()}`);
     }
+  }
+
+  /**
+   * Puts a failed leader last in the order of members, since the current one may fail during the election.
+   * @param {Member} leader
+   */
+  #tryLast(leader) {
+    const [current, others] = [this.current, this.configured.filter(({ text }) => text !== leader.text)];
+    others.splice(includes(others, current) ? others.indexOf(current) : others.length, 0, leader);
+    this.configured = others;
+    this.#index = this.#indexOf(current);
   }
 
   /** @param {Member} member */

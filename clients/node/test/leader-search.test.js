@@ -240,6 +240,16 @@ withMembers(
   },
 );
 
+withMembers("a failed leader is the last choice if the usual member fails too", async (cluster, [usual, , third]) => {
+  await cluster.connect();
+  await cluster.awaitMove(third);
+  third.rule = () => DROP;
+  await cluster.lock();
+  usual.rule = only("range", DROP);
+  await cluster.client.get("key");
+  assert.deepEqual(cluster.counts("range"), [1, 1, 0]);
+});
+
 withMembers("a holder leaves a leader whose stream is silent", async (cluster, [usual, , third]) => {
   await cluster.connect();
   await cluster.awaitMove(third);

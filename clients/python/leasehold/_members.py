@@ -104,6 +104,8 @@ class Members:
         """Use the next member, and look up all names. After a round of failures, look for another incarnation."""
         self.note(member, problem)
         self._addresses.refresh(self._settings.endpoints)
+        if self.is_only_for_locks(member):
+            self._try_last(member)
         self.leave_leader(member)
         if member != self.current:
             return
@@ -122,6 +124,13 @@ class Members:
             self._surveying = spawn(self._survey())
         if self._failures >= _OUTAGE_ROUNDS * len(self.all) or clock() - self._failing_since >= _OUTAGE_SECONDS:
             self.warn_of_outage()
+
+    def _try_last(self, leader: Member) -> None:
+        """Put a failed leader last in the order of members, since the current one may fail during the election."""
+        current, others = self.current, [member for member in self.configured if member != leader]
+        others.insert(others.index(current) if current in others else len(others), leader)
+        self.configured = others
+        self._index = self.all.index(current)
 
     def warn_of_outage(self) -> None:
         """Log the recent problems, once for each outage."""

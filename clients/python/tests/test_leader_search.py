@@ -245,6 +245,16 @@ class LeaderSearchTest(unittest.IsolatedAsyncioTestCase):
             self.assertEqual(self.status_calls(), calls)
             await self.assert_only_locks_go_to(self.usual)
 
+    async def test_a_failed_leader_is_the_last_choice_if_the_usual_member_fails_too(self):
+        self.leader_id = self.second.id
+        await self.connect()
+        await self.await_move(self.second)
+        self.second.rule = lambda call: DROP
+        await self.lock()
+        self.usual.rule = {"range": DROP}.get
+        await self.client.get("key")
+        self.assertEqual([member.seen["range"] for member in self.members], [1, 0, 1])
+
     async def test_a_holder_leaves_a_leader_whose_stream_is_silent(self):
         await self.connect()
         await self.await_move(self.third)
