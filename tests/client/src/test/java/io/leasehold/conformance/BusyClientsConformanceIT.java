@@ -37,6 +37,9 @@ final class BusyClientsConformanceIT {
   /** Keeps a client at half the rate that counts as busy. */
   private static final Duration QUIET_PAUSE = Duration.ofMillis(200);
 
+  /** Keeps a client well above that rate, but leaves CPU time to a member that starts. */
+  private static final Duration BUSY_PAUSE = Duration.ofMillis(10);
+
   /** The locks by whose bytes a client's member is recognized. */
   private static final int SAMPLE_LOCKS = 5;
 
@@ -107,15 +110,15 @@ final class BusyClientsConformanceIT {
         languages,
         language -> {
           Client quiet = startAtFollower(language, "quiet", Map.of());
-          quiet.repeat(quiet::takeFreeLockAndPause);
+          quiet.repeat(() -> quiet.takeFreeLockAndPause(QUIET_PAUSE));
           Client fixed = startAtFollower(language, "fixed", Map.of("ADAPTER_IGNORES_LEADER", "1"));
-          fixed.repeat(fixed::takeFreeLock);
+          fixed.repeat(() -> fixed.takeFreeLockAndPause(BUSY_PAUSE));
         });
     List<Client> staying = List.copyOf(clients);
 
     // The other clients have had more time for a move than this one.
     Client busy = startAtFollower(languages.get(languages.size() - 1), "control", Map.of());
-    busy.repeat(busy::takeFreeLock);
+    busy.repeat(() -> busy.takeFreeLockAndPause(BUSY_PAUSE));
     busy.awaitAtLeader();
 
     Parallel.each(
@@ -152,7 +155,10 @@ final class BusyClientsConformanceIT {
     private volatile boolean isStopped;
 
     Client(
-        Language language, String role, List<MemberProcess> members, Map<String, String> variables) {
+        Language language,
+        String role,
+        List<MemberProcess> members,
+        Map<String, String> variables) {
       tap = new Tap(members);
       adapter = new Adapter(language, role, tap.endpoints(), variables);
     }
@@ -178,9 +184,9 @@ final class BusyClientsConformanceIT {
       locks.incrementAndGet();
     }
 
-    void takeFreeLockAndPause() {
+    void takeFreeLockAndPause(Duration pause) {
       takeFreeLock();
-      Conditions.letPass(QUIET_PAUSE);
+      Conditions.letPass(pause);
     }
 
     /** Takes the lock that all clients share, and enough free locks to be busy. */
@@ -190,8 +196,9 @@ final class BusyClientsConformanceIT {
       takeFreeLock();
       assertThat(lastToken).as("the token of the only holder").hasValue(token);
       adapter.run("release shared");
-      takeFreeLock();
-      takeFreeLock();
+      for (int i = 0; i < SAMPLE_LOCKS; i++) {
+        takeFreeLockAndPause(BUSY_PAUSE);
+      }
     }
 
     void repeat(Runnable step) {
