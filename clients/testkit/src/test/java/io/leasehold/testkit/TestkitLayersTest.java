@@ -39,6 +39,7 @@ final class TestkitLayersTest {
             "org.slf4j..",
             "at.favre.lib.crypto.bcrypt",
             "org.jspecify..",
+            "com.google.errorprone.annotations",
             "java..")
         .because("whoever embeds a member can do the same; nothing in the product knows of tests")
         .check(KIT);
