@@ -78,6 +78,7 @@ final class LeaderInitiatorIT {
     // Without a rival in the queue, the first candidate would lead again.
     Read queue = Read.of(KeyRange.prefix(Bytes.of("leaders/" + role + "/")));
     await().until(() -> client.keys().read(queue).count() == 2);
+    assertThat(otherEvents).isEmpty();
     first.getContext().yield();
     awaitEvents(otherEvents, OnGrantedEvent.class);
     awaitEvents(events, OnGrantedEvent.class, OnRevokedEvent.class);

@@ -101,6 +101,15 @@ final class LiquibaseIT {
     }
   }
 
+  /** Frees Liquibase's row, so that only the lock in the cluster keeps another migration out. */
+  private void clearRow() throws SQLException {
+    try (Connection connection = open();
+        Statement statement = connection.createStatement()) {
+      assertThat(statement.executeUpdate("UPDATE DATABASECHANGELOGLOCK SET LOCKED = FALSE"))
+          .isOne();
+    }
+  }
+
   @Test
   void aMigrationRunsUnderALeaseAndReleasesTheLock() throws Exception {
     try (Connection connection = open();
@@ -132,6 +141,8 @@ final class LiquibaseIT {
       // What another holds is not released, though Liquibase asks for it more than once.
       others.releaseLock();
       assertThat(lockedBy()).contains("lease=");
+      clearRow();
+      assertThat(others.acquireLock()).isFalse();
       locks.releaseLock();
       locks.releaseLock();
       assertThat(others.acquireLock()).isTrue();
@@ -149,6 +160,7 @@ final class LiquibaseIT {
       LockService locks = locksOf(database(one));
       LockService others = locksOf(database(another));
       locks.waitForLock();
+      clearRow();
       Future<?> waiting =
           threads.submit(
               () -> {

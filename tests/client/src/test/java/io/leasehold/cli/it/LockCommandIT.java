@@ -239,6 +239,8 @@ final class LockCommandIT extends WithLeasectl {
     first.awaitOutput("one");
     ChildProcess second = run("elect", "race", "two");
     awaitQueue("race/", 2);
+    // A whole command takes longer than a wrongly elected candidate would need to print.
+    assertThat(run("get", "race").awaitExit(SOON)).isZero();
     assertThat(second.output()).isEmpty();
     first.signal("INT");
     assertThat(first.awaitExit(SOON)).isZero();

@@ -65,6 +65,8 @@ final class PartitionsIT extends WithClient {
     starts.incrementAndGet();
     try {
       var unused = hold.handOverRequested().get();
+      // The last write of a consumer, during which a wrongly admitted successor would start.
+      client.keys().put("offsets/" + partition, "");
     } finally {
       stoppedNanos.put(partition, System.nanoTime());
       consuming.remove(partition);
