@@ -13,6 +13,9 @@ const { clock, sleep, within } = require("./time.js");
 // A client is busy after this many seconds in a row, with at least this many acquires in each.
 const [BUSY_SECONDS, BUSY_ACQUIRES] = [2, 10];
 
+// A move repeats the acquire of each lock, and new acquires wait behind those. A client with more locks stays.
+const LOCKS_MAX = 32;
+
 // Spreads the moves of all clients after a leader change.
 const DELAY_SECONDS_MAX = 1;
 
@@ -32,6 +35,7 @@ const isSame = (term, other) => term.incarnation === other?.incarnation && term.
 class LeaderSearch {
   #cluster;
   #members;
+  #locks;
   #secondBegun = clock();
   #acquires = 0;
   #busySeconds = 0;
@@ -44,9 +48,13 @@ class LeaderSearch {
   #leaderId = null;
   #nextSearchAt = Infinity;
 
-  /** @param {import("./cluster.js").Cluster} cluster */
-  constructor(cluster) {
+  /**
+   * @param {import("./cluster.js").Cluster} cluster
+   * @param {{readonly size: number}} locks the locks that the client holds or awaits
+   */
+  constructor(cluster, locks) {
     this.#cluster = cluster;
+    this.#locks = locks;
     this.#members = cluster.members;
   }
 
@@ -68,11 +76,13 @@ class LeaderSearch {
 
   countAcquire() {
     const elapsed = clock() - this.#secondBegun;
+    // An idle client has no stream, so it would not have noticed a new leader or a silent one.
+    if (elapsed >= 2 && !this.#locks.size) this.#members.useLeader(undefined);
     if (elapsed >= 1) {
       const wasBusy = this.#acquires >= BUSY_ACQUIRES && elapsed < 2;
       this.#busySeconds = wasBusy ? this.#busySeconds + 1 : 0;
       [this.#secondBegun, this.#acquires] = [clock(), 0];
-      if (this.#busySeconds >= BUSY_SECONDS) this.#searchIfDue();
+      if (this.#busySeconds >= BUSY_SECONDS && this.#locks.size <= LOCKS_MAX) this.#searchIfDue();
     }
     this.#acquires++;
   }
@@ -121,7 +131,7 @@ class LeaderSearch {
   async #move(pool, { member, memberId }, term) {
     if (memberId !== this.#streamMemberId) {
       if (!(await this.#isNear(pool, member, term)) || !this.#isCurrent(term)) return;
-      this.#members.useLeader(member);
+      if (this.#locks.size <= LOCKS_MAX) this.#members.useLeader(member);
     }
     [this.#leaderId, this.#nextSearchAt] = [memberId, clock() + PAUSE_SECONDS];
   }

@@ -48,7 +48,7 @@ class Queues {
     this.cluster = cluster;
     this.leases = leases;
     this.batches = new Batches(cluster, () => (this.#stream?.isEnded ? undefined : this.#stream?.origin?.member));
-    this.leaderSearch = new LeaderSearch(cluster);
+    this.leaderSearch = new LeaderSearch(cluster, this.attempts);
     cluster.members.onMove = () => void this.revoke([...this.#endedLeases]);
     // Each entry then repeats its acquire on a new stream, and so keeps its key.
     cluster.members.onLeaderChange = () => this.#stream?.close();

@@ -162,6 +162,23 @@ withMembers("a quiet client and a single burst stay", async (cluster) => {
   assert.deepEqual(cluster.counts("status"), [0, 0, 0]);
 });
 
+withMembers("a client with many locks stays until it has released them", async (cluster, [, , third]) => {
+  await cluster.connect();
+  const holds = await Promise.all(Array.from({ length: 32 }, (_, i) => cluster.client.lock(`many-${i}`, { ttl })));
+  await cluster.takeLocks(8);
+  assert.deepEqual(cluster.counts("status"), [0, 0, 0]);
+  await Promise.all(holds.map((hold) => hold.release()));
+  await cluster.awaitMove(third);
+});
+
+withMembers("an idle client does not begin at its former leader", async (cluster, [usual, , third]) => {
+  await cluster.connect();
+  await cluster.awaitMove(third);
+  await cluster.kept.release();
+  skipSeconds(2);
+  assert.equal(await cluster.lock(), usual.id);
+});
+
 withMembers("the option turns the search off", async (cluster) => {
   await cluster.connect({ preferLeader: false });
   await cluster.takeLocks(8);

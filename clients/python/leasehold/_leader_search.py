@@ -3,6 +3,7 @@
 import asyncio
 import math
 import random
+from collections.abc import Sized
 from contextlib import closing
 from typing import NamedTuple
 
@@ -14,6 +15,9 @@ from ._tasks import clock, spawn, within
 
 # A client is busy after this many seconds in a row, with at least this many acquires in each.
 _BUSY_SECONDS, _BUSY_ACQUIRES = 2, 10
+
+# A move repeats the acquire of each lock, and new acquires wait behind those. A client with more locks stays.
+_LOCKS_MAX = 32
 
 # Spreads the moves of all clients after a leader change.
 _DELAY_SECONDS_MAX = 1
@@ -42,8 +46,10 @@ class _Status(NamedTuple):
 class LeaderSearch:
     """Searches once in each Raft term, twice if an endpoint fails, and again after the stream has left the leader."""
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Cluster, locks: Sized) -> None:
         self._cluster = cluster
+        # The locks that the client holds or awaits.
+        self._locks = locks
         self._members = cluster.members
         # Seeded by the system, whatever the program does with the module's generator.
         self._random = random.Random()
@@ -70,11 +76,14 @@ class LeaderSearch:
 
     def count_acquire(self) -> None:
         elapsed = clock() - self._second_begun
+        if elapsed >= 2 and not self._locks:
+            # An idle client has no stream, so it would not have noticed a new leader or a silent one.
+            self._members.use_leader(None)
         if elapsed >= 1:
             was_busy = self._acquires >= _BUSY_ACQUIRES and elapsed < 2
             self._busy_seconds = self._busy_seconds + 1 if was_busy else 0
             self._second_begun, self._acquires = clock(), 0
-            if self._busy_seconds >= _BUSY_SECONDS:
+            if self._busy_seconds >= _BUSY_SECONDS and len(self._locks) <= _LOCKS_MAX:
                 self._search_if_due()
         self._acquires += 1
 
@@ -110,7 +119,8 @@ class LeaderSearch:
         if leader_id != self._stream_member_id:
             if not await self._is_near(pool, leader, term) or not self._is_current(term):
                 return
-            self._members.use_leader(leader)
+            if len(self._locks) <= _LOCKS_MAX:
+                self._members.use_leader(leader)
         self._leader_id, self._next_search_at = leader_id, clock() + _PAUSE_SECONDS
 
     async def _is_near(self, pool: Pool, leader: Member, term: _Term) -> bool:

@@ -466,7 +466,6 @@ class Locks:
         self.cluster = cluster
         self.leases = leases
         self.batches = Batches(cluster, self._stream_member)
-        self.leader_search = LeaderSearch(cluster)
         self.claims: set[BaseClaim] = set()
         self.released = Signal()
         self.unanswered: set[_Entry] = set()
@@ -478,6 +477,7 @@ class Locks:
         self.counter = itertools.count(2)
         # The entries by their latest attempt.
         self.attempts: dict[int, _Entry] = {}
+        self.leader_search = LeaderSearch(cluster, self.attempts)
         self.is_closed = False
         # The IDs of the leases of released locks, the newest first. A restore may bring them back.
         self.ended_leases: deque[int] = deque(maxlen=_RELEASED_MAX)

@@ -178,6 +178,21 @@ class LeaderSearchTest(unittest.IsolatedAsyncioTestCase):
         await self.take_locks(5, rate=BUSY - 1)
         self.assertEqual(self.status_calls(), [0, 0, 0])
 
+    async def test_a_client_with_many_locks_stays_until_it_has_released_them(self):
+        await self.connect()
+        holds = await asyncio.gather(*(self.client.lock(f"many-{i}", ttl=600) for i in range(32)))
+        await self.take_locks(8)
+        self.assertEqual(self.status_calls(), [0, 0, 0])
+        await asyncio.gather(*(hold.release() for hold in holds))
+        await self.await_move(self.third)
+
+    async def test_an_idle_client_does_not_begin_at_its_former_leader(self):
+        await self.connect()
+        await self.await_move(self.third)
+        await self.kept.release()
+        self.skipped += 2
+        self.assertIs(await self.lock(), self.usual)
+
     async def test_the_option_turns_the_search_off(self):
         await self.connect(prefer_leader=False)
         await self.take_locks(8)

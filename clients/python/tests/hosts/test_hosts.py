@@ -96,6 +96,8 @@ def test_celerys_forked_workers_take_turns(start, run, monkeypatch):
         with client.lock("feed-news"), client.view("feed-news/") as queue:
             results = [import_feed.delay("news") for _ in range(4)]
             next(keys for keys in queue if len(keys) == 3)
+            for step in range(20):  # A wrongly admitted worker would finish meanwhile.
+                client.put("step", str(step))
             print("both workers wait:", not any(result.ready() for result in results))
         print([result.get() for result in results])
         """)
