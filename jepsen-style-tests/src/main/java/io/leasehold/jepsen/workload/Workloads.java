@@ -22,6 +22,7 @@ public final class Workloads {
     ALL.put("lease-revoke-race", LeaseRevokeRace::new);
     ALL.put("lock-fenced", LockFenced::new);
     ALL.put("lock-naive", LockNaive::new);
+    ALL.put("lock-busy", LockBusy::new);
     ALL.put("hand-over", HandOverWorkload::new);
     ALL.put("attach", AttachWorkload::new);
     ALL.put("register", Register::new);
