@@ -2,7 +2,6 @@ package io.leasehold.launch;
 
 import static java.util.stream.Collectors.joining;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,11 +112,10 @@ final class MemberProcesses {
   void prepareLaterStarts() throws IOException {
     if (started.values().stream().anyMatch(Process::isAlive)) {
       String pids = running().stream().map(number -> "" + pid(number)).collect(joining(" "));
-      memberJvm("--background", pids, script.get("jdk"));
+      var unused = memberJvm("--background", pids, script.get("jdk"));
     }
   }
 
-  @CanIgnoreReturnValue
   private String memberJvm(String... arguments) throws IOException {
     ProcessBuilder program = new ProcessBuilder("sh", script.get("member-jvm"));
     Collections.addAll(program.command(), arguments);
