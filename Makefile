@@ -5,7 +5,7 @@ MVN = ./mvnw -B
 ALL = -Dgroups='!containers'
 ONLY_ITS = -Dtest=NoUnitTest -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 # Some modules compile against the shaded client, which exists only after the phase package.
-UNIT_TESTS = -Dspotless.check.skip -Denforcer.skip -Dforbiddenapis.skip -Dmaven.deploy.skip package
+UNIT_TESTS = -Denforcer.skip -Dforbiddenapis.skip -Dmaven.deploy.skip package
 MODULE ?=
 SEED ?=
 RUNS ?= 10000
@@ -34,7 +34,7 @@ test: ## Run the unit tests, the simulation and the layering rules; starts no cl
 	$(MVN) $(UNIT_TESTS)
 
 .PHONY: verify
-verify: ## Run the static checks, the unit tests, and real members for leases, locks and failover.
+verify: ## Run the unit tests, the simulations, and real members for leases, locks and failover.
 	$(MVN) verify
 
 .PHONY: verify-cluster
@@ -62,8 +62,8 @@ dist: ## Build a release in dist/target, with checksums, an SBOM and a Maven rep
 ##@ Other tasks
 
 .PHONY: check
-check: ## Run all static checks without tests; includes Error Prone and NullAway on JDK 21 or newer.
-	$(MVN) $(ALL) -DskipTests package
+check: ## Run all static checks without tests: the format, and Error Prone and NullAway on JDK 21 or newer.
+	$(MVN) $(ALL) -P format -DskipTests package
 
 .PHONY: verify-tools
 verify-tools: ## Test clients, scripts, the console, the integrations and the tools against real members.

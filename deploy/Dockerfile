@@ -26,7 +26,7 @@ RUN mkdir /poms /sources && cd /all \
 FROM ${BUILD_IMAGE} AS build
 ARG MAVEN_ARGS=
 # What is checked is ./mvnw verify's business; here only what runs is wanted.
-ENV PACKAGE="-B -q -P !static-analysis -Dmaven.test.skip -Dspotless.check.skip -Denforcer.skip -Dforbiddenapis.skip -Dmaven.deploy.skip -pl :lease-server,:lease-launcher,:lease-cli -am package"
+ENV PACKAGE="-B -q -P !static-analysis -Dmaven.test.skip -Denforcer.skip -Dforbiddenapis.skip -Dmaven.deploy.skip -pl :lease-server,:lease-launcher,:lease-cli -am package"
 COPY --from=sources /poms /src
 WORKDIR /src
 RUN ./mvnw $MAVEN_ARGS $PACKAGE

@@ -6,7 +6,7 @@ FROM ${BUILD_IMAGE} AS build
 ARG MAVEN_ARGS=
 COPY . /src
 WORKDIR /src
-RUN ./mvnw $MAVEN_ARGS -B -q -P '!static-analysis' -DskipTests -Dspotless.check.skip=true -Denforcer.skip=true \
+RUN ./mvnw $MAVEN_ARGS -B -q -P '!static-analysis' -DskipTests -Denforcer.skip=true \
     -Dforbiddenapis.skip=true -pl :examples -am package
 
 FROM ${RUNTIME_IMAGE}

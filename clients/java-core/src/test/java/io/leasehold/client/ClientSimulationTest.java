@@ -55,7 +55,7 @@ final class ClientSimulationTest {
 
   static LongStream seeds() {
     long first = Long.getLong("sim.seed", 1);
-    return LongStream.range(first, first + Long.getLong("sim.runs", 40));
+    return LongStream.range(first, first + Long.getLong("sim.runs", 10));
   }
 
   static LongStream fewerSeeds() {

@@ -11,10 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,33 +30,45 @@ final class CheckpointIT {
   /** How often the one lease is renewed that shows whether there is a leader. */
   private static final Duration PULSE = Duration.ofMillis(100);
 
-  @TempDir Path killed;
-  @TempDir Path restarted;
+  @TempDir Path home;
 
-  /** The two clusters run side by side: each scenario is a minute of waiting. */
   @Test
-  void unrenewedLeaseEndsInTimeAcrossLeaderKillsAndAfterARestartOfAllMembers() throws Exception {
-    ExecutorService pool = Executors.newFixedThreadPool(2);
-    try {
-      List<Future<Lifetime>> lifetimes =
-          pool.invokeAll(List.<Callable<Lifetime>>of(this::threeLeaderKills, this::fullRestart));
-      Lifetime afterKills = lifetimes.get(0).get();
-      Lifetime afterRestart = lifetimes.get(1).get();
-      System.out.println(
-          "Unrenewed leases of 60 s, checkpoint interval 5 s\n  three leader kills: "
-              + afterKills
-              + "\n  restart of all members: "
-              + afterRestart);
-      assertThat(afterKills.changes).isGreaterThanOrEqualTo(3);
-      assertThat(afterRestart.changes).isGreaterThanOrEqualTo(1);
-      for (Lifetime lifetime : List.of(afterKills, afterRestart)) {
-        assertThat(lifetime.shortest).isGreaterThanOrEqualTo(TTL_SECONDS);
-        assertThat(lifetime.longest)
-            .as("%s", lifetime)
-            .isLessThanOrEqualTo(lifetime.longestAllowed());
-      }
-    } finally {
-      pool.shutdownNow();
+  void unrenewedLeaseEndsInTimeAfterARestartOfAllMembers() {
+    assertLeasesEndInTime(
+        1,
+        cluster -> {
+          Conditions.letPass(Duration.ofSeconds(17));
+          cluster.crashAndRestart();
+        });
+  }
+
+  @Test
+  @Tag("cluster")
+  void unrenewedLeaseEndsInTimeAcrossThreeLeaderKills() {
+    assertLeasesEndInTime(
+        3,
+        cluster -> {
+          for (int kill = 0; kill < 3; kill++) {
+            Conditions.letPass(Duration.ofSeconds(11));
+            MemberProcess leader = cluster.leader();
+            leader.kill();
+            cluster.leader();
+            leader.start();
+            cluster.awaitReady();
+          }
+        });
+  }
+
+  private void assertLeasesEndInTime(int leaderChanges, Consumer<LoopbackCluster> faults) {
+    try (LoopbackCluster cluster =
+        LoopbackCluster.start(home, "--lease-checkpoint-interval", "5s")) {
+      Lifetime lifetime = lifetimeWhile(cluster, () -> faults.accept(cluster));
+      System.out.println("Unrenewed leases of 60 s, checkpoint interval 5 s: " + lifetime);
+      assertThat(lifetime.changes).isGreaterThanOrEqualTo(leaderChanges);
+      assertThat(lifetime.shortest).isGreaterThanOrEqualTo(TTL_SECONDS);
+      assertThat(lifetime.longest)
+          .as("%s", lifetime)
+          .isLessThanOrEqualTo(lifetime.longestAllowed());
     }
   }
 
@@ -85,36 +95,6 @@ final class CheckpointIT {
           "lived %.1f to %.1f s, %.1f s allowed: %d changes of the term, %.1f s without a leader,"
               + " looked from %.1f s",
           shortest, longest, longestAllowed(), changes, paused, lookedFrom);
-    }
-  }
-
-  private Lifetime threeLeaderKills() {
-    try (LoopbackCluster cluster =
-        LoopbackCluster.start(killed, "--lease-checkpoint-interval", "5s")) {
-      return lifetimeWhile(
-          cluster,
-          () -> {
-            for (int kill = 0; kill < 3; kill++) {
-              Conditions.letPass(Duration.ofSeconds(11));
-              MemberProcess leader = cluster.leader();
-              leader.kill();
-              cluster.leader();
-              leader.start();
-              cluster.awaitReady();
-            }
-          });
-    }
-  }
-
-  private Lifetime fullRestart() {
-    try (LoopbackCluster cluster =
-        LoopbackCluster.start(restarted, "--lease-checkpoint-interval", "5s")) {
-      return lifetimeWhile(
-          cluster,
-          () -> {
-            Conditions.letPass(Duration.ofSeconds(17));
-            cluster.crashAndRestart();
-          });
     }
   }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ final class FailoverIT {
   }
 
   @Test
+  @Tag("cluster")
   void leaderFrozenForEightSecondsEndsNoLeaseRenewedThroughTheOthers() {
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess frozen = cluster.leader();

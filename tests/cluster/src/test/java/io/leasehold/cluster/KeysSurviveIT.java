@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("cluster")
 @Tag("each-server")
 final class KeysSurviveIT {
   private static final String SERVERS = "io.leasehold.harness.Server#chosen";

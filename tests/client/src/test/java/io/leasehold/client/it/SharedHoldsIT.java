@@ -15,9 +15,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests read-write locks and semaphores through the client. */
+@Tag("tools")
 final class SharedHoldsIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration NOW = Duration.ZERO;
