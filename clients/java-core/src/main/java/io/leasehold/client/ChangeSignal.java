@@ -32,7 +32,7 @@ final class ChangeSignal {
         change = next()) {
       CountDownLatch latch = change;
       long nanos = Math.min(timeout.leftNanos(), LOOK_NANOS);
-      boolean unused = WorkScope.await(() -> latch.await(nanos, TimeUnit.NANOSECONDS));
+      WorkScope.await(() -> latch.await(nanos, TimeUnit.NANOSECONDS));
     }
   }
 

@@ -76,11 +76,10 @@ public final class DistributedLock implements Lock {
     } else {
       WorkScope.awaitUntilStop(() -> lockLocally(Long.MAX_VALUE));
     }
-    boolean unused =
-        acquireOrFree(
-            session::currentLease,
-            WaitTimeout.endless(core.clock()),
-            PendingLock::awaitUninterruptibly);
+    acquireOrFree(
+        session::currentLease,
+        WaitTimeout.endless(core.clock()),
+        PendingLock::awaitUninterruptibly);
   }
 
   /**
@@ -91,9 +90,7 @@ public final class DistributedLock implements Lock {
   @Override
   public void lockInterruptibly() throws InterruptedException {
     if (lockLocally(Long.MAX_VALUE)) {
-      boolean unused =
-          acquireOrFree(
-              session::currentLease, WaitTimeout.endless(core.clock()), PendingLock::await);
+      acquireOrFree(session::currentLease, WaitTimeout.endless(core.clock()), PendingLock::await);
     }
   }
 
@@ -161,6 +158,7 @@ public final class DistributedLock implements Lock {
   }
 
   /** Requires {@link #local}, and keeps it if and only if this returns true. */
+  @CanIgnoreReturnValue
   private <X extends Exception> boolean acquireOrFree(
       Supplier<LeaseSource> leases, WaitTimeout timeout, Waiter<X> waiter) throws X {
     boolean isHeld = false;

@@ -313,6 +313,7 @@ public final class Hold implements AutoCloseable {
    *     the work's own result or exception, and the work may be partly or fully done
    * @throws IllegalStateException if the hold was already released
    */
+  @CanIgnoreReturnValue
   public <T> T runWhileHeld(HeldWork<T> work) throws Exception {
     return guard(GuardedWork.Kind.BORROWS_HOLD, work);
   }

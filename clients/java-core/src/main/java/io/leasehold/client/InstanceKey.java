@@ -133,7 +133,7 @@ final class InstanceKey {
       boolean isWritten = write(self.leaseId(), false, targets(map), leaseId);
       if (!self.value().isAway()) {
         // The lease was lost by this process's clock. Its locks need not wait for its expiry.
-        var unused = core.leases().revoked(self.leaseId());
+        core.leases().revoked(self.leaseId());
       }
       joinedLease = isWritten ? leaseId : joinedLease;
     } else if (self.leaseId() != reportedLease) {

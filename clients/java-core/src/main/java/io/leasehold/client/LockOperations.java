@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
@@ -41,19 +42,19 @@ public interface LockOperations {
    */
   default <E extends Exception> void withLock(String name, LockOptions options, HeldTask<E> work)
       throws E, InterruptedException {
-    boolean unused =
-        callWithLock(
-            name,
-            options,
-            hold -> {
-              work.run(hold);
-              return true;
-            });
+    callWithLock(
+        name,
+        options,
+        hold -> {
+          work.run(hold);
+          return true;
+        });
   }
 
   /**
    * Runs work under a lock like {@link #withLock(String, HeldTask)}, and returns the work's result.
    */
+  @CanIgnoreReturnValue
   default <T, E extends Exception> T callWithLock(String name, HeldCall<T, E> work)
       throws E, InterruptedException {
     return callWithLock(name, LockOptions.defaults(), work);
@@ -63,6 +64,7 @@ public interface LockOperations {
    * Runs work under a lock like {@link #withLock(String, LockOptions, HeldTask)}, and returns the
    * work's result.
    */
+  @CanIgnoreReturnValue
   <T, E extends Exception> T callWithLock(String name, LockOptions options, HeldCall<T, E> work)
       throws E, InterruptedException;
 

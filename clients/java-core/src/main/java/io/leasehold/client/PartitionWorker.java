@@ -120,7 +120,7 @@ final class PartitionWorker {
     while (!stop.isDone() && key.isHeld()) {
       consume(hold);
       if (!key.isLost()) {
-        boolean unused = Waits.await(stop, RESTART);
+        Waits.await(stop, RESTART);
       }
       // The consumer may have preserved an interrupt, which its next run must not see.
       Thread.interrupted();
@@ -143,19 +143,18 @@ final class PartitionWorker {
 
   private void consume(Hold hold) {
     try {
-      boolean unused =
-          hold.runWhileHeld(
-              own -> {
-                isConsuming = true;
-                try {
-                  if (!stop.isDone()) {
-                    consumer.consume(partition, own);
-                  }
-                } finally {
-                  isConsuming = false;
-                }
-                return true;
-              });
+      hold.runWhileHeld(
+          own -> {
+            isConsuming = true;
+            try {
+              if (!stop.isDone()) {
+                consumer.consume(partition, own);
+              }
+            } finally {
+              isConsuming = false;
+            }
+            return true;
+          });
     } catch (Exception | Error e) {
       if (GuardedWork.ownFailure(e) == null) {
         LOG.debug("the consumer of {} was stopped", lock, e);

@@ -161,7 +161,7 @@ public final class Session implements AutoCloseable {
       heard(new LeaseEvent.Granted(granted.id()));
       leaseChanged();
     } else {
-      var unused = core.leases().revoked(granted.id());
+      core.leases().revoked(granted.id());
     }
   }
 

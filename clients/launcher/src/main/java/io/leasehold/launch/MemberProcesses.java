@@ -112,7 +112,7 @@ final class MemberProcesses {
   void prepareLaterStarts() throws IOException {
     if (started.values().stream().anyMatch(Process::isAlive)) {
       String pids = running().stream().map(number -> "" + pid(number)).collect(joining(" "));
-      var unused = memberJvm("--background", pids, script.get("jdk"));
+      memberJvm("--background", pids, script.get("jdk"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.testkit;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.time.NanoClock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +43,7 @@ final class ConditionWaiter {
    * @param what describes the awaited condition and the current state
    * @throws ClusterException on timeout
    */
+  @CanIgnoreReturnValue
   <T> T await(Supplier<@Nullable T> value, Supplier<String> what) {
     long deadlineNanos = clock.nanoTime() + patience.toNanos();
     while (true) {
@@ -62,6 +64,7 @@ final class ConditionWaiter {
    *
    * @throws ClusterException on timeout, or with the cause of the future's failure
    */
+  @CanIgnoreReturnValue
   <T> T await(CompletableFuture<T> future, Supplier<String> what) {
     CompletableFuture<T> told = future.whenComplete((value, error) -> changed());
     try {

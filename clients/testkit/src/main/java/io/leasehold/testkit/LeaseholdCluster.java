@@ -434,7 +434,7 @@ public final class LeaseholdCluster
       if (replica != null) {
         CompletableFuture<Boolean> applied = new CompletableFuture<>();
         replica.log().whenApplied(index, () -> applied.complete(true));
-        boolean unused = await(applied, "entry " + index + " on " + member.name());
+        await(applied, "entry " + index + " on " + member.name());
       }
     }
   }
@@ -476,35 +476,35 @@ public final class LeaseholdCluster
   /** Waits until all leases due by that time are gone on every member. */
   private void awaitEnds(long byNanos) {
     List<Long> due = new ArrayList<>();
-    LocalMember unused =
-        changes.await(
-            () -> {
-              due.clear();
-              LocalMember leader = leading();
-              Replica replica = leader.replica();
-              Lessor lessor = replica == null ? null : replica.log().lessor();
-              if (replica == null || lessor == null) {
-                return null;
-              }
-              replica
-                  .state()
-                  .leases()
-                  .forEach(
-                      lease -> {
-                        long left = lessor.remainingMillis(lease.id(), byNanos);
-                        if (left == 0 || left == Lessor.WAITS_FOR_LOG) {
-                          due.add(lease.id());
-                        }
-                      });
-              return due.isEmpty() ? leader : null;
-            },
-            () -> "the end of " + due.size() + " leases whose time is over: " + conditions());
+    changes.await(
+        () -> {
+          due.clear();
+          LocalMember leader = leading();
+          Replica replica = leader.replica();
+          Lessor lessor = replica == null ? null : replica.log().lessor();
+          if (replica == null || lessor == null) {
+            return null;
+          }
+          replica
+              .state()
+              .leases()
+              .forEach(
+                  lease -> {
+                    long left = lessor.remainingMillis(lease.id(), byNanos);
+                    if (left == 0 || left == Lessor.WAITS_FOR_LOG) {
+                      due.add(lease.id());
+                    }
+                  });
+          return due.isEmpty() ? leader : null;
+        },
+        () -> "the end of " + due.size() + " leases whose time is over: " + conditions());
     Replica ahead = unused.replica();
     if (ahead != null) {
       awaitApplied(ahead.maintenance().status().appliedIndex());
     }
   }
 
+  @CanIgnoreReturnValue
   private <T> T await(CompletableFuture<T> future, String what) {
     return changes.await(future, () -> what + ": " + conditions());
   }

@@ -162,7 +162,7 @@ final class RunningCluster implements AutoCloseable {
     starts.keySet().forEach(Thread::start);
     try {
       for (CompletableFuture<Boolean> started : starts.values()) {
-        boolean unused = changes.await(started, () -> "the start of " + dead);
+        changes.await(started, () -> "the start of " + dead);
       }
     } catch (ClusterException e) {
       starts.keySet().forEach(this::giveUp);

@@ -197,7 +197,7 @@ public final class KeySpace {
   private void writeUnlimited(TxnOp op) {
     EntryBudget own = new EntryBudget();
     TxnEvaluator run = new TxnEvaluator(queues, leaseId -> true, own);
-    var unused = run.run(Transaction.of(op));
+    run.run(Transaction.of(op));
     bytesTakenByEnds += own.spent();
     write(run.changes());
   }

@@ -1,5 +1,6 @@
 package io.leasehold.core.key;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +28,7 @@ final class TxnEvaluator {
     this.budget = budget;
   }
 
+  @CanIgnoreReturnValue
   TxnOutcome run(Transaction txn) {
     BranchResult result = branch(txn);
     return result == null

@@ -1,5 +1,6 @@
 package io.leasehold.core.state;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.ClusterVersion;
@@ -143,6 +144,7 @@ public final class LeaseStateMachine {
    *     clock. Recorded with events and with the deadlines of hand-overs
    * @return the outcome of each command
    */
+  @CanIgnoreReturnValue
   public List<Outcome> apply(
       long index, long entryTerm, long timeMillis, List<LoggedCommand> commands) {
     lastIndex = index;

@@ -1,5 +1,6 @@
 package io.leasehold.raft.join;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.directory.DataDirectoryException;
@@ -51,12 +52,13 @@ record Replacement(JoinContext join, Registration registration, VotingRight voti
 
   /** Waits until the leader has added this member to the voters. Call once Raft runs. */
   void awaitVote() throws RaftStartException, DataDirectoryException {
-    RegisterReply unused = await("member {} is waiting to be added to the voters");
+    await("member {} is waiting to be added to the voters");
     join.directory.markStarted();
     join.directory.markJoined();
     LOG.info("member {} has been replaced and is a voter again", join.config.name());
   }
 
+  @CanIgnoreReturnValue
   private RegisterReply await(String waiting) throws RaftStartException {
     while (true) {
       RegisterReply reply = registration.ask(true);

@@ -119,8 +119,7 @@ public final class OfflineLogReplay {
       throws IOException {
     try {
       LoggedEntry logged = EntryCodec.read(entry.getReadOnlyData());
-      var unused =
-          machine.apply(index, entry.getId().getTerm(), logged.timeMillis(), logged.commands());
+      machine.apply(index, entry.getId().getTerm(), logged.timeMillis(), logged.commands());
     } catch (CorruptEntryException e) {
       throw new IOException("log entry " + index + " cannot be read: " + e.getMessage(), e);
     }

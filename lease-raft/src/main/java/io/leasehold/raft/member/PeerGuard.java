@@ -1,5 +1,6 @@
 package io.leasehold.raft.member;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +21,11 @@ public interface PeerGuard {
   @Nullable PeerAddress raftAddressOf(Peer peer);
 
   /** Returns why a member belongs to another incarnation; null if it may belong to this one. */
+  @CanIgnoreReturnValue
   @Nullable String otherIncarnation(Peer peer);
 
   /** Notes a call from a member with another cluster ID; returns whether this one stops for it. */
+  @CanIgnoreReturnValue
   boolean yieldsToOtherCluster(Peer peer);
 
   /** Returns why no Raft message and no request may pass to or from a member; null if they may. */

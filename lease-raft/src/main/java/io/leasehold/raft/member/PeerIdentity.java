@@ -143,7 +143,7 @@ public final class PeerIdentity {
         refusals.refused(callsTo(recipient), String.valueOf(result.getDescription()));
         Peer refusing = peerOf(trailers);
         if (refusing != null && recipient.equals(guard.raftAddressOf(refusing))) {
-          String unused = guard.otherIncarnation(refusing); // this member may be the one to stop
+          guard.otherIncarnation(refusing); // this member may be the one to stop
         }
       }
       super.onClose(result, trailers);
@@ -192,7 +192,7 @@ public final class PeerIdentity {
           return refuse(call, "this is a peer port; only cluster members may connect", null);
         }
         if (!cluster.equals(headers.get(CLUSTER))) {
-          boolean unused = guard.yieldsToOtherCluster(caller);
+          guard.yieldsToOtherCluster(caller);
           String why = ClusterIdentity.mismatch(caller.name(), headers.get(CLUSTER), cluster);
           refusals.refused(callsFrom(caller), why);
           return refuse(call, why, null);

@@ -1,5 +1,6 @@
 package io.leasehold.raft.time;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.time.NanoClock;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -51,10 +52,11 @@ final class ForeignClock implements NanoClock {
   @Override
   public long nanoTime() {
     long[] timespec = TIMESPEC.get();
-    int unused = read(timespec);
+    read(timespec);
     return timespec[0] * SECOND + timespec[1];
   }
 
+  @CanIgnoreReturnValue
   private int read(long[] timespec) {
     try {
       return (int) CLOCK_GETTIME.invokeExact(clockId, timespec);

@@ -79,6 +79,7 @@ public final class ClientProber {
    * Pings the client, unless a ping is pending or the client is gone. Returns a probe that has its
    * result within one second.
    */
+  @CanIgnoreReturnValue
   ConnectionProbe probe() {
     if (!context.channel().isActive()) {
       return end;

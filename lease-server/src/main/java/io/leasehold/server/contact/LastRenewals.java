@@ -198,7 +198,7 @@ public final class LastRenewals {
       ClientProber connection = connectionOf(renewer);
       long ageMillis = Renewer.millisSince(lease.renewedAt(), leaseClock.nanoTime());
       if (connection != null && ageMillis > Math.min(PROBE_AFTER_MILLIS, lease.ttlMillis() / 2)) {
-        var unused = connection.probe();
+        connection.probe();
       }
       return new LastRenewal(
           leaseId, millisOf(lease), renewer.client(), currentFinding(connection, ageMillis), "");

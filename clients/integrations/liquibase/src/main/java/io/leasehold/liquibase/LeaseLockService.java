@@ -220,13 +220,12 @@ public final class LeaseLockService extends StandardLockService {
   public void releaseLock() throws LockException {
     try (MigrationLock lock = HeldLocks.remove(database)) {
       if (lock != null) {
-        boolean unused =
-            lock.mark()
-                .apply(
-                    () -> {
-                      super.releaseLock();
-                      return true;
-                    });
+        lock.mark()
+            .apply(
+                () -> {
+                  super.releaseLock();
+                  return true;
+                });
       } else if (isScript()) {
         super.releaseLock();
       }

@@ -1,5 +1,6 @@
 package io.leasehold.liquibase;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,6 +51,7 @@ record RowMark(String text, String leaseId, String session) {
   }
 
   /** Changes the row under this mark: locking writes the mark, and unlocking requires it. */
+  @CanIgnoreReturnValue
   boolean apply(RowChange change) throws LockException {
     CURRENT.set(text);
     try {

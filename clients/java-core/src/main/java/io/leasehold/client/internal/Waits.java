@@ -1,5 +1,6 @@
 package io.leasehold.client.internal;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -18,6 +19,7 @@ public final class Waits {
    * Returns whether a future has completed in time. An already interrupted thread still waits and
    * keeps its interrupt flag; a new interrupt ends the wait.
    */
+  @CanIgnoreReturnValue
   public static boolean await(Future<?> end, Duration most) {
     boolean wasInterrupted = Thread.interrupted();
     try {

@@ -1,5 +1,6 @@
 package io.leasehold.bench.load;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,6 +105,7 @@ public final class Load implements AutoCloseable {
     }
   }
 
+  @CanIgnoreReturnValue
   private boolean isFinishedWithin(long nanos) throws InterruptedException {
     try {
       finished().get(nanos, TimeUnit.NANOSECONDS);
@@ -135,7 +137,7 @@ public final class Load implements AutoCloseable {
           loop.stop();
           return loop;
         });
-    boolean unused = isFinishedWithin(DRAIN_MAX.toNanos());
+    isFinishedWithin(DRAIN_MAX.toNanos());
     onEachLoop(
         loop -> {
           loop.end();

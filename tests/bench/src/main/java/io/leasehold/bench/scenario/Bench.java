@@ -2,6 +2,7 @@ package io.leasehold.bench.scenario;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.bench.cluster.BenchCluster;
@@ -293,7 +294,7 @@ public final class Bench implements AutoCloseable {
     awaitOtherCluster();
     CpuTimes before = cpuTimes();
     long beginNanos = System.nanoTime();
-    boolean unused = await("measuring the idle cost", IDLE, () -> false);
+    await("measuring the idle cost", IDLE, () -> false);
     return result.withIdleCost(cpuSince(before), (System.nanoTime() - beginNanos) / 1e9);
   }
 
@@ -341,6 +342,7 @@ public final class Bench implements AutoCloseable {
   }
 
   /** Waits for a condition; returns whether it held before the timeout. */
+  @CanIgnoreReturnValue
   boolean await(String what, Duration max, BooleanSupplier condition) throws InterruptedException {
     long beginNanos = System.nanoTime();
     long saidNanos = beginNanos;

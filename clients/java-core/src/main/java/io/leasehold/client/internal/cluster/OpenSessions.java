@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.cluster;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -75,6 +76,7 @@ public final class OpenSessions {
   }
 
   /** Waits up to {@link #CLOSE_MAX} for a close, as {@link Waits#await} does. */
+  @CanIgnoreReturnValue
   public static boolean await(CompletableFuture<?> end) {
     return Waits.await(end, CLOSE_MAX);
   }

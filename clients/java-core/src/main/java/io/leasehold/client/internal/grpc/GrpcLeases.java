@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
@@ -98,6 +99,7 @@ public final class GrpcLeases implements Leases {
   }
 
   /** Returns a direct future. */
+  @CanIgnoreReturnValue
   public CompletableFuture<Void> revoked(long id) {
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
     return calls

@@ -436,9 +436,9 @@ public final class HeldKey {
   public boolean releaseAfter(long restNanos, boolean isToWarn) {
     giveUp();
     // Most work ends at once on its interrupt, and then needs no longer lease.
-    boolean unused = OpenSessions.await(whenStopped());
+    OpenSessions.await(whenStopped());
     CompletableFuture<TxnResult> moved = moveToOwnLease(restNanos);
-    unused = OpenSessions.await(moved);
+    OpenSessions.await(moved);
     return endMove(moved, restNanos, isToWarn);
   }
 

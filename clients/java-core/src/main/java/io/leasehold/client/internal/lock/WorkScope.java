@@ -148,6 +148,7 @@ public final class WorkScope {
    * Waits until an interrupt. A stop of this thread's work ends the wait even if its interrupt was
    * consumed earlier.
    */
+  @CanIgnoreReturnValue
   public static <T> T await(Step<T, InterruptedException> wait) throws InterruptedException {
     WorkScope scope = CURRENT.get();
     if (scope != null && scope.isStopped()) {
