@@ -38,7 +38,7 @@ verify: ## Run the unit tests, the simulations, and real members for leases, loc
 	$(MVN) verify
 
 .PHONY: verify-cluster
-verify-cluster: ## Run the other tests of real members: keys, watches, member changes, damaged files.
+verify-cluster: ## Test the rest of the cluster: keys, watches, member changes, damaged files.
 	$(MVN) -Dgroups='cluster & !tools & !long & !containers' -P '!tagged-modules' $(ARGS) verify
 
 .PHONY: fmt
