@@ -476,29 +476,30 @@ public final class LeaseholdCluster
   /** Waits until all leases due by that time are gone on every member. */
   private void awaitEnds(long byNanos) {
     List<Long> due = new ArrayList<>();
-    changes.await(
-        () -> {
-          due.clear();
-          LocalMember leader = leading();
-          Replica replica = leader.replica();
-          Lessor lessor = replica == null ? null : replica.log().lessor();
-          if (replica == null || lessor == null) {
-            return null;
-          }
-          replica
-              .state()
-              .leases()
-              .forEach(
-                  lease -> {
-                    long left = lessor.remainingMillis(lease.id(), byNanos);
-                    if (left == 0 || left == Lessor.WAITS_FOR_LOG) {
-                      due.add(lease.id());
-                    }
-                  });
-          return due.isEmpty() ? leader : null;
-        },
-        () -> "the end of " + due.size() + " leases whose time is over: " + conditions());
-    Replica ahead = unused.replica();
+    LocalMember settled =
+        changes.await(
+            () -> {
+              due.clear();
+              LocalMember leader = leading();
+              Replica replica = leader.replica();
+              Lessor lessor = replica == null ? null : replica.log().lessor();
+              if (replica == null || lessor == null) {
+                return null;
+              }
+              replica
+                  .state()
+                  .leases()
+                  .forEach(
+                      lease -> {
+                        long left = lessor.remainingMillis(lease.id(), byNanos);
+                        if (left == 0 || left == Lessor.WAITS_FOR_LOG) {
+                          due.add(lease.id());
+                        }
+                      });
+              return due.isEmpty() ? leader : null;
+            },
+            () -> "the end of " + due.size() + " leases whose time is over: " + conditions());
+    Replica ahead = settled.replica();
     if (ahead != null) {
       awaitApplied(ahead.maintenance().status().appliedIndex());
     }
