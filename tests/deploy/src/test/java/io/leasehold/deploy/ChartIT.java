@@ -133,7 +133,9 @@ final class ChartIT extends ChartFixture {
   @Test
   void kubectlAppliesTheTemplatesOverThoseOfTheLastRelease() {
     String apply = "helm template leasehold %s" + AUTH + "| kubectl apply -f -";
-    installLastRelease(apply.formatted("\"$FORMER_CHART\""));
+    // Unlike Helm, kubectl does not wait for the job that enables authentication.
+    installLastRelease(
+        apply.formatted("\"$FORMER_CHART\"") + "\n" + code("kubernetes.md", "component=auth"));
     shell(apply.formatted("\"$CHART\""));
     shell(apply.formatted("\"$CHART\" --set jobs.podLabels.changed=yes"));
     follow("kubernetes.md", "component=auth");
@@ -188,7 +190,6 @@ final class ChartIT extends ChartFixture {
         "the last release is not built (tools/former-release)");
     createRootPassword();
     shell(command);
-    shell("kubectl wait --for=condition=complete --timeout=4m jobs --all");
     awaitRollout(3);
     assertNeedsLogin();
     leasectl("put key kept");
