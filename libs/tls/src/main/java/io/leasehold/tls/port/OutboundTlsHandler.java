@@ -1,6 +1,7 @@
 package io.leasehold.tls.port;
 
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
@@ -12,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Confined to the connection's event loop.
  */
 final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
+  // The types of the records with which an answer in TLS may begin.
+  private static final int TLS_ALERT = 0x15;
+  private static final int TLS_HANDSHAKE = 0x16;
+
   private final TlsPort port;
   private final PeerAddress address;
   private final PeerTlsChoice dialling;
@@ -20,6 +25,8 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
 
   /** The connection is in plain text, and its first answer is awaited. */
   private boolean awaitsAnswer;
+
+  private boolean isAnsweredInPlainText;
 
   /**
    * @param next the gRPC handler, added after this one
@@ -60,9 +67,7 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
               ctx.name(), null, port.newClientHandler(ctx.alloc(), address.host(), address.port()));
     }
     ctx.fireChannelActive();
-    if (isTls) {
-      ctx.pipeline().remove(this);
-    } else {
+    if (!isTls) {
       awaitsAnswer = true;
       if (start != null) {
         ctx.fireUserEventTriggered(start);
@@ -73,6 +78,10 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     awaitsAnswer = false;
+    if (message instanceof ByteBuf bytes && bytes.isReadable()) {
+      int first = bytes.getUnsignedByte(bytes.readerIndex());
+      isAnsweredInPlainText = first != TLS_HANDSHAKE && first != TLS_ALERT;
+    }
     ctx.fireChannelRead(message);
     ctx.pipeline().remove(this);
   }
@@ -80,7 +89,7 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     if (awaitsAnswer) {
-      dialling.failed(false);
+      dialling.plainTextFailed();
     }
     ctx.fireChannelInactive();
   }
@@ -91,7 +100,7 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void failed(ChannelHandlerContext ctx, Throwable cause) {
-      dialling.failed(true);
+      dialling.handshakeFailed(isAnsweredInPlainText);
       port.log().failed(ctx.channel(), cause);
       // Calls waiting for the connection fail with the cause.
       ctx.fireExceptionCaught(cause);

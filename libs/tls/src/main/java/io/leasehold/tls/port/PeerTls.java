@@ -37,8 +37,8 @@ public final class PeerTls implements AutoCloseable {
 
   /**
    * @param port secures the peer port; null if members speak plain text
-   * @param dialsTls whether this member connects with TLS. If the port also accepts plain text, a
-   *     failed connection falls back to the other mode
+   * @param dialsTls whether this member connects with TLS. If the port also accepts plain text,
+   *     {@link PeerTlsChoice} may choose the other mode
    */
   public PeerTls(@Nullable TlsPort port, boolean dialsTls) {
     this.port = port;
