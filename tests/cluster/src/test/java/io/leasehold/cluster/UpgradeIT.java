@@ -264,7 +264,8 @@ final class UpgradeIT {
       waiters.add(client.tryHoldAsync("job", Duration.ofMinutes(10), SOON));
       awaitQueue(client, 3);
       try (ChildProcess released = formerLeasectl(cluster, "lock", "--ttl=60", "job")) {
-        awaitQueue(client, 4);
+        Conditions.await("4 keys", SOON, () -> queued(client) == 4 || !released.isRunning());
+        assertThat(released.isRunning()).as(released::output).isTrue();
         var last = client.tryHoldAsync("job", Duration.ofMinutes(10), SOON);
         awaitQueue(client, 5);
         for (var next : waiters) {
@@ -299,12 +300,20 @@ final class UpgradeIT {
     return cluster.awaitEqualStates(SOON).appliedIndex() - before;
   }
 
+  /** Its default timeouts are too short for a JVM that starts on a busy machine. */
   private static ChildProcess formerLeasectl(LoopbackCluster cluster, String... arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String jars = Distribution.RELEASE_0_2 + "/lease-cli/target/dist/lib/*";
     return ChildProcess.start(
         Map.of(),
-        List.of(java, "-cp", jars, "io.leasehold.cli.Main", "--endpoints=" + cluster.endpoints()),
+        List.of(
+            java,
+            "-cp",
+            jars,
+            "io.leasehold.cli.Main",
+            "--endpoints=" + cluster.endpoints(),
+            "--dial-timeout=30s",
+            "--command-timeout=30s"),
         arguments);
   }
 
