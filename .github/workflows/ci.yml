@@ -20,10 +20,11 @@ jobs:
       matrix:
         stage: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
-          && '["lint", "gates", "verify", "cluster", "tools", "etcd", "long", "life"]'
+          && '["lint", "gates", "verify", "cluster", "tools", "etcd", "life",
+          "long-packages", "long-members", "long-clients", "long-runs"]'
           || '["lint", "gates", "verify", "cluster", "tools"]') }}
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ matrix.stage == 'long' && 360 || 90 }}
+    timeout-minutes: ${{ startsWith(matrix.stage, 'long') && 240 || 90 }}
     # The tests use Debian's packages, and root for network namespaces and loop devices.
     container:
       image: debian:12
