@@ -13,6 +13,7 @@ import io.leasehold.tls.CertificateAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -133,7 +134,9 @@ final class TlsUnderLoadIT {
       follower.start(files.flags());
       cluster.awaitReady();
       assertThat(load.ended()).isEmpty();
-      assertThat(LoopbackCluster.leaseIds(cluster.leader())).containsAll(leases);
+      // AssertJ's containsAll compares each pair, which takes minutes for so many leases.
+      Set<Long> listed = LoopbackCluster.leaseIds(cluster.leader());
+      assertThat(leases).hasSize(MANY_LEASES).allMatch(listed::contains);
     }
   }
 
