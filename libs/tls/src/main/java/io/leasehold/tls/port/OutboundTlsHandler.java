@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.leasehold.net.PeerAddress;
+import io.leasehold.tls.port.PeerTlsChoice.Ending;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +23,10 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
   private final PeerTlsChoice dialling;
   private final ChannelHandler next;
   private @Nullable ProtocolNegotiationEvent start;
+  private boolean isTls;
 
-  /** The connection is in plain text, and its first answer is awaited. */
-  private boolean awaitsAnswer;
-
-  private boolean isAnsweredInPlainText;
+  /** What it would mean if the connection closed now. */
+  private Ending ending = Ending.OTHER;
 
   /**
    * @param next the gRPC handler, added after this one
@@ -42,6 +42,9 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     ctx.pipeline().addAfter(ctx.name(), null, next);
+    // Also runs if the member cannot be reached, and after this handler has been removed.
+    var unused =
+        ctx.channel().closeFuture().addListener(closed -> dialling.connectionEnded(ending));
   }
 
   @Override
@@ -55,7 +58,7 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
-    boolean isTls = dialling.isTls();
+    isTls = dialling.isTls();
     if (isTls) {
       ctx.pipeline()
           .addAfter(
@@ -68,7 +71,7 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
     }
     ctx.fireChannelActive();
     if (!isTls) {
-      awaitsAnswer = true;
+      ending = Ending.PLAIN_TEXT_REFUSED;
       if (start != null) {
         ctx.fireUserEventTriggered(start);
       }
@@ -77,21 +80,17 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    awaitsAnswer = false;
-    if (message instanceof ByteBuf bytes && bytes.isReadable()) {
-      int first = bytes.getUnsignedByte(bytes.readerIndex());
-      isAnsweredInPlainText = first != TLS_HANDSHAKE && first != TLS_ALERT;
-    }
+    ending = isTls && isPlainText(message) ? Ending.TLS_REFUSED : Ending.OTHER;
     ctx.fireChannelRead(message);
     ctx.pipeline().remove(this);
   }
 
-  @Override
-  public void channelInactive(ChannelHandlerContext ctx) {
-    if (awaitsAnswer) {
-      dialling.plainTextFailed();
+  private static boolean isPlainText(Object firstAnswer) {
+    if (firstAnswer instanceof ByteBuf bytes && bytes.isReadable()) {
+      int first = bytes.getUnsignedByte(bytes.readerIndex());
+      return first != TLS_HANDSHAKE && first != TLS_ALERT;
     }
-    ctx.fireChannelInactive();
+    return false;
   }
 
   private final class Handshake implements HandshakeCompletionHandler.Outcome {
@@ -100,7 +99,6 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void failed(ChannelHandlerContext ctx, Throwable cause) {
-      dialling.handshakeFailed(isAnsweredInPlainText);
       port.log().failed(ctx.channel(), cause);
       // Calls waiting for the connection fail with the cause.
       ctx.fireExceptionCaught(cause);

@@ -32,7 +32,7 @@ public final class PeerTls implements AutoCloseable {
   private final @Nullable TlsPort port;
   private final boolean dialsTls;
 
-  /** The mode, TLS or plain text, that has worked at each address. */
+  /** The mode, TLS or plain text, of the next connection to each address. */
   private final Map<PeerAddress, PeerTlsChoice> diallings = new ConcurrentHashMap<>();
 
   /**

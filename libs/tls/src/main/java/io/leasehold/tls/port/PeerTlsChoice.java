@@ -4,17 +4,26 @@ package io.leasehold.tls.port;
  * Chooses between TLS and plain text for the connections to one member, while a cluster changes
  * from one to the other. Any thread.
  *
- * <p>A member that prefers TLS uses plain text only after the other has answered in plain text. A
- * migrating port accepts plain text, so after any other failure the choice would never be undone.
+ * <p>A connection uses the preferred mode, unless the last one ended because the member refused
+ * that mode. A migrating port accepts both modes, so no refusal would undo a lasting choice.
  */
 final class PeerTlsChoice {
+  /** How a connection ended. */
+  enum Ending {
+    /** The member answered the handshake in plain text. */
+    TLS_REFUSED,
+    /** The member closed a connection in plain text without an answer, as a port for TLS does. */
+    PLAIN_TEXT_REFUSED,
+    OTHER
+  }
+
   private final boolean prefersTls;
   private final boolean mayChange;
   private volatile boolean isTls;
 
   /**
    * @param prefersTls what to try first
-   * @param mayChange whether the other may be tried as well
+   * @param mayChange whether the other mode may be tried as well
    */
   PeerTlsChoice(boolean prefersTls, boolean mayChange) {
     this.prefersTls = prefersTls;
@@ -26,16 +35,14 @@ final class PeerTlsChoice {
     return isTls;
   }
 
-  void handshakeFailed(boolean isAnsweredInPlainText) {
-    if (mayChange && (isAnsweredInPlainText || !prefersTls)) {
-      isTls = false;
-    }
-  }
-
-  /** Records that a connection in plain text closed unanswered, as it does at a port for TLS. */
-  void plainTextFailed() {
+  void connectionEnded(Ending ending) {
     if (mayChange) {
-      isTls = true;
+      isTls =
+          switch (ending) {
+            case TLS_REFUSED -> false;
+            case PLAIN_TEXT_REFUSED -> true;
+            case OTHER -> prefersTls;
+          };
     }
   }
 }
