@@ -66,7 +66,7 @@ public final class ClusterJoin implements MembershipService.Self {
     this.quarantine = quarantine;
     Adoption adoption = new Adoption(join);
     this.bootstrap = new Bootstrap(join, adoption);
-    this.registration = new Registration(join, adoption, quarantine);
+    this.registration = new Registration(join, adoption, quarantine, new IncarnationTally());
     this.replacement = new Replacement(join, registration, votingRight);
   }
 

@@ -5,14 +5,14 @@ import io.leasehold.raft.directory.Quarantine;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Asks one member after the other to have the leader record this one. Blocks. */
-record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) {
+record Registration(
+    JoinContext join, Adoption adoption, Quarantine quarantine, IncarnationTally tally) {
   /** After so long, a starting member also asks those that its roster lacks. */
   private static final long UNLISTED_NANOS = 3_000_000_000L;
 
@@ -26,7 +26,7 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
     List<String> voters = join.log.voters();
     OtherClusters others = new OtherClusters(join, voters.isEmpty() ? join.named() : voters);
     // Once Raft runs, this member may be the leader that has to answer.
-    for (String member : join.isRaftRunning ? join.peersAndSelf() : peersOfCommonestIncarnation()) {
+    for (String member : join.isRaftRunning ? join.peersAndSelf() : peersOfChosenIncarnation()) {
       RegisterReply reply = ask(member, replace, others);
       if (isDecision(reply, member, others)) {
         return reply;
@@ -48,29 +48,25 @@ record Registration(JoinContext join, Adoption adoption, Quarantine quarantine) 
     return null;
   }
 
-  /**
-   * Returns the answering peers that a new directory may ask. It has no incarnation to compare, and
-   * a name may lead into a neighbour with the same cluster ID. So it joins the incarnation that
-   * most peers answer for, and waits in a tie.
-   */
-  private List<String> peersOfCommonestIncarnation() {
+  /** Returns the answering peers that a new directory may ask: see {@link IncarnationTally}. */
+  private List<String> peersOfChosenIncarnation() {
+    List<String> asked = join.peers();
     Map<String, Long> incarnations = new TreeMap<>();
-    for (String peer : join.peers()) {
+    for (String peer : asked) {
       HelloReply hello = join.calls.hello(peer, refusing -> {});
       if (hello != null) {
         boolean isCalled =
             hello.getName().equals(peer) && hello.getClusterId() == join.cluster.id();
-        incarnations.put(peer, isCalled ? hello.getHistory() : 0);
+        incarnations.put(peer, isCalled ? hello.getHistory() : IncarnationTally.NONE);
       }
     }
-    List<Long> known =
-        incarnations.values().stream().filter(incarnation -> incarnation != 0).toList();
+    long chosen = tally.count(incarnations.values(), asked.size());
     List<String> peers = new ArrayList<>();
     incarnations.forEach(
         (peer, incarnation) -> {
-          if (incarnation == 0 || 2 * Collections.frequency(known, incarnation) > known.size()) {
+          if (incarnation == IncarnationTally.NONE || incarnation == chosen) {
             peers.add(peer);
-          } else {
+          } else if (IncarnationTally.differ(incarnations.values())) {
             join.report(
                 "members {} answer for different incarnations; if that lasts, check DNS",
                 String.join(", ", incarnations.keySet()));
