@@ -63,7 +63,8 @@ final class PeerTlsChoiceTest {
   void close() throws IOException {
     member.close();
     peer.close();
-    loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    assertThat(loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly(60_000))
+        .isTrue();
   }
 
   @Test
