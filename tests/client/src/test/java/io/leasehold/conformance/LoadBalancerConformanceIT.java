@@ -87,6 +87,35 @@ final class LoadBalancerConformanceIT {
     lockWithoutAffinity(kind);
   }
 
+  /** nginx has no health checks, so every renewal may meet the frozen member again. */
+  @Test
+  @Tag("long")
+  void noLockIsAtRiskWhileAFollowerStaysFrozenBehindNginx() throws IOException {
+    List<MemberProcess> followers = cluster.othersThan(cluster.leader());
+    try (LoadBalancer balancer =
+        new LoadBalancer(Kind.NGINX, Balance.ROUND_ROBIN, followers, home)) {
+      connectAll(balancer);
+      for (Adapter client : clients) {
+        client.hold("lock", client.name, TTL);
+        // The requests of a view get between the attempts of a renewal.
+        client.await("instances " + client.name, "");
+      }
+
+      for (MemberProcess follower : followers) {
+        follower.freeze();
+        try {
+          Conditions.letPass(TTL.multipliedBy(3));
+        } finally {
+          follower.thaw();
+          cluster.awaitReady();
+        }
+      }
+
+      // A lock that was ever at risk would say "signalled".
+      Parallel.each(clients, client -> assertThat(client.state(client.name)).matches("alive \\d+"));
+    }
+  }
+
   @Test
   @Tag("long")
   void aThousandWaitersOfEachClientNeedNoAffinity() throws IOException {
