@@ -36,6 +36,11 @@ final class IncarnationTally {
     return hasWon ? leading : NONE;
   }
 
+  /** Returns whether most answers of the last round named one incarnation. */
+  boolean hasCandidate() {
+    return leading != NONE;
+  }
+
   /** Returns whether the answers name more than one incarnation. */
   static boolean differ(Collection<Long> answers) {
     return answers.stream().filter(answer -> answer != NONE).distinct().count() > 1;

@@ -61,6 +61,10 @@ record Registration(
       }
     }
     long chosen = tally.count(incarnations.values(), asked.size());
+    if (chosen == IncarnationTally.NONE && tally.hasCandidate()) {
+      // If only a member of another cluster were asked meanwhile, its refusal would decide.
+      return List.of();
+    }
     List<String> peers = new ArrayList<>();
     incarnations.forEach(
         (peer, incarnation) -> {

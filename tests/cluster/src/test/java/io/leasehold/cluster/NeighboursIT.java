@@ -3,7 +3,9 @@ package io.leasehold.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
+import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.MemberAddRequest;
+import io.leasehold.api.etcdserverpb.MoveLeaderRequest;
 import io.leasehold.api.v1.ExamineRequest;
 import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.backup.Restore;
@@ -130,6 +132,25 @@ final class NeighboursIT {
     assertServe(List.of(replacement));
   }
 
+  @Test
+  void lateMemberJoinsItsLeaderWhileAnotherNameLeadsIntoAClusterWithAnotherId() throws IOException {
+    List<MemberProcess> ours = foundWithoutThirdMember("ours", 10, peerUrl(3));
+    foundWithoutThirdMember("theirs", 20, peerUrl(4));
+    long first = ours.get(0).status().getHeader().getMemberId();
+    if (ours.get(0).status().getLeader() != first) {
+      MaintenanceGrpc.newBlockingStub(ours.get(1).channel())
+          .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(first).build());
+    }
+    resolve("late", 11, 22, 13);
+    MemberProcess late = member("late", 3);
+
+    startAt(late, 13);
+
+    assertServe(List.of(late));
+    assertThat(late.status().getHeader().getClusterId())
+        .isEqualTo(ours.get(0).status().getHeader().getClusterId());
+  }
+
   private static void assertNobodyStops(
       List<MemberProcess> ours, List<MemberProcess> theirs, String refusal) {
     assertServe(theirs);
@@ -159,6 +180,20 @@ final class NeighboursIT {
     for (MemberProcess member : members) {
       Path mark = member.dataDirectory().resolve("started");
       Conditions.await(member.name() + " is registered", SOON, () -> Files.size(mark) > 0);
+    }
+    assertServe(members);
+    return members;
+  }
+
+  /** Starts two of three members. The cluster's ID depends on the URL of the third. */
+  private List<MemberProcess> foundWithoutThirdMember(String cluster, int base, String thirdUrl)
+      throws IOException {
+    resolve(cluster, base + 1, base + 2, base + 3, base + 4);
+    String list = "n1=%s,n2=%s,n3=%s".formatted(peerUrl(1), peerUrl(2), thirdUrl);
+    List<MemberProcess> members = List.of(member(cluster, 1), member(cluster, 2));
+    for (int i = 0; i < members.size(); i++) {
+      members.get(i).set("--initial-cluster", list);
+      startAt(members.get(i), base + i + 1);
     }
     assertServe(members);
     return members;
