@@ -142,6 +142,7 @@ final class GuardedWorkTest {
   @Test
   void requireHeldStopsWorkOnceTheLeaseIsAtRisk() throws Exception {
     AtomicBoolean hasStepped = new AtomicBoolean();
+    CountDownLatch checked = new CountDownLatch(1);
     BackgroundCall<Boolean> working =
         BackgroundCall.start(
             () ->
@@ -149,12 +150,17 @@ final class GuardedWorkTest {
                     hold -> {
                       assertThat(hold.requireHeld()).isEqualTo(hold.fencingToken());
                       workUntilInterrupted();
-                      assertThat(hold.isHeld()).isTrue();
-                      long unused = hold.requireHeld();
-                      return hasStepped.getAndSet(true);
+                      try {
+                        assertThat(hold.isHeld()).isTrue();
+                        hold.requireHeld();
+                        return hasStepped.getAndSet(true);
+                      } finally {
+                        checked.countDown();
+                      }
                     }));
     bringToRisk();
-    noticed.await();
+    // An answer to the waiting renewal ends the risk, and then this hold is usable again.
+    checked.await();
     cluster.speak();
     assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("at risk");
     assertThat(hasStepped).isFalse();
