@@ -48,6 +48,7 @@ public final class RaftLogStorageOptions {
             .setParanoidChecks(true)
             .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
             .setMaxOpenFiles(OPEN_FILES_MAX)
+            .setMaxFileOpeningThreads(RocksSettings.TABLE_OPENING_THREADS)
             .setMaxTotalWalSize(WAL_BYTES_MAX)
             .setKeepLogFileNum(INFO_LOGS_MAX)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL));

@@ -23,6 +23,12 @@ public final class RocksSettings implements AutoCloseable {
   public static final long IDLE_MEMTABLE_BYTES_MAX = 2L << 20;
 
   /**
+   * With several threads, chance would decide which of several lost tables a refusal to start
+   * names. RocksDB opens at most 16 tables at the start, so one thread is enough.
+   */
+  public static final int TABLE_OPENING_THREADS = 1;
+
+  /**
    * For keys that are read, and the indexes and filters that lead to them; leases are in memory.
    */
   private static final long BLOCK_CACHE_BYTES = MemoryPlan.CURRENT.stateCacheBytes();
@@ -57,6 +63,7 @@ public final class RocksSettings implements AutoCloseable {
           .setWriteBufferSize(MEMTABLE_BYTES)
           .setMaxWriteBufferNumber(MemoryPlan.MEMTABLES_MAX)
           .setMaxOpenFiles(OPEN_FILES_MAX)
+          .setMaxFileOpeningThreads(TABLE_OPENING_THREADS)
           .setMaxBackgroundJobs(BACKGROUND_JOBS_MAX)
           .setBytesPerSync(BYTES_PER_SYNC)
           // On ext4, preallocating a manifest or a table can take the last free blocks.
