@@ -4,7 +4,6 @@ import io.leasehold.jepsen.check.LeaseLife.Promise;
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
 import io.leasehold.jepsen.trace.Entry;
 import io.leasehold.jepsen.trace.Entry.MemberState;
-import io.leasehold.jepsen.trace.Op;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -14,8 +13,8 @@ import java.util.Set;
 
 /**
  * Checks rule S2: each leader change extends an unrenewed lease by at most the outage, one
- * checkpoint interval and one election timeout. It never restores the full TTL. The outage is the
- * time in which nothing was acknowledged.
+ * checkpoint interval and one election timeout. It never restores the full TTL. {@link Outages}
+ * says what counts as an outage.
  *
  * <p>A lease seen alive past its bound is a violation, even if its end was never observed.
  */
@@ -27,7 +26,7 @@ final class LeaderChangeLateness implements Checker {
     if (changes.isEmpty()) {
       return Verdict.notApplicable(Property.BOUNDED_EXTENSION, "the leader never changed");
     }
-    Outages outages = new Outages(evidence, parameters);
+    Outages outages = new Outages(evidence.trace(), parameters);
     Findings findings = new Findings(Property.BOUNDED_EXTENSION);
     findings.figure("leader changes", changes.size());
     long judged = 0;
@@ -104,32 +103,5 @@ final class LeaderChangeLateness implements Checker {
   private static int firstAfter(List<Long> sorted, long nanos) {
     int at = Collections.binarySearch(sorted, nanos);
     return at >= 0 ? at + 1 : -at - 1;
-  }
-
-  /** The times in which nothing was acknowledged. */
-  private static final class Outages {
-    private final List<long[]> gaps = new ArrayList<>();
-
-    Outages(Evidence evidence, RunParameters parameters) {
-      long[] answered =
-          evidence.trace().ops().stream()
-              .filter(Op::isOk)
-              .mapToLong(Op::returnedNanos)
-              .sorted()
-              .toArray();
-      for (int i = 1; i < answered.length; i++) {
-        if (answered[i] - answered[i - 1] >= parameters.outageNanosMin()) {
-          gaps.add(new long[] {answered[i - 1], answered[i]});
-        }
-      }
-    }
-
-    long nanosBetween(long from, long to) {
-      long sum = 0;
-      for (long[] gap : gaps) {
-        sum += Math.max(0, Math.min(to, gap[1]) - Math.max(from, gap[0]));
-      }
-      return sum;
-    }
   }
 }

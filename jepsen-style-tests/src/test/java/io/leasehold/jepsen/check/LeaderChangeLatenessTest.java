@@ -7,11 +7,14 @@ import static io.leasehold.jepsen.check.TraceBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.trace.Entry.MemberState;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LeaderChangeLatenessTest {
   private static final RunParameters PARAMETERS =
-      RunParameters.defaults().withLeaderChangeNanosMax(nanos(2000));
+      RunParameters.defaults()
+          .withLeaderChangeNanosMax(nanos(2000))
+          .withQuorumLossFaults(Set.of("hanging majority"));
 
   private final Checker checker = new LeaderChangeLateness();
 
@@ -63,6 +66,44 @@ class LeaderChangeLatenessTest {
         new TraceBuilder().with(leader(1, 0)).with(leader(2, 3000)).granted(1, 4, 0, 10);
     // From 10 to 9000 no client got a response.
     assertThat(ruling(quiet.left(1, 1, 4, 8990, 9000))).isEqualTo(Ruling.OK);
+  }
+
+  @Test
+  void timeInWhichNoMajorityCanWriteDoesNotCountAlthoughReadsAreAnswered() {
+    // Without the fault of 5 s, the lease would have to end by 7010.
+    assertThat(ruling(withFault("hanging majority").left(1, 1, 4, 12_010, 12_011)))
+        .isEqualTo(Ruling.OK);
+    assertThat(ruling(withFault("hanging majority").left(1, 1, 4, 12_011, 12_012)))
+        .isEqualTo(Ruling.VIOLATED);
+  }
+
+  @Test
+  void faultThatLeavesAMajorityExcusesNothing() {
+    assertThat(ruling(withFault("hanging minority").left(1, 1, 4, 7100, 7101)))
+        .isEqualTo(Ruling.VIOLATED);
+  }
+
+  @Test
+  void faultExcusesNothingWhileWritesAreAcknowledged() {
+    TraceBuilder puts = withFault("hanging majority");
+    TraceBuilder grants = withFault("hanging majority");
+    for (int at = 2000; at < 7000; at += 100) {
+      puts.put("other", "v", 0, at, at, at + 10);
+      grants.granted(at, 60, at, at + 10);
+    }
+    assertThat(ruling(puts.left(1, 1, 4, 7100, 7101))).isEqualTo(Ruling.VIOLATED);
+    assertThat(ruling(grants.left(1, 1, 4, 7100, 7101))).isEqualTo(Ruling.VIOLATED);
+  }
+
+  @Test
+  void outagesThatOverlapCountOnce() {
+    TraceBuilder trace = withFault("hanging majority").fault("hanging majority", "", 3000, 6000);
+    assertThat(ruling(trace.left(1, 1, 4, 12_011, 12_012))).isEqualTo(Ruling.VIOLATED);
+  }
+
+  /** A lease that lives through one change and a fault from 2000 to 7000. */
+  private static TraceBuilder withFault(String kind) {
+    return changes(1).fault(kind, "", 2000, 7000);
   }
 
   @Test
