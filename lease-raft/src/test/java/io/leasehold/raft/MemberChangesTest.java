@@ -165,6 +165,25 @@ class MemberChangesTest {
     }
   }
 
+  /** A learner needs the election timer too: it makes a member forget a silent leader. */
+  @Test
+  void learnerThatRestartedNoticesARemovalThatItsLogHasMissed() {
+    try (LocalCluster cluster = LocalCluster.started(root, 2)) {
+      cluster.join("n3", true, null);
+      cluster.awaitSameState();
+      cluster.stop("n3");
+      cluster.start("n3");
+      await("the learner follows")
+          .until(() -> cluster.replica("n3").log().leadership().leader() != null);
+      cluster.link("n3").refuse();
+
+      assertThat(cluster.change(new MemberChange.Remove(cluster.memberId("n3"))).answer())
+          .isEqualTo(Answer.DONE);
+
+      cluster.awaitRemoval("n3");
+    }
+  }
+
   @Test
   void addedMemberThatLostItsDataIsReplacedLikeAnyOther() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {

@@ -94,7 +94,8 @@ public final class NodeInternals {
 
   /**
    * Starts the election timer unless it runs. JRaft starts none on a member that starts as a
-   * learner, even after its promotion. The timer does nothing in a leader or a candidate.
+   * learner, even after its promotion. A learner needs it to forget a silent leader, and never
+   * campaigns. The timer does nothing in a leader or a candidate.
    */
   void startElectionTimer() {
     electionTimer.start();

@@ -153,7 +153,7 @@ public final class RaftMembership {
     Set<PeerId> followers = new HashSet<>(voters.others());
     followers.addAll(voters.learners());
     commitNotices.followersAre(followers);
-    if (voters.isOwnIncluded()) {
+    if (!node.configuration().isEmpty()) {
       node.startElectionTimer();
     }
     List<String> names = voters.names();

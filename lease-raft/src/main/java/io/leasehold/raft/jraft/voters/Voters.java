@@ -80,11 +80,6 @@ public final class Voters {
         .toList();
   }
 
-  /** Returns whether this member votes. */
-  boolean isOwnIncluded() {
-    return configuration.get().contains(own());
-  }
-
   /**
    * Returns the names of the voters that responded to this member recently, in order, itself
    * included; none when it does not lead. May wait for JRaft's lock.

@@ -58,7 +58,6 @@ class VotersTest {
   void noVotersWithoutAConfiguration() {
     assertThat(voters.names()).isEmpty();
     assertThat(voters.electorates()).isEmpty();
-    assertThat(voters.isOwnIncluded()).isFalse();
   }
 
   @Test
@@ -66,7 +65,7 @@ class VotersTest {
     configuration = new ConfigurationEntry(null, of(B, D), of());
     assertThat(voters.names()).containsExactly(D.toString(), "b");
     assertThat(voters.others()).containsExactly(RaftSettings.peer(B), RaftSettings.peer(D));
-    assertThat(voters.isOwnIncluded()).isFalse();
+    assertThat(voters.electorates()).extracting(Electorate::isOwnIncluded).containsExactly(false);
   }
 
   @Test
