@@ -266,8 +266,6 @@ final class LifeCycleRun {
       recording.duringOutage(expect::wholeCluster);
       expect.isIdle = false;
       if (fleet.sizes() != null) {
-        // A removed member that reaches nobody runs on, and could hold up the only writer.
-        fleet.retired.forEach(Member::kill);
         expect.largeWrite();
         expect.renewals();
       }
