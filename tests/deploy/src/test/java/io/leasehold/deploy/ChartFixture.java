@@ -204,34 +204,10 @@ abstract class ChartFixture {
         () -> {
           JsonNode set = kubelet.get(SET);
           JsonNode status = set.path("status");
-          if (membersReadyFor(set.at("/spec/minReadySeconds").asInt()) >= members) {
-            // Ends the controller's pause after a rejection by the guard, as kubernetes.md says.
-            kubelet.send(
-                "PATCH",
-                SET,
-                "{\"metadata\": {\"annotations\": {\"retry\": \"" + Instant.now() + "\"}}}");
-          }
           return status.path("observedGeneration").equals(set.at("/metadata/generation"))
               && List.of("replicas", "updatedReplicas", "readyReplicas").stream()
                   .allMatch(count -> status.path(count).asInt() == members);
         });
-  }
-
-  /**
-   * Counts the members that have been ready for some seconds. It asks the pods, because a
-   * controller that pauses does not update {@code availableReplicas}.
-   */
-  private long membersReadyFor(int seconds) throws IOException, InterruptedException {
-    Instant since = Instant.now().minusSeconds(seconds);
-    return kubelet
-        .get("pods?labelSelector=statefulset.kubernetes.io/pod-name")
-        .path("items")
-        .valueStream()
-        .flatMap(pod -> pod.at("/status/conditions").valueStream())
-        .filter(condition -> condition.path("type").asText().equals("Ready"))
-        .filter(ready -> ready.path("status").asText().equals("True"))
-        .filter(ready -> Instant.parse(ready.path("lastTransitionTime").asText()).isBefore(since))
-        .count();
   }
 
   void awaitEvent(String text) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.Distribution;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,7 @@ final class ChartIT extends ChartFixture {
     await("the pod is updated", () -> kubelet.get(SET).at("/status/updatedReplicas").asInt() == 1);
     assertThat(stoppedPods()).isEmpty();
     kubelet.down.clear();
+    resumeHeldRollout();
     awaitRollout(3);
     assertServes(3);
 
@@ -201,6 +203,29 @@ final class ChartIT extends ChartFixture {
     awaitLog(pod, "has lost its data");
     awaitLog(pod, "is a voter again");
     awaitRollout(3);
+  }
+
+  /** Ends the controller's pause after the guard's rejections, as kubernetes.md says. */
+  private void resumeHeldRollout() {
+    await("all pods have been ready for 10 seconds", () -> membersReadyFor(10) == 3);
+    follow("kubernetes.md", "kubectl annotate");
+  }
+
+  /**
+   * Counts the members that have been ready for some seconds. It asks the pods, because a
+   * controller that pauses does not update {@code availableReplicas}.
+   */
+  private long membersReadyFor(int seconds) throws Exception {
+    Instant since = Instant.now().minusSeconds(seconds);
+    return kubelet
+        .get("pods?labelSelector=statefulset.kubernetes.io/pod-name")
+        .path("items")
+        .valueStream()
+        .flatMap(pod -> pod.at("/status/conditions").valueStream())
+        .filter(condition -> condition.path("type").asText().equals("Ready"))
+        .filter(ready -> ready.path("status").asText().equals("True"))
+        .filter(ready -> Instant.parse(ready.path("lastTransitionTime").asText()).isBefore(since))
+        .count();
   }
 
   /** Returns the controller's reports of pods that it has deleted. */
