@@ -84,6 +84,8 @@ final class ChartIT extends ChartFixture {
     helm(Chart.DIRECTORY, "replicas", 5);
     awaitRollout(5);
     assertServes(5);
+    // Until all are available, the guard rejects restarts, and the controller may pause for long.
+    await("all are available", () -> kubelet.get(SET).at("/status/availableReplicas").asInt() == 5);
 
     kubelet.send("PATCH", SET, "{\"spec\": {\"replicas\": 3}}");
     awaitEvent("still a member of Leasehold");
@@ -206,9 +208,10 @@ final class ChartIT extends ChartFixture {
   }
 
   /** Ends the controller's pause after the guard's rejections, as kubernetes.md says. */
-  private void resumeHeldRollout() {
+  private void resumeHeldRollout() throws Exception {
     await("all pods have been ready for 10 seconds", () -> membersReadyFor(10) == 3);
     follow("kubernetes.md", "kubectl annotate");
+    assertThat(kubelet.get(SET).at("/metadata/annotations").has("retry")).isTrue();
   }
 
   /**
