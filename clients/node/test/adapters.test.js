@@ -6,26 +6,40 @@ import pg from "pg";
 import postgres3 from "postgres-3";
 import { LockLost } from "../lib/index.js";
 import { describeServers, withAccount } from "./libraries/account.js";
-import { cases, saying } from "./libraries/cases.js";
+import { assertRecovery, cases, saying } from "./libraries/cases.js";
 import {
   adaptersFor,
   driverPool,
   drizzleAdapter,
   drizzleOnTx,
+  formsFor,
   knexAdapter,
   kyselyAdapter,
   postgresJsAdapter,
 } from "./libraries/forms.js";
 import { passThroughRisk, skipSeconds, ttl, until, warningsOf } from "./support.js";
 
-const postgresJs3Adapter = (server) => postgresJsAdapter(server, postgres3);
+const ADMIN_SHUTDOWN = "57P01";
 const ignore = () => {};
 
-/** Blocks the event loop until another process has ended a session of PostgreSQL. */
-function terminateWhileBlocked({ options }, session) {
+/** Adds `untilClosed`, since postgres.js 3 recovers only if it sees its socket close before the next statement. */
+function postgresJs3Adapter(server) {
+  let isClosed = false;
+  const open = (options) => postgres3({ ...options, onclose: () => (isClosed = true) });
+  const untilClosed = async () => {
+    await until(() => isClosed);
+    isClosed = false;
+  };
+  return { ...postgresJsAdapter(server, open), untilClosed };
+}
+
+/** Blocks the event loop until another process has ended a session. */
+function terminateWhileBlocked({ isPostgres, options }, session) {
+  const openPool = isPostgres ? 'new (require("pg").Pool)' : 'require("mysql2/promise").createPool';
+  const terminate = isPostgres ? `SELECT pg_terminate_backend(${session}, 30000)` : `KILL ${session}`;
   const program = `
-    const pool = new (require("pg").Pool)(${JSON.stringify(options)});
-    pool.query("SELECT pg_terminate_backend(${session}, 30000)").finally(() => pool.end());`;
+    const pool = ${openPool}(${JSON.stringify(options)});
+    pool.query("${terminate}").finally(() => pool.end());`;
   execFileSync(process.execPath, ["-e", program], { cwd: new URL(".", import.meta.url) });
 }
 
@@ -51,6 +65,38 @@ describeServers("stalled work", 4, (server) => {
       await rows(tx, "SELECT missing");
     };
     await assert.rejects(fenced(work, { idle: 1 }), { message: /^Failed query: SELECT missing/ });
+  });
+});
+
+describeServers("a write before the library has read the end of its session", 1, (server) => {
+  async function assertWriteFails({ fenced, write, sessionOf }) {
+    let hasWriteFailed = false;
+    const work = async (tx) => {
+      await write(tx, 1);
+      terminateWhileBlocked(server, await sessionOf(tx));
+      try {
+        await write(tx, 2);
+      } catch (error) {
+        hasWriteFailed = true;
+        throw error;
+      }
+    };
+    await assert.rejects(fenced(work), () => hasWriteFailed);
+  }
+
+  for (const form of formsFor(server)) {
+    withAccount(server, form, "fails, and the next call succeeds", async (account) => {
+      await assertWriteFails(account);
+      await assertRecovery(account);
+    });
+  }
+
+  if (!server.isPostgres) return;
+
+  withAccount(server, postgresJs3Adapter, "fails, and the next call gets the stale error", async (account) => {
+    await assertWriteFails(account);
+    await assert.rejects(account.fenced(assert.fail), { code: ADMIN_SHUTDOWN });
+    await assertRecovery(account);
   });
 });
 

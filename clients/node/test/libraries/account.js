@@ -57,7 +57,10 @@ export function withAccount(server, open, title, body) {
       store: (balance) => ask(`UPDATE ${table} SET balance = ${balance} WHERE id = '${id}'`),
       sessionOf: async (db) => (await form.rows(db, ownSession))[0].id,
       kill: (session) => ask(isPostgres ? `SELECT pg_terminate_backend(${session})` : `KILL ${session}`),
-      untilEnded: (session) => until(async () => !(await ask(`SELECT 1 FROM ${sessions} = ${session}`)).length),
+      async untilEnded(session) {
+        await until(async () => !(await ask(`SELECT 1 FROM ${sessions} = ${session}`)).length);
+        await form.untilClosed?.();
+      },
       /** Replaces a single connection. A pool must recover by itself. */
       async reconnect() {
         if (open === driverConnection) form = await openForm();

@@ -7,7 +7,7 @@ const DEPOSITS = 20;
 /** Matches an error by its own message, or by that of the error that Drizzle has wrapped. */
 export const saying = (pattern) => (error) => pattern.test(`${error.message} ${error.cause?.message}`);
 
-async function assertRecovery({ fenced, reconnect, stored, write }) {
+export async function assertRecovery({ fenced, reconnect, stored, write }) {
   assert.equal(await stored(), 0);
   await reconnect();
   await fenced((db) => write(db, 3));

@@ -18,6 +18,7 @@ import postgres from "postgres";
  * @property {(db: object, sql: string) => Promise<object[]>} rows
  * @property {(db: object, id: string) => Promise<{balance: number}[]>} select
  * @property {(db: object, id: string, balance: number) => Promise<unknown>} write
+ * @property {() => Promise<void>} [untilClosed] waits until the library has noticed that the database closed its socket
  * @property {() => Promise<void>} close
  */
 
