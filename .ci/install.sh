@@ -165,6 +165,7 @@ install_for_gates() { :; }
 
 install_for_verify() {
   need_fault_injection
+  need xfs_io xfsprogs "power cuts and full disks"
   need etcdctl etcd-client "the tests with etcdctl"
   need curl curl "the tests of the gateway"
   need python3 python3 "the Python client"
@@ -221,7 +222,6 @@ install_for_long() {
   need ip iproute2 "a host that vanishes"
   need patroni patroni "the test with Patroni"
   need systemd-nspawn systemd-container "machines to install on"
-  need xfs_io xfsprogs "power cuts and full disks"
   install_package python3-pip "the test of the wheel" || failed+=("no pip")
   from_conda kubernetes-server kubernetes-client kubernetes-helm traefik gradle ||
     failed+=("no Kubernetes, Helm, Traefik or Gradle")
