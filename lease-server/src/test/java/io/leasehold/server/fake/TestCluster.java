@@ -80,8 +80,15 @@ public final class TestCluster implements AutoCloseable {
     return led(startWithoutLeader(names), names);
   }
 
+  /**
+   * Elects the first member, and waits for the read barrier with which each member catches up. A
+   * member that a test kept from applying before that barrier would pass no write on.
+   */
   private static TestCluster led(TestCluster cluster, String... names) {
     cluster.elect(names[0]);
+    for (String name : names) {
+      await().until(() -> cluster.replica(name).barriers() > 0);
+    }
     return cluster;
   }
 
