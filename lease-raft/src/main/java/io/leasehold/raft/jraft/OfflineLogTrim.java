@@ -69,7 +69,7 @@ public final class OfflineLogTrim {
     RocksDbLoader.load(directory.root());
     // Trimming must not hide that a file was lost.
     long lastIndex = LogInspection.of(directory).last().index();
-    try (RocksStateStore state = RocksStateStore.open(directory.state());
+    try (RocksStateStore state = RocksStateStore.openWithoutCompactions(directory.state());
         StoredLog log = StoredLog.open(directory.raftLog())) {
       // A member may apply entries before its own disk has them. Equal terms show that the log's
       // entry is the one that was applied.

@@ -133,8 +133,26 @@ public final class RocksStateStore implements AutoCloseable {
   /** As {@link #open(Path, int)}, with current rows of certain layouts and a size of the cache. */
   public static RocksStateStore open(
       Path dir, int batchKeys, CurrentRows currentRows, int cacheBytes) {
+    return loaded(new RocksStateStore(dir, Database.open(dir), batchKeys, currentRows, cacheBytes));
+  }
+
+  /**
+   * Opens the state in order to take a checkpoint on a full disk. Neither the tables nor the
+   * history are compacted, because a compaction that is due would take the last free bytes.
+   */
+  public static RocksStateStore openWithoutCompactions(Path dir) {
     RocksStateStore store =
-        new RocksStateStore(dir, Database.open(dir), batchKeys, currentRows, cacheBytes);
+        new RocksStateStore(
+            dir,
+            Database.openWithoutCompactions(dir),
+            RevokedKeyCleaner.BATCH_KEYS,
+            new CurrentRows(() -> false, CurrentRows.REPEATED_BYTES_MAX),
+            ApplyCache.BYTES_MAX);
+    store.compactor.close();
+    return loaded(store);
+  }
+
+  private static RocksStateStore loaded(RocksStateStore store) {
     try {
       store.reload();
       return store;

@@ -79,12 +79,21 @@ public final class Database implements DatabaseView, AutoCloseable {
    * by a crash.
    */
   public static Database open(Path dir) {
+    return openDirectory(dir, /* compacts= */ true);
+  }
+
+  /** As {@link #open(Path)}, but RocksDB rewrites no tables in the background. */
+  public static Database openWithoutCompactions(Path dir) {
+    return openDirectory(dir, /* compacts= */ false);
+  }
+
+  private static Database openDirectory(Path dir, boolean compacts) {
     try {
       RocksDbLoader.load(dir);
     } catch (RuntimeException | IOException | UnsatisfiedLinkError e) {
       throw failure(dir, "cannot load RocksDB", e);
     }
-    RocksSettings settings = new RocksSettings();
+    RocksSettings settings = new RocksSettings().compactInBackground(compacts);
     try {
       StateFiles.completeReplacement(dir);
       Files.createDirectories(dir);

@@ -108,6 +108,11 @@ public final class RocksSettings implements AutoCloseable {
     return this;
   }
 
+  RocksSettings compactInBackground(boolean compacts) {
+    options.setDisableAutoCompactions(!compacts);
+    return this;
+  }
+
   /** Returns options for reading everything once; the caller closes them. */
   public static ReadOptions scan() {
     return new ReadOptions()

@@ -318,6 +318,23 @@ class RocksKeyStoreTest {
   }
 
   @Test
+  void storeWithoutCompactionsLeavesTheHistoryToTheNextOpening() throws Exception {
+    try (RocksStateStore store = RocksStateStore.openWithoutCompactions(dir())) {
+      put(store, 2, key(1));
+      put(store, 3, key(1));
+      store.commit(1, 1);
+      store.keys().compact(3);
+      store.commit(2, 1);
+      assertThat(purged(store, 3)).isFalse();
+    }
+    assertThat(versions(dir())).containsExactlyInAnyOrder("k1@2", "k1@3");
+    try (RocksStateStore store = RocksStateStore.open(dir())) {
+      assertThat(purged(store, 3)).isTrue();
+    }
+    assertThat(versions(dir())).containsExactly("k1@3");
+  }
+
+  @Test
   void interruptedCompactionResumesAfterReopening() throws Exception {
     int revisions = 150_000;
     int keys = 40_000;
