@@ -13,6 +13,7 @@ import io.leasehold.raft.jraft.lead.LeaseChangeForwarder;
 import io.leasehold.raft.jraft.snapshot.Snapshots;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.storage.RocksStateStore;
+import io.leasehold.raft.storage.db.LogPreallocation;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -31,6 +32,11 @@ final class StateParts {
     RocksStateStore store =
         RocksStateStore.open(
             directory.state(), () -> directory.clusterVersion() >= ClusterVersion.REQUEST_IDS);
+    if (directory.space().freeBytes() < store.sizeBytes() + LogPreallocation.FREE_BYTES_MIN) {
+      // A compaction that the opening has started could fill the disk while the log opens. Once one
+      // has failed for lack of space, RocksDB starts only those that fit.
+      store.awaitCompactions();
+    }
     CommittedKeyChanges keyChanges = new CommittedKeyChanges();
     local =
         new LocalState(

@@ -227,6 +227,11 @@ public final class RocksStateStore implements AutoCloseable {
     database.flushSoon();
   }
 
+  /** As {@link Database#awaitCompactions}. */
+  public void awaitCompactions() {
+    database.awaitCompactions();
+  }
+
   /**
    * Makes everything written since the last commit take effect, together with the applied index,
    * which never goes back. Apply thread.

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("cluster")
 class OfflineLogTrimTest {
-  /** RocksDB starts a compaction at four. */
+  /** RocksDB starts a compaction at four level-0 tables. */
   private static final int OVERLAPPING_TABLES = 8;
 
   @TempDir Path root;
@@ -80,7 +80,7 @@ class OfflineLogTrimTest {
     }
   }
 
-  /** Each closing flushes a table that holds the same applied index. */
+  /** Each close() flushes a table that holds the same applied index. */
   private static void addOverlappingTables(Path state) {
     for (int i = 0; i < OVERLAPPING_TABLES; i++) {
       try (RocksStateStore store = RocksStateStore.openWithoutCompactions(state)) {

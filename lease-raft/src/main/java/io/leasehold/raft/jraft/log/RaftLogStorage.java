@@ -328,7 +328,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
         RocksDB opened =
             RocksDB.open(options, path, RaftLogStorageOptions.families(family), handles)) {
       handles.forEach(ColumnFamilyHandle::close);
-      return opened.getName() + ": the log could not be opened; restart the member";
+      return opened.getName() + ": " + StorageFault.OPENS_NOW;
     } catch (RocksDBException e) {
       return path + ": " + Exceptions.message(e);
     }

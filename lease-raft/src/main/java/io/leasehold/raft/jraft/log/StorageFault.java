@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * does not expose it. Any thread.
  */
 public final class StorageFault {
+  /** Ends the reason if the cause has passed by the time that it is examined. */
+  static final String OPENS_NOW =
+      "the log could not be opened at first, but a second attempt worked";
+
   private static final int PROBE_BYTES = 4096;
   private static final String NO_SPACE = "No space left on device";
 
@@ -35,7 +39,7 @@ public final class StorageFault {
    * Returns the reason with the path, and what to do about it.
    *
    * @param otherwise the reason as far as the caller knows it, if nothing better is known here
-   * @param advice what to do about anything but a full disk
+   * @param advice what to do about anything but a full disk or a cause that has passed
    */
   public String describe(String otherwise, String advice) {
     String known = reason;
@@ -45,6 +49,9 @@ public final class StorageFault {
     if (known != null && known.contains(NO_SPACE)) {
       return known
           + "; free up disk space and restart the member; a full disk does not lose acknowledged writes";
+    }
+    if (known != null && known.endsWith(OPENS_NOW)) {
+      return known + "; check the free disk space, and restart the member";
     }
     return (known == null ? otherwise : known) + advice;
   }

@@ -262,6 +262,19 @@ public final class Database implements DatabaseView, AutoCloseable {
     }
   }
 
+  /**
+   * Blocks until the compactions that are scheduled have ended, and the output of failed ones is
+   * deleted. Does not wait for compactions that follow from them. Any thread.
+   */
+  public void awaitCompactions() {
+    use(
+        "cannot wait for the compactions of the state",
+        current -> {
+          current.pauseBackgroundWork();
+          current.continueBackgroundWork();
+        });
+  }
+
   /** Deletes a copy that {@link #checkpoint} wrote. Any thread. */
   public static void deleteCheckpoint(Path target) {
     try {

@@ -14,7 +14,7 @@ public final class LogPreallocation {
   private static final long MANIFEST_BYTES = 4L << 20;
 
   /** Room for the manifest, two write-ahead logs and the tables that they become. */
-  private static final long FREE_BYTES_MIN = MANIFEST_BYTES + 4 * RocksSettings.MEMTABLE_BYTES;
+  public static final long FREE_BYTES_MIN = MANIFEST_BYTES + 4 * RocksSettings.MEMTABLE_BYTES;
 
   private static boolean isAllowed = true;
 

@@ -23,6 +23,15 @@ class StorageFaultTest {
   }
 
   @Test
+  void logThatOpensAtTheSecondAttemptAdvisesARestartNotReplacingTheMember() {
+    StorageFault fault = new StorageFault(root);
+    fault.note("/data/raft/log: " + StorageFault.OPENS_NOW);
+    assertThat(fault.describe("see the errors above", ADVICE))
+        .startsWith("/data/raft/log: ")
+        .endsWith("check the free disk space, and restart the member");
+  }
+
+  @Test
   void folderThatCannotBeWrittenToIsNamed() {
     Path missing = root.resolve("meta");
     assertThat(new StorageFault(missing).describe("Fail to save raft meta", ADVICE))
