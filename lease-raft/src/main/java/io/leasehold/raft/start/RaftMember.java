@@ -148,7 +148,6 @@ public final class RaftMember implements AutoCloseable {
     try {
       OfflineLogTrim.runIfNeeded(directory);
       directory.space().awaitSpace(timer);
-      LogPreallocation.fitTo(directory.space().freeBytes());
       // Written before the directory's identity: without this file only the initial addresses are
       // valid.
       ClusterFile.write(directory.root(), member);
@@ -166,7 +165,9 @@ public final class RaftMember implements AutoCloseable {
                   observer,
                   fatal),
               member);
-
+      // Opening the state may have compacted it, while a snapshot keeps the former tables.
+      directory.space().check();
+      LogPreallocation.fitTo(directory.space().freeBytes());
     } catch (DataDirectoryException | InterruptedException | RuntimeException e) {
       release();
       throw e;

@@ -10,6 +10,7 @@ import io.leasehold.harness.MemberProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,16 +34,9 @@ final class FullExt4DiskIT {
   @ParameterizedTest(name = "{0} puts, {1} MiB free, killed: {2}")
   @CsvSource({"80, 3, false", "80, 0, true", "4, 8, false"})
   void memberStartsWithItsData(int puts, int freeMebibytes, boolean isKilled) throws IOException {
-    String obstacle = LoopDisk.reasonUnmountable();
-    assumeTrue(obstacle == null, obstacle);
-    // The member runs as root, and must not find blocks that are reserved for root.
-    try (LoopDisk disk = LoopDisk.make(home, "n1", 400, "-m", "0", "-b", "4096");
+    try (LoopDisk disk = makeDisk();
         LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
-      MemberProcess member = cluster.member(0);
-      member.kill();
-      member.useData(disk.directory().resolve(member.name()));
-      member.start();
-      cluster.awaitReady();
+      MemberProcess member = startOn(disk, cluster);
       long lease = member.grant(0, 3600).getID();
       LargeValues.overwrite(member, VALUE_BYTES, puts);
       if (isKilled) {
@@ -50,12 +44,7 @@ final class FullExt4DiskIT {
       } else {
         assertThat(member.stop()).isZero();
       }
-      HostPrograms.run("sync", "-f", disk.directory().toString());
-      String ballast = disk.directory().resolve("ballast").toString();
-      disk.fill();
-      HostPrograms.run("truncate", "--size=-" + freeMebibytes + "M", ballast);
-      HostPrograms.run("sync", "-f", ballast);
-      assertThat(disk.bytesFree()).isLessThan((freeMebibytes + 1) * MIB);
+      fill(disk, freeMebibytes);
 
       member.start();
       cluster.awaitReady();
@@ -66,5 +55,52 @@ final class FullExt4DiskIT {
       assertThat(member.stop()).isZero();
       assertThat(member.logText()).doesNotContain("No space left");
     }
+  }
+
+  /**
+   * Of 68 MiB, the reserve takes 7 and the compaction 52. The log may preallocate its files before
+   * the compaction, but not after it.
+   */
+  @Test
+  void logPreallocatesNoSpaceThatACompactionHasTaken() throws IOException {
+    try (LoopDisk disk = makeDisk();
+        LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
+      MemberProcess member = startOn(disk, cluster);
+      long lease = member.grant(0, 3600).getID();
+      LargeValues.stopWithCompactionDue(cluster, member, VALUE_BYTES, 110);
+      fill(disk, 68);
+
+      member.start();
+      cluster.awaitReady();
+      assertThat(Keys.get(member, "large").getVersion()).isEqualTo(110);
+      member.revoke(lease);
+      assertThat(member.stop()).isZero();
+      assertThat(member.logText()).doesNotContain("No space left");
+    }
+  }
+
+  private LoopDisk makeDisk() throws IOException {
+    String obstacle = LoopDisk.reasonUnmountable();
+    assumeTrue(obstacle == null, obstacle);
+    // The member runs as root, and must not find blocks that are reserved for root.
+    return LoopDisk.make(home, "n1", 400, "-m", "0", "-b", "4096");
+  }
+
+  private static MemberProcess startOn(LoopDisk disk, LoopbackCluster cluster) {
+    MemberProcess member = cluster.member(0);
+    member.kill();
+    member.useData(disk.directory().resolve(member.name()));
+    member.start();
+    cluster.awaitReady();
+    return member;
+  }
+
+  private static void fill(LoopDisk disk, int freeMebibytes) throws IOException {
+    HostPrograms.run("sync", "-f", disk.directory().toString());
+    String ballast = disk.directory().resolve("ballast").toString();
+    disk.fill();
+    HostPrograms.run("truncate", "--size=-" + freeMebibytes + "M", ballast);
+    HostPrograms.run("sync", "-f", ballast);
+    assertThat(disk.bytesFree()).isLessThan((freeMebibytes + 1) * MIB);
   }
 }

@@ -1,9 +1,16 @@
 package io.leasehold.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
+import io.leasehold.api.etcdserverpb.DefragmentRequest;
+import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.raft.storage.RocksStateStore;
 import java.io.File;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
@@ -30,6 +37,35 @@ final class LargeValues {
             put(member, "large", bytes);
             return true;
           });
+    }
+  }
+
+  static void defragment(MemberProcess member) {
+    MaintenanceGrpc.newBlockingStub(member.channel())
+        .defragment(DefragmentRequest.getDefaultInstance());
+  }
+
+  /**
+   * Overwrites one key, and stops the only member so that its next start rewrites all versions. The
+   * member's snapshot keeps the former tables.
+   */
+  static void stopWithCompactionDue(
+      LoopbackCluster cluster, MemberProcess member, int bytes, int times) {
+    // RocksDB merges level 0 into the level below only if level 0 is not much smaller.
+    int timesOnLevel0 = times / 10;
+    overwrite(member, bytes, times - timesOnLevel0);
+    // The restart deletes the log's WALs, which would double its size.
+    cluster.crashAndRestart();
+    defragment(member);
+    overwrite(member, bytes, timesOnLevel0);
+    assertThat(member.stop()).isZero();
+
+    // Each close() flushes a level-0 table, and RocksDB compacts them once there are four.
+    Path state = member.dataDirectory().resolve("state");
+    for (int table = 0; table < 4; table++) {
+      try (RocksStateStore store = RocksStateStore.openWithoutCompactions(state)) {
+        store.commit(store.appliedIndex(), store.appliedTerm());
+      }
     }
   }
 

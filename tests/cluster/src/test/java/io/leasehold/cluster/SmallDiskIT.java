@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.leasehold.api.etcdserverpb.DefragmentRequest;
-import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MetricsPage;
 import io.leasehold.harness.Server;
-import io.leasehold.raft.storage.RocksStateStore;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -88,7 +85,7 @@ final class SmallDiskIT {
     LargeValues.overwrite(cluster.leader(), VALUE_BYTES, 100);
     member.compact(Keys.delete(member, "large"));
 
-    defragment(member);
+    LargeValues.defragment(member);
 
     String snapshots = member.dataDirectory().resolve("raft/snapshot").toString();
     Conditions.await(
@@ -132,15 +129,8 @@ final class SmallDiskIT {
   void memberStartsThoughACompactionIsDueThatDoesNotFit() {
     MemberProcess member = start(Server.LEASEHOLD, 1, "400m");
     long lease = member.grant(0, 3600).getID();
-    LargeValues.overwrite(member, VALUE_BYTES, 44);
-    // The restart deletes the log's WALs. With them, the start would trim the log, and make room.
-    cluster.crashAndRestart();
-    // RocksDB merges level 0 into the level below only if level 0 is not much smaller.
-    defragment(member);
-    LargeValues.overwrite(member, VALUE_BYTES, 6);
-    assertThat(member.stop()).isZero();
-    assertThat(LargeValues.logBytes(member)).isLessThan(32 * MIB);
-    makeCompactionDue(member.dataDirectory().resolve("state"));
+    LargeValues.stopWithCompactionDue(cluster, member, VALUE_BYTES, 50);
+    assertThat(LargeValues.logBytes(member)).as("too small for a trim").isLessThan(32 * MIB);
     long ballastBytes = disk.toFile().getUsableSpace() - 16 * MIB;
     HostPrograms.run("fallocate", "-l", "" + ballastBytes, disk.resolve("ballast").toString());
 
@@ -154,20 +144,6 @@ final class SmallDiskIT {
     assertThat(Keys.get(member, "large").getVersion()).isEqualTo(50);
     member.revoke(lease);
     assertThat(member.stop()).isZero();
-  }
-
-  private static void defragment(MemberProcess member) {
-    MaintenanceGrpc.newBlockingStub(member.channel())
-        .defragment(DefragmentRequest.getDefaultInstance());
-  }
-
-  /** Each close() flushes a level-0 table, and RocksDB compacts them once there are four. */
-  private static void makeCompactionDue(Path state) {
-    for (int table = 0; table < 4; table++) {
-      try (RocksStateStore store = RocksStateStore.openWithoutCompactions(state)) {
-        store.commit(store.appliedIndex(), store.appliedTerm());
-      }
-    }
   }
 
   private long usedBytes() {
