@@ -34,7 +34,7 @@ final class FullExt4DiskIT {
   @ParameterizedTest(name = "{0} puts, {1} MiB free, killed: {2}")
   @CsvSource({"80, 3, false", "80, 0, true", "4, 8, false"})
   void memberStartsWithItsData(int puts, int freeMebibytes, boolean isKilled) throws IOException {
-    try (LoopDisk disk = makeDisk();
+    try (LoopDisk disk = makeDisk(400);
         LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
       MemberProcess member = startOn(disk, cluster);
       long lease = member.grant(0, 3600).getID();
@@ -58,16 +58,19 @@ final class FullExt4DiskIT {
   }
 
   /**
-   * Of 68 MiB, the reserve takes 7 and the compaction 52. The log may preallocate its files before
-   * the compaction, but not after it.
+   * The compaction takes 52 of the 68 MiB. The log may preallocate its files before that, but not
+   * afterwards. The disk is so large that the log is never cut, and needs no compaction of its own.
    */
   @Test
   void logPreallocatesNoSpaceThatACompactionHasTaken() throws IOException {
-    try (LoopDisk disk = makeDisk();
+    try (LoopDisk disk = makeDisk(800);
         LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
       MemberProcess member = startOn(disk, cluster);
       long lease = member.grant(0, 3600).getID();
       LargeValues.stopWithCompactionDue(cluster, member, VALUE_BYTES, 110);
+      // Hard links keep the former tables, as those of a snapshot do.
+      String state = member.dataDirectory().resolve("state").toString();
+      HostPrograms.run("cp", "-al", state, disk.directory().resolve("links").toString());
       fill(disk, 68);
 
       member.start();
@@ -79,11 +82,11 @@ final class FullExt4DiskIT {
     }
   }
 
-  private LoopDisk makeDisk() throws IOException {
+  private LoopDisk makeDisk(int mebibytes) throws IOException {
     String obstacle = LoopDisk.reasonUnmountable();
     assumeTrue(obstacle == null, obstacle);
     // The member runs as root, and must not find blocks that are reserved for root.
-    return LoopDisk.make(home, "n1", 400, "-m", "0", "-b", "4096");
+    return LoopDisk.make(home, "n1", mebibytes, "-m", "0", "-b", "4096");
   }
 
   private static MemberProcess startOn(LoopDisk disk, LoopbackCluster cluster) {

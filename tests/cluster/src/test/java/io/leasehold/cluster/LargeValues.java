@@ -45,10 +45,7 @@ final class LargeValues {
         .defragment(DefragmentRequest.getDefaultInstance());
   }
 
-  /**
-   * Overwrites one key, and stops the only member so that its next start rewrites all versions. The
-   * member's snapshot keeps the former tables.
-   */
+  /** Overwrites one key, and stops the only member so that its next start rewrites all versions. */
   static void stopWithCompactionDue(
       LoopbackCluster cluster, MemberProcess member, int bytes, int times) {
     // RocksDB merges level 0 into the level below only if level 0 is not much smaller.
