@@ -75,6 +75,7 @@ final class FullExt4DiskIT {
 
       member.start();
       cluster.awaitReady();
+      assertThat(disk.bytesFree()).isGreaterThan(8 * MIB);
       assertThat(Keys.get(member, "large").getVersion()).isEqualTo(110);
       member.revoke(lease);
       assertThat(member.stop()).isZero();
