@@ -155,7 +155,8 @@ def test_only_the_program_cancels_the_rollback_of_a_child_task(leasehold_sandbox
                     events.append("sibling stopped")
                     if by_program:
                         asyncio.current_task().cancel()
-                    await own.get("key")
+                    # A bare call does not suspend if the client's thread has already answered. A new task always does.
+                    await asyncio.create_task(own.get("key"))
                     events.append("rolled back")
 
         async def child(hold):
