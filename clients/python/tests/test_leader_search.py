@@ -172,10 +172,12 @@ class LeaderSearchTest(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(self.kept.state, "alive")
 
     async def test_a_quiet_client_and_a_single_burst_stay(self):
-        await self.connect()
-        await self.take_locks(5, rate=BUSY - 1)
-        await self.take_locks(1, rate=5 * BUSY)
-        await self.take_locks(5, rate=BUSY - 1)
+        # With real time, the burst would fill two seconds on a slow machine.
+        with mock.patch.object(_leader_search, "clock", lambda: self.skipped):
+            await self.connect()
+            await self.take_locks(5, rate=BUSY - 1)
+            await self.take_locks(1, rate=5 * BUSY)
+            await self.take_locks(5, rate=BUSY - 1)
         self.assertEqual(self.status_calls(), [0, 0, 0])
 
     async def test_a_client_with_many_locks_stays_until_it_has_released_them(self):
