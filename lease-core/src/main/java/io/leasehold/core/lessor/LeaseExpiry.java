@@ -142,8 +142,8 @@ final class LeaseExpiry {
     commandsInFlight--;
     long now = context.clock.nanoTime();
     if (!(result instanceof ProposalResult.Applied applied)) {
-      // The leases stay marked until the log has ended them. Repeating a revoke that was applied
-      // after all is harmless.
+      // The leases stay marked until the log has ended them. If the revoke was appended after all,
+      // the log rejects the repeat (see CommandLog).
       undecided.addAll(batch);
       repeatAtNanos = now + REPEAT_NANOS;
     } else if (applied.outcome() instanceof Outcome.Fenced) {

@@ -8,6 +8,10 @@ import io.leasehold.core.command.LoggedCommand;
  *
  * <p>Commands proposed by one thread for one term are committed in the order in which they were
  * proposed, or not at all; the lessor relies on that when it clears a checkpoint.
+ *
+ * <p>Once an appended command has been reported as {@link ProposalResult.Unknown}, no further
+ * command is appended for its term. The lessor relies on that when it repeats a revoke: a second
+ * copy could end a later lease with the same ID.
  */
 public interface CommandLog {
   /**

@@ -25,7 +25,10 @@ public final class FakeCluster implements AutoCloseable {
     }
   }
 
-  /** What happens to proposals. */
+  /**
+   * What happens to proposals. After an unknown outcome, the leader rejects all further proposals
+   * of its term, as {@link CommandLog} requires.
+   */
   public enum Commits {
     AT_ONCE,
     /** They wait until the mode changes. */
@@ -48,6 +51,7 @@ public final class FakeCluster implements AutoCloseable {
   private int version = ClusterVersion.NEWEST;
   private long term;
   private @Nullable String leader;
+  private boolean isTermClosed;
 
   public FakeCluster(NanoClock clock, long electionTimeoutNanos, String... names) {
     this.clock = clock;
@@ -65,6 +69,7 @@ public final class FakeCluster implements AutoCloseable {
   public synchronized void elect(@Nullable String name) {
     term++;
     leader = name;
+    isTermClosed = false;
     held.removeIf(
         proposal -> {
           proposal.done().complete(new ProposalResult.Unknown("the leader changed"));
@@ -90,16 +95,16 @@ public final class FakeCluster implements AutoCloseable {
 
   synchronized void propose(
       LoggedCommand command, long inTerm, FakeReplica proposer, CommandLog.Callback done) {
-    if (inTerm != term || !proposer.name().equals(leader)) {
+    if (inTerm != term || isTermClosed || !proposer.name().equals(leader)) {
       done.complete(new ProposalResult.Rejected(Rejection.NOT_LEADER));
       return;
     }
     switch (commits) {
       case HELD -> held.add(new Held(command, inTerm, proposer, done));
-      case UNKNOWN_LOST -> done.complete(new ProposalResult.Unknown("a test said so"));
+      case UNKNOWN_LOST -> closeTerm(done);
       case UNKNOWN_APPLIED -> {
         log.add(new Entry(inTerm, command));
-        done.complete(new ProposalResult.Unknown("a test said so"));
+        closeTerm(done);
         replicas.values().forEach(FakeReplica::applySoon);
       }
       case AT_ONCE -> {
@@ -108,6 +113,11 @@ public final class FakeCluster implements AutoCloseable {
         replicas.values().forEach(FakeReplica::applySoon);
       }
     }
+  }
+
+  private void closeTerm(CommandLog.Callback lastProposal) {
+    isTermClosed = true;
+    lastProposal.complete(new ProposalResult.Unknown("a test said so"));
   }
 
   synchronized boolean leads(String name, long inTerm) {

@@ -178,11 +178,19 @@ final class ForwardingTest {
   @Test
   void revokeThatWasAppliedDoesNotEndALeaseThatWasGrantedSince() {
     grant("n1", 9);
+    cluster.replica("n3").holdApply(true);
     cluster.replicas().commits(Commits.UNKNOWN_APPLIED);
-    assertThat(revoke("n3", 9).hasHeader()).isTrue();
+    CompletableFuture<LeaseRevokeResponse> revoked =
+        CompletableFuture.supplyAsync(() -> revoke("n3", 9));
+    await().until(() -> cluster.replica("n1").leases().get(9) == null);
     cluster.replicas().commits(Commits.AT_ONCE);
-    grant("n1", 9);
     cluster.elect("n2");
+    grant("n2", 9);
+
+    // The follower sees one leader change before it knows the outcome, and one after.
+    cluster.replica("n3").holdApply(false);
+    assertThat(revoked.join().hasHeader()).isTrue();
+    cluster.elect("n1");
     grant("n3", 10);
     assertThat(cluster.replica("n3").leases().get(9)).isNotNull();
   }

@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.log.ProposalResult.Rejection;
+import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -64,5 +65,19 @@ final class JraftContractTest {
     assertThat(node.isLeader()).isFalse();
     assertThat(resultOf(result)).isInstanceOf(ProposalResult.Unknown.class);
     assertThat(internals.committedIndex()).isLessThan(internals.lastIndex());
+  }
+
+  @Test
+  void nothingIsAppendedInATermAfterAnUnknownOutcome() {
+    NodeInternals internals = new NodeInternals(node);
+    ReplicatedLog log = cluster.replica(leader).log();
+    long term = log.leadership().term();
+    cluster.followers().forEach(name -> cluster.link(name).stall());
+    long before = internals.lastIndex();
+    CompletableFuture<ProposalResult> repeated = new CompletableFuture<>();
+    log.propose(COMMAND, term, unknown -> log.propose(COMMAND, term, repeated::complete));
+    await("the entry is appended").until(() -> internals.lastIndex() > before);
+    internals.stepDown(term);
+    assertThat(resultOf(repeated)).isEqualTo(new ProposalResult.Rejected(Rejection.NOT_LEADER));
   }
 }
