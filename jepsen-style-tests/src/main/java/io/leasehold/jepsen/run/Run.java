@@ -39,6 +39,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -232,18 +233,20 @@ final class Run {
       LargeValues.begin(context, cluster, watches, () -> false, progress::note);
       workload.begin(context);
       long endNanos = clock.nowNanos() + Duration.ofSeconds(plan.spec().seconds()).toNanos();
+      List<FaultReport> faults = new ArrayList<>();
       List<String> complaints =
           breaking.until(
               endNanos,
               plan.schedule(),
               fault -> {
+                faults.add(fault);
                 fault.window().ifPresent(seen.recorder);
                 fault
                     .demands()
                     .forEach((what, met) -> context.record(new Demand(what, met, fault.toNanos())));
                 progress.note(line(fault));
               });
-      Conditions.letPass(Duration.ofNanos(endNanos - clock.nowNanos()));
+      Conditions.letPass(Duration.ofNanos(endNanos - clock.nowNanos()).plus(plan.overtime(faults)));
       ending.awaitService(
           Duration.ofNanos(plan.parameters().recoveryNanosMax()).plus(start).plus(SERVICE_SLACK));
       context.close();

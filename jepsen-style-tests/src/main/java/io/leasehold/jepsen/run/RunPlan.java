@@ -9,6 +9,7 @@ import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.FaultHooks;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.nemesis.FaultKind;
+import io.leasehold.jepsen.nemesis.FaultReport;
 import io.leasehold.jepsen.nemesis.Schedule;
 import io.leasehold.jepsen.trace.Reach;
 import io.leasehold.jepsen.trace.Scale;
@@ -309,6 +310,20 @@ record RunPlan(
       }
     }
     return minimums;
+  }
+
+  /**
+   * Returns how much longer than planned the run must last, so that the cluster serves for half of
+   * the planned time, as the minimums assume. How long a restart takes depends on the machine.
+   */
+  Duration overtime(List<FaultReport> faults) {
+    long outageNanos =
+        faults.stream()
+            .filter(fault -> fault.kind().reach == Reach.OUTAGE && fault.readyNanos() >= 0)
+            .mapToLong(fault -> fault.readyNanos() - fault.fromNanos())
+            .sum();
+    long halfNanos = TimeUnit.SECONDS.toNanos(spec.seconds()) / 2;
+    return Duration.ofNanos(Math.max(0, outageNanos - halfNanos));
   }
 
   /** Whether this run's faults stop processes, so that it waits for restarts. */

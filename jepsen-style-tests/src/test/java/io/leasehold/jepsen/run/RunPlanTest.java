@@ -10,6 +10,7 @@ import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.FaultHooks;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.nemesis.FaultKind;
+import io.leasehold.jepsen.nemesis.FaultReport;
 import io.leasehold.jepsen.trace.Json;
 import io.leasehold.jepsen.trace.Reach;
 import io.leasehold.jepsen.trace.Scale;
@@ -23,6 +24,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -162,6 +165,29 @@ class RunPlanTest {
         .containsKey("renewals acknowledged");
     assertThat(RunPlan.of(SPEC.withFaults("none")).parameters().minimums())
         .doesNotContainKey("faults");
+  }
+
+  @Test
+  void runLastsUntilTheClusterHasServedForHalfOfThePlannedTime() {
+    RunPlan plan = RunPlan.of(SPEC);
+    FaultReport kill = fault(FaultKind.KILL_ALL, 5, 25);
+    FaultReport stop = fault(FaultKind.STOP_ALL, 45, 63);
+    assertThat(plan.overtime(List.of(kill, stop))).hasSeconds(8);
+    assertThat(plan.overtime(List.of(kill))).isZero();
+    assertThat(plan.overtime(List.of(kill, fault(FaultKind.KILL_LEADER, 30, 55)))).isZero();
+  }
+
+  private static FaultReport fault(FaultKind kind, long fromSeconds, long readySeconds) {
+    return new FaultReport(
+        kind,
+        "",
+        Set.of(),
+        TimeUnit.SECONDS.toNanos(fromSeconds),
+        TimeUnit.SECONDS.toNanos(fromSeconds + 1),
+        TimeUnit.SECONDS.toNanos(readySeconds),
+        true,
+        "",
+        Map.of());
   }
 
   @Test
