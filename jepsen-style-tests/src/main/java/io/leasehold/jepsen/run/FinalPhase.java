@@ -60,7 +60,10 @@ final class FinalPhase {
     this.clock = clock;
   }
 
-  /** Writes to each member until it serves, while clients still act. */
+  /**
+   * Writes to each member until it serves, while clients still act. Call it as soon as the last
+   * fault is over: recovery is timed by a member's first write, and clients may have left it.
+   */
   void awaitService(Duration max) {
     for (String member : context.members()) {
       Client client = context.pinned(member);
@@ -74,13 +77,16 @@ final class FinalPhase {
                               "recovery/" + member, "at " + clock.nowNanos(), 0, false)))
                   .isOk());
     }
+  }
+
+  /** A cluster that large values have filled must free space by itself. */
+  void demandRoom(Duration max) {
     Sizes sizes = cluster.sizes();
     if (sizes != null) {
       context.members().forEach(member -> demandRoom(member, sizes, max));
     }
   }
 
-  /** A cluster that large values have filled must free space by itself. */
   private void demandRoom(String member, Sizes sizes, Duration max) {
     Client client = context.pinned(member);
     boolean hasRoom =

@@ -246,9 +246,11 @@ final class Run {
                     .forEach((what, met) -> context.record(new Demand(what, met, fault.toNanos())));
                 progress.note(line(fault));
               });
+      Duration patience =
+          Duration.ofNanos(plan.parameters().recoveryNanosMax()).plus(start).plus(SERVICE_SLACK);
+      ending.awaitService(patience);
       Conditions.letPass(Duration.ofNanos(endNanos - clock.nowNanos()).plus(plan.overtime(faults)));
-      ending.awaitService(
-          Duration.ofNanos(plan.parameters().recoveryNanosMax()).plus(start).plus(SERVICE_SLACK));
+      ending.demandRoom(patience);
       context.close();
       return complaints;
     }

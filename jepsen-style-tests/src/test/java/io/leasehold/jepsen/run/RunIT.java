@@ -8,6 +8,9 @@ import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.Skips;
 import io.leasehold.jepsen.report.Report;
+import io.leasehold.jepsen.trace.Op;
+import io.leasehold.jepsen.trace.Request;
+import io.leasehold.jepsen.trace.TraceReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +69,23 @@ final class RunIT {
   void twoHoldersAreFoundIfClientsNeverRenew() throws IOException {
     RunResult result = execute("lock-naive", "none");
     assertThat(result.verdicts().of(Property.MUTUAL_EXCLUSION).violations()).isNotEmpty();
+  }
+
+  /** The check of recovery would count the rest of the run against a member that nobody asks. */
+  @Test
+  @Tag("long")
+  void everyMemberIsAskedToWriteAsSoonAsNoFaultIsLeft() throws IOException {
+    RunResult result = execute("lease-renew", "none");
+
+    List<Op> ops = TraceReader.read(result.directory().resolve(Run.TRACE)).ops();
+    assertThat(ops.subList(0, ops.size() / 2))
+        .filteredOn(op -> op.request() instanceof Request.Put put && isProbe(put))
+        .extracting(Op::node)
+        .contains("n1", "n2", "n3");
+  }
+
+  private static boolean isProbe(Request.Put put) {
+    return put.key().startsWith("recovery/");
   }
 
   @Test
