@@ -126,14 +126,16 @@ final class SlowDisksIT {
     assertThat(client(followers.get(0)).keys().put(Bytes.of("key"), Bytes.empty())).isPositive();
   }
 
-  /** Both followers campaign as soon as their disks work, so the vote is likely to split. */
+  /** Both followers campaign as soon as their disks work, and one of them must give way. */
   @Test
   void leaderIsElectedSoonAfterAPauseOfTheDisks() {
+    long failedElections = 0;
     for (int trial = 0; trial < 3; trial++) {
       MemberProcess dying = cluster.leader();
       List<MemberProcess> others = cluster.othersThan(dying);
       LeaseClient writer = client(dying);
       writer.keys().put(Bytes.of("before"), Bytes.empty());
+      long term = dying.status().getRaftTerm();
       others.forEach(member -> Syncs.of(member).hang());
       var unused = writer.tryHoldAsync("pending" + trial, SOON, SOON);
       Conditions.letPass(Duration.ofMillis(300));
@@ -145,9 +147,12 @@ final class SlowDisksIT {
       RunClock clock = new RunClock();
       cluster.awaitReady(TTL.dividedBy(2));
       System.out.printf("A leader %d ms after the pause%n", clock.nowNanos() / 1_000_000);
+      failedElections += cluster.leader().status().getRaftTerm() - term - 1;
       dying.start();
       cluster.awaitReady(SOON);
     }
+    // An election also fails if the whole machine pauses during it.
+    assertThat(failedElections).isLessThanOrEqualTo(1);
   }
 
   @Test

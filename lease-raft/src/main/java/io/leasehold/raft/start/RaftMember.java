@@ -364,7 +364,7 @@ public final class RaftMember implements AutoCloseable {
     replica.start(
         isInitialMember ? roster.own().cluster().raftAddresses().values() : List.of(),
         links,
-        new MemberNodeOptions(transport),
+        new MemberNodeOptions(transport, config.engine().electionTimeoutMillis()),
         pulse);
     SettingsCheck settings =
         new SettingsCheck(config, roster, replica.log(), replica.maintenance());

@@ -126,7 +126,8 @@ public final class RaftNode {
     internals = parts;
     node = started;
     links.registerProcessor(
-        new VoteRequestProcessor(workers, this::configuration, candidates::accepts));
+        new VoteRequestProcessor(
+            workers, this::configuration, candidates::accepts, options.tieBreaker()));
     voteTimeout.start(parts, terms);
     // A new term or a vote is written under the node's lock, and the disk may hang.
     links.start(term -> term == terms.term() && terms.write().pending() == 0);

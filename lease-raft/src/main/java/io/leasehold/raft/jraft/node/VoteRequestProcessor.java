@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.google.protobuf.Message;
 import io.leasehold.raft.ReplicaMaintenance.LogPosition;
+import io.leasehold.raft.jraft.rpc.PreVoteTieBreaker;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,18 +25,28 @@ import java.util.function.Supplier;
 final class VoteRequestProcessor extends RequestVoteRequestProcessor {
   private final Supplier<ConfigurationEntry> configuration;
   private final Predicate<LogPosition> acceptsCandidate;
+  private final PreVoteTieBreaker tieBreaker;
 
   VoteRequestProcessor(
       Executor executor,
       Supplier<ConfigurationEntry> configuration,
-      Predicate<LogPosition> acceptsCandidate) {
+      Predicate<LogPosition> acceptsCandidate,
+      PreVoteTieBreaker tieBreaker) {
     super(executor);
     this.acceptsCandidate = acceptsCandidate;
     this.configuration = configuration;
+    this.tieBreaker = tieBreaker;
   }
 
   @Override
   public Message processRequest0(
+      RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
+    return request.getPreVote()
+        ? tieBreaker.answer(request, () -> decide(node, request, done))
+        : decide(node, request, done);
+  }
+
+  private Message decide(
       RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
     if (!acceptsCandidate.test(
         new LogPosition(request.getLastLogTerm(), request.getLastLogIndex()))) {

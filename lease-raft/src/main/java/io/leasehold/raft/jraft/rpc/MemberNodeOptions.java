@@ -7,15 +7,21 @@ import java.util.function.Predicate;
 /** Passes this member's transport to JRaft's RPC client, through JRaft's options. */
 public final class MemberNodeOptions extends NodeOptions {
   private final PeerLinkContext transport;
+  private final PreVoteTieBreaker tieBreaker;
   private int stepDownMillis;
   private Predicate<LogPosition> candidateCheck = last -> true;
 
-  public MemberNodeOptions(PeerLinkContext transport) {
+  public MemberNodeOptions(PeerLinkContext transport, int electionTimeoutMillis) {
     this.transport = transport;
+    this.tieBreaker = new PreVoteTieBreaker(transport.clock(), electionTimeoutMillis);
   }
 
   public PeerLinkContext transport() {
     return transport;
+  }
+
+  public PreVoteTieBreaker tieBreaker() {
+    return tieBreaker;
   }
 
   /** Sets whether this member may ask for votes with a last entry. Call before the node starts. */

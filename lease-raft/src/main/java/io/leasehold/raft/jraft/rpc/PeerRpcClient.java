@@ -50,6 +50,7 @@ final class PeerRpcClient implements RpcClient {
   private volatile @Nullable PeerLinkContext transport;
   private volatile @Nullable ReplicatorGroup group;
   private volatile Predicate<LogPosition> mayCampaign = last -> false;
+  private volatile @Nullable PreVoteTieBreaker tieBreaker;
 
   private volatile boolean stopped;
   private volatile @Nullable ReplicationWindow window;
@@ -57,6 +58,7 @@ final class PeerRpcClient implements RpcClient {
   @Override
   public boolean init(RpcOptions options) {
     mayCampaign = ((MemberNodeOptions) options).candidateCheck();
+    tieBreaker = ((MemberNodeOptions) options).tieBreaker();
     PeerLinkContext ours = ((MemberNodeOptions) options).transport();
     transport = ours;
     window =
@@ -226,15 +228,7 @@ final class PeerRpcClient implements RpcClient {
     if (request instanceof AppendEntriesRequest append) {
       append(endpoint, ours.appends().prepare(endpoint, append), callback, timeoutMs);
     } else if (request instanceof RequestVoteRequest vote) {
-      if (!ours.stickiness().mayAskForVotes(vote.getTerm(), vote.getPreVote())) {
-        throw new RemotingException("the leader is assumed alive: not requesting votes");
-      }
-      if (!mayCampaign.test(new LogPosition(vote.getLastLogTerm(), vote.getLastLogIndex()))) {
-        throw new RemotingException("the log lacks entries: not requesting votes");
-      }
-      boolean transfer = ours.stickiness().isSuccessor(vote.getTerm(), vote.getPreVote());
-      links(endpoint)
-          .call(vote, transfer, callback, Math.max(timeoutMs, ours.voteMillis().getAsInt()));
+      requestVote(endpoint, vote, callback, timeoutMs);
     } else if (request instanceof InstallSnapshotRequest install) {
       replicators()
           .transfers()
@@ -249,6 +243,22 @@ final class PeerRpcClient implements RpcClient {
     } else {
       links(endpoint).call((Message) request, false, callback, timeoutMs);
     }
+  }
+
+  private void requestVote(
+      Endpoint voter, RequestVoteRequest vote, InvokeCallback callback, long timeoutMs)
+      throws RemotingException {
+    PeerLinkContext ours = requireTransport();
+    if (!ours.stickiness().mayAskForVotes(vote.getTerm(), vote.getPreVote())) {
+      throw new RemotingException("the leader is assumed alive: not requesting votes");
+    }
+    if (!mayCampaign.test(new LogPosition(vote.getLastLogTerm(), vote.getLastLogIndex()))) {
+      throw new RemotingException("the log lacks entries: not requesting votes");
+    }
+    boolean transfer = ours.stickiness().isSuccessor(vote.getTerm(), vote.getPreVote());
+    InvokeCallback answered =
+        vote.getPreVote() ? Objects.requireNonNull(tieBreaker).requested(vote, callback) : callback;
+    links(voter).call(vote, transfer, answered, Math.max(timeoutMs, ours.voteMillis().getAsInt()));
   }
 
   private void append(

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.leasehold.raft.ReplicaMaintenance.LogPosition;
+import io.leasehold.raft.jraft.rpc.PreVoteTieBreaker;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,7 +31,8 @@ class VoteRequestProcessorTest {
             new VoteRequestProcessor(
                     Runnable::run,
                     ConfigurationEntry::new,
-                    last -> !last.isBefore(new LogPosition(4, recordIndex)))
+                    last -> !last.isBefore(new LogPosition(4, recordIndex)),
+                    new PreVoteTieBreaker(() -> 0, 1000))
                 .processRequest0(null, preVote, null))
         .isEqualTo(RequestVoteResponse.newBuilder().setTerm(4).setGranted(isGranted).build());
   }

@@ -50,7 +50,7 @@ class PeerRpcClientTest {
   @Test
   void leaderWhoseTransferCouldNotBeSentKeepsItsLease() throws IOException {
     client.registerConnectEventListener(new ReplicatorGroupImpl());
-    assertThat(client.init(new MemberNodeOptions(transport()))).isTrue();
+    assertThat(client.init(new MemberNodeOptions(transport(), 1000))).isTrue();
     lease.lead(TERM);
     TimeoutNowRequest request =
         TimeoutNowRequest.newBuilder()
