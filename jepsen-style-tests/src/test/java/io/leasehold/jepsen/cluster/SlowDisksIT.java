@@ -126,11 +126,11 @@ final class SlowDisksIT {
     assertThat(client(followers.get(0)).keys().put(Bytes.of("key"), Bytes.empty())).isPositive();
   }
 
-  /** Both followers campaign as soon as their disks work, and one of them must give way. */
+  /** Both followers campaign as soon as their disks work, and one of them must yield. */
   @Test
   void leaderIsElectedSoonAfterAPauseOfTheDisks() {
     long failedElections = 0;
-    for (int trial = 0; trial < 3; trial++) {
+    for (int trial = 0; trial < 5; trial++) {
       MemberProcess dying = cluster.leader();
       List<MemberProcess> others = cluster.othersThan(dying);
       LeaseClient writer = client(dying);

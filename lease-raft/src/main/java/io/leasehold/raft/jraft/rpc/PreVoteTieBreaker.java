@@ -13,35 +13,39 @@ import org.jspecify.annotations.Nullable;
  * Decides which of two members campaigns when their pre-votes cross. Both would be granted, so both
  * members would vote for themselves, and the split vote would cost an election timeout.
  *
- * <p>A member that grants a pre-vote to one whose address sorts first gives way: it discards the
- * grants for the pre-votes that it has requested so far, or requests shortly afterwards. It gives
- * way only for a short time, because the other member may be unable to reach a majority.
+ * <p>A member yields when it grants a pre-vote to a member whose address sorts first. It discards
+ * the grants for the pre-votes that it has requested so far, or requests shortly afterwards. It
+ * yields only once per term, because the other member may be unable to reach a majority. A member
+ * that alone can win then loses one round at most.
  *
  * <p>Safety does not depend on this class: a discarded grant is like a lost message.
  *
  * <p>Any thread that may wait for JRaft's lock and for the disk. JRaft answers pre-votes and counts
- * grants under this object's lock, so a member either gives way before it counts a grant, or is
+ * grants under this object's lock, so a member either yields before it counts a grant, or is
  * already a candidate when it answers.
  */
 public final class PreVoteTieBreaker {
-  /** Shorter than the delay between members that campaign in turn, so none loses its turn. */
-  private static final double GIVE_WAY_SHARE = 0.2;
+  /** Shorter than the delay between members that campaign in turn. */
+  private static final double YIELD_SHARE = 0.2;
 
   private final NanoClock clock;
-  private final long giveWayNanos;
-  private long givesWayUntilNanos;
+  private final long yieldNanos;
+  private long yieldsUntilNanos;
+  private long yieldedTerm;
 
   public PreVoteTieBreaker(NanoClock clock, int electionTimeoutMillis) {
     this.clock = clock;
-    this.giveWayNanos = (long) (electionTimeoutMillis * 1_000_000L * GIVE_WAY_SHARE);
-    this.givesWayUntilNanos = clock.nanoTime();
+    this.yieldNanos = (long) (electionTimeoutMillis * 1_000_000L * YIELD_SHARE);
+    this.yieldsUntilNanos = clock.nanoTime();
   }
 
-  /** Returns the decision on another member's pre-vote, and gives way if the rule says so. */
+  /** Returns the decision on another member's pre-vote, and yields if the rule says so. */
   public synchronized Message answer(RequestVoteRequest preVote, Supplier<Message> decision) {
     Message answer = decision.get();
-    if (letsCampaign(preVote, answer) && preVote.getServerId().compareTo(preVote.getPeerId()) < 0) {
-      givesWayUntilNanos = clock.nanoTime() + giveWayNanos;
+    boolean sortsFirst = preVote.getServerId().compareTo(preVote.getPeerId()) < 0;
+    if (sortsFirst && preVote.getTerm() > yieldedTerm && letsCampaign(preVote, answer)) {
+      yieldedTerm = preVote.getTerm();
+      yieldsUntilNanos = clock.nanoTime() + yieldNanos;
     }
     return answer;
   }
@@ -75,7 +79,7 @@ public final class PreVoteTieBreaker {
 
   private synchronized void count(
       RequestVoteResponse grant, long sentNanos, InvokeCallback callback) {
-    boolean givesWay = sentNanos - givesWayUntilNanos < 0;
-    callback.complete(grant.toBuilder().setGranted(!givesWay).build(), null);
+    boolean yields = sentNanos - yieldsUntilNanos < 0;
+    callback.complete(grant.toBuilder().setGranted(!yields).build(), null);
   }
 }

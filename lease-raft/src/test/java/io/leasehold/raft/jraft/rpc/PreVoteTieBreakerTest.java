@@ -38,7 +38,7 @@ class PreVoteTieBreakerTest {
 
   @ParameterizedTest
   @CsvSource({"0, false", "199, false", "200, true"})
-  void memberGivesWayForAFifthOfTheElectionTimeout(long millis, boolean campaigns) {
+  void memberYieldsForAFifthOfTheElectionTimeout(long millis, boolean campaigns) {
     var unused = tieBreaker.answer(preVote("a:1", "b:1"), () -> GRANT);
     passMillis(millis);
 
@@ -49,13 +49,29 @@ class PreVoteTieBreakerTest {
 
   @ParameterizedTest
   @CsvSource({"4, false", "5, true"})
-  void memberDoesNotGiveWayIfItsAnswerStopsTheRival(long term, boolean isGranted) {
+  void memberDoesNotYieldIfItsAnswerStopsTheRival(long term, boolean isGranted) {
     InvokeCallback own = request();
 
     var unused = tieBreaker.answer(preVote("a:1", "b:1"), () -> response(term, isGranted));
     own.complete(GRANT, null);
 
     assertThat(received).containsExactly(GRANT);
+  }
+
+  /** The rivals may keep asking because they cannot reach a majority. */
+  @ParameterizedTest
+  @CsvSource({"a:1, 5, true", "a:2, 5, true", "a:1, 6, false"})
+  void memberYieldsOncePerTerm(String nextRival, long nextTerm, boolean campaigns) {
+    var unused = tieBreaker.answer(preVote("a:1", "b:1"), () -> GRANT);
+    passMillis(1000);
+    InvokeCallback own = request();
+
+    unused =
+        tieBreaker.answer(
+            preVote(nextRival, "b:1").toBuilder().setTerm(nextTerm).build(), () -> GRANT);
+    own.complete(GRANT, null);
+
+    assertThat(received).containsExactly(response(4, campaigns));
   }
 
   @Test
