@@ -124,10 +124,10 @@ final class BugHunt {
       return;
     }
     caught++;
-    StringBuilder by = new StringBuilder("**" + first.get().property() + "**");
+    StringBuilder by = new StringBuilder("**" + withCount(first.get()) + "**");
     violated.stream()
         .filter(verdict -> !verdict.equals(first.get()))
-        .forEach(verdict -> by.append(", ").append(verdict.property()));
+        .forEach(verdict -> by.append(", ").append(withCount(verdict)));
     out.println("  " + first.get().reason());
     note(
         bug,
@@ -137,6 +137,11 @@ final class BugHunt {
         by.toString(),
         String.format(Locale.ROOT, "%.1f", provenSeconds(first.get())));
     Directories.delete(result.directory());
+  }
+
+  /** Names the property and its number of violations. Few mean that another run may find none. */
+  private static String withCount(Verdict verdict) {
+    return verdict.property() + " (" + (long) verdict.figure("violations") + ")";
   }
 
   private static double provenSeconds(Verdict verdict) {
@@ -174,7 +179,7 @@ final class BugHunt {
   /** Returns a Markdown table of all bugs. */
   String table() {
     return """
-        | bug | breaks | scenario | seed | violated, first what must be | seconds |
+        | bug | breaks | scenario | seed | violated (how often), first what must be | seconds |
         |---|---|---|---:|---|---:|
         """
         + String.join("\n", rows)

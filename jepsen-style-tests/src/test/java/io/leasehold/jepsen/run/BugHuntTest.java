@@ -44,22 +44,26 @@ class BugHuntTest {
             RunPlan.of(spec), directory, new Verdicts(List.of(verdicts), Map.of(), List.of())));
   }
 
-  private static Verdict violated(Property property, double seconds) {
+  private static Verdict violated(Property property, double seconds, double times) {
     return new Verdict(
-        property, Ruling.VIOLATED, "so it is", List.of(), Map.of(Verdict.FIRST_VIOLATION, seconds));
+        property,
+        Ruling.VIOLATED,
+        "so it is",
+        List.of(),
+        Map.of(Verdict.FIRST_VIOLATION, seconds, "violations", times));
   }
 
   @Test
   void aBugIsCaughtByThePropertyThatItMustViolate() throws IOException {
     judge(
-        violated(Property.NEVER_EARLY, 1.5),
-        violated(Property.SERIALIZABLE, 4.25),
-        violated(Property.ATOMIC_ENDS, 3.1));
+        violated(Property.NEVER_EARLY, 1.5, 1),
+        violated(Property.SERIALIZABLE, 4.25, 30),
+        violated(Property.ATOMIC_ENDS, 3.1, 12));
 
     assertThat(hunt.isOk()).isTrue();
     assertThat(hunt.table())
         .contains(
-            "| `end-in-several-revisions` | S7 | attach, none, 15 s | 1 | **S7 atomic ends**, S1 never early, strict serializability | 3.1 |");
+            "| `end-in-several-revisions` | S7 | attach, none, 15 s | 1 | **S7 atomic ends (12)**, S1 never early (1), strict serializability (30) | 3.1 |");
     assertThat(hunt.total()).isEqualTo("1 of 1 bugs caught, 0 skipped");
     assertThat(directory).doesNotExist();
   }
@@ -67,7 +71,7 @@ class BugHuntTest {
   @Test
   void aBugThatOnlyViolatesSomethingElseIsNotCaught() throws IOException {
     judge(
-        violated(Property.NEVER_EARLY, 1.5),
+        violated(Property.NEVER_EARLY, 1.5, 1),
         new Verdict(Property.ATOMIC_ENDS, Ruling.OK, "", List.of(), Map.of()));
 
     assertThat(hunt.isOk()).isFalse();
