@@ -17,7 +17,7 @@ const ttl = 6001;
 /** Grants each lock. Its rule may give a delay of the answer in seconds, HANG, DROP, or an error. */
 class FakeMember {
   rule = () => 0;
-  seen = { status: 0, follow: 0, range: 0, acquire: 0, release: 0, batch: 0 };
+  seen = { status: 0, follow: 0, range: 0, acquire: 0, release: 0 };
   acquires = [];
   streams = new Set();
   server = http.createServer((request, response) => this.#serve(request, response).catch(() => response.destroy()));
@@ -36,9 +36,11 @@ class FakeMember {
   async #serve(request, response) {
     const [body, named] = [await json(request), request.headers[INCARNATION]];
     const call = named === "none" ? "probe" : request.url.split("/").at(-1);
-    this.seen[call]++;
+    // Timing decides which requests share a batch, so each counts as a call, and gets its rule.
+    const calls = call === "batch" ? body.requests.flatMap(Object.keys) : [call];
+    for (const it of calls) this.seen[it]++;
     const isForeign = call !== "probe" && named !== this.cluster.incarnation;
-    const action = isForeign ? DROP : this.rule(call) || 0;
+    const action = isForeign ? DROP : (calls.map((it) => this.rule(it)).find(Boolean) ?? 0);
     if (action === HANG) return;
     if (action === DROP) return response.destroy();
     response.writeHead(200, { [INCARNATION]: this.cluster.incarnation, "grpc-metadata-leasehold-has-leader": "true" });
@@ -115,7 +117,7 @@ class FakeCluster {
     const receivers = (...calls) =>
       this.members.filter(({ seen }, i) => calls.some((call) => seen[call] > before[i][call])).map((it) => it.id);
     assert.deepEqual(receivers("range"), ["1"]);
-    assert.deepEqual(receivers("follow", "acquire", "release", "batch"), [id]);
+    assert.deepEqual(receivers("follow", "acquire", "release"), [id]);
   }
 }
 

@@ -41,8 +41,10 @@ class FakeMember:
                 head = await reader.readuntil(b"\r\n\r\n")
                 body = json.loads(await reader.readexactly(int(re.search(rb"Content-Length: (\d+)", head)[1])))
                 call = "probe" if b"history: none" in head else head.split()[1].decode().rpartition("/")[2]
-                self.seen[call] += 1
-                action = self.rule(call) or 0
+                # Timing decides which requests share a batch, so each counts as a call, and gets its rule.
+                calls = [kind for request in body["requests"] for kind in request] if call == "batch" else [call]
+                self.seen.update(calls)
+                action = next(filter(None, map(self.rule, calls)), 0)
                 if action == HANG:
                     await reader.read()
                 if action in (HANG, DROP):
@@ -158,7 +160,7 @@ class LeaderSearchTest(unittest.IsolatedAsyncioTestCase):
         for member, seen in zip(self.members, before, strict=True):
             calls = member.seen - seen
             self.assertEqual(calls["range"], member is self.usual)
-            self.assertEqual(any(calls[call] for call in (*LOCK_CALLS, "batch")), member is leader)
+            self.assertEqual(any(calls[call] for call in LOCK_CALLS), member is leader)
 
     async def test_only_the_locks_follow_each_leader_and_a_holder_keeps_its_key(self):
         await self.connect()
