@@ -12,6 +12,7 @@ import io.leasehold.harness.MetricsPage;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,6 +26,9 @@ final class StateHashesIT {
 
   /** Allows for a first round in which another member did not answer. */
   private static final Duration TWO_ROUNDS = Duration.ofSeconds(100);
+
+  /** Busy members share a sample only some entries after the last start of either (HashSampler). */
+  private static final int ENTRIES_AFTER_START = 200;
 
   @TempDir Path home;
 
@@ -52,11 +56,18 @@ final class StateHashesIT {
       awaitMetric(altered, "leasehold_state_hash_mismatches", 2);
       assertThat(altered.logText()).contains(DIFFERS + leader.name());
 
+      long startIndex = altered.status().getRaftAppliedIndex();
       try (KeyWriter writer = new KeyWriter(cluster.members())) {
-        assertThat(
-                InsightGrpc.newBlockingStub(leader.channel())
-                    .examine(ExamineRequest.getDefaultInstance())
-                    .getFindingsList())
+        Conditions.await(
+            "the altered member applies the writes",
+            TWO_ROUNDS,
+            () -> altered.status().getRaftAppliedIndex() >= startIndex + ENTRIES_AFTER_START);
+        List<Finding> findings =
+            InsightGrpc.newBlockingStub(leader.channel())
+                .examine(ExamineRequest.getDefaultInstance())
+                .getFindingsList();
+        assertThat(findings)
+            .as("the members with another state, of %s", findings)
             .filteredOn(finding -> finding.getText().contains("its state differs"))
             .extracting(Finding::getMember)
             .containsExactly(altered.name());

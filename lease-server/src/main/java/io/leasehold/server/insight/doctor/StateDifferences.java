@@ -2,11 +2,12 @@ package io.leasehold.server.insight.doctor;
 
 import io.leasehold.core.state.HashSamples;
 import io.leasehold.raft.proto.v1.FactsResponse;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /** Finds the members whose states differ, by comparing the hashes of each pair. Immutable. */
 final class StateDifferences {
@@ -19,47 +20,38 @@ final class StateDifferences {
 
   /** Returns the members that differ from any other member, by name. */
   List<String> involved() {
-    return samples.keySet().stream().filter(member -> !differingFrom(member).isEmpty()).toList();
+    return membersWithAnyOther((own, other) -> own.differsSince(other).isPresent());
   }
 
   /** Returns the members that differ from a majority of voters which has one state, by name. */
   List<String> outliers(List<String> voters) {
-    List<String> majority =
-        voters.stream().filter(voter -> agreesWithMajority(voter, voters)).toList();
-    return samples.keySet().stream()
-        .filter(member -> !majority.contains(member))
-        .filter(member -> !Collections.disjoint(differingFrom(member), majority))
+    return membersWithAnyOther((own, other) -> isOutvoted(own, other, voters));
+  }
+
+  private List<String> membersWithAnyOther(BiPredicate<HashSamples, HashSamples> relation) {
+    return samples.entrySet().stream()
+        .filter(own -> samples.values().stream().anyMatch(it -> relation.test(own.getValue(), it)))
+        .map(Map.Entry::getKey)
         .toList();
   }
 
-  private List<String> differingFrom(String member) {
-    return samples.keySet().stream()
-        .filter(other -> compare(member, other).filter(HashSamples.Pair::differs).isPresent())
-        .toList();
+  /** Returns whether two members differ, and a majority agrees with the other member alone. */
+  private boolean isOutvoted(HashSamples own, HashSamples other, List<String> voters) {
+    OptionalLong since = own.differsSince(other);
+    return since.isPresent()
+        && agreesWithMajority(other, since.getAsLong(), voters)
+        && !agreesWithMajority(own, since.getAsLong(), voters);
   }
 
-  /**
-   * Only an agreement from the first known difference on counts: a lagging voter agrees with all.
-   */
-  private boolean agreesWithMajority(String member, List<String> voters) {
-    long firstDifference =
-        samples.keySet().stream()
-            .flatMap(other -> compare(member, other).stream())
-            .filter(HashSamples.Pair::differs)
-            .mapToLong(HashSamples.Pair::index)
-            .min()
-            .orElse(0);
+  /** An agreement before the difference does not count: a lagging voter agrees with both sides. */
+  private boolean agreesWithMajority(HashSamples member, long sinceIndex, List<String> voters) {
     long agreeing =
         voters.stream()
-            .flatMap(voter -> compare(member, voter).stream())
-            .filter(pair -> !pair.differs() && pair.index() >= firstDifference)
+            .map(samples::get)
+            .filter(Objects::nonNull)
+            .flatMap(voter -> member.latestCommon(voter).stream())
+            .filter(pair -> !pair.differs() && pair.index() >= sinceIndex)
             .count();
     return agreeing > voters.size() / 2;
-  }
-
-  private Optional<HashSamples.Pair> compare(String member, String other) {
-    HashSamples own = samples.get(member);
-    HashSamples others = samples.get(other);
-    return own == null || others == null ? Optional.empty() : own.latestCommon(others);
   }
 }
