@@ -216,21 +216,20 @@ record ClusterDiagnosis(
 
   private void states(Findings found) {
     StateDifferences differences = new StateDifferences(facts);
-    List<String> outliers = differences.outliers(voters);
-    for (String member : outliers) {
+    for (String member : differences.outliers(voters)) {
       found.add(
           Severity.PROBLEM,
           member,
           "its state differs from that of the majority, so its clients may see other keys and lock holders",
           "stop it, keep a copy of its data directory, and " + replace(member));
     }
-    List<String> involved = differences.involved();
-    if (outliers.isEmpty() && !involved.isEmpty()) {
+    List<String> undecided = differences.undecided(voters);
+    if (!undecided.isEmpty()) {
       found.add(
           Severity.PROBLEM,
           "",
           "the states of "
-              + Words.list(involved)
+              + Words.list(undecided)
               + " are not all equal, and no majority is known to agree",
           "run leasectl doctor again when all members respond; if this persists, see \"Members have different states\" in docs/run/troubleshooting.md");
     }

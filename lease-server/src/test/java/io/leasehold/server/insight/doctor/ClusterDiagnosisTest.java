@@ -166,4 +166,17 @@ final class ClusterDiagnosisTest {
         .extracting(Finding::getMember)
         .containsExactly("learner", "n1");
   }
+
+  @Test
+  void undecidedDifferenceIsReportedBesideABlamedMember() {
+    FactsResponse usual = hashes(Map.of(8L, 80L, 9L, 90L));
+    FactsResponse altered = hashes(Map.of(8L, 80L, 9L, 91L));
+    FactsResponse lagging = hashes(Map.of(8L, 80L));
+    FactsResponse alteredEarly = hashes(Map.of(8L, 81L));
+    assertThat(findings(Map.of("n1", usual, "n2", altered, "n3", lagging, "n4", alteredEarly)))
+        .extracting(finding -> finding.getMember() + ": " + finding.getText())
+        .satisfiesExactly(
+            blamed -> assertThat(blamed).startsWith("n4: its state differs"),
+            undecided -> assertThat(undecided).startsWith(": the states of n1 and n2 are not"));
+  }
 }

@@ -63,7 +63,7 @@ final class StateDifferencesTest {
     StateDifferences differences =
         of(healthy(1, 100), member(1, 100, index -> index > 70), healthy(1, 70));
     assertThat(differences.outliers(THREE)).isEmpty();
-    assertThat(differences.involved()).containsExactly("n1", "n2");
+    assertThat(differences.undecided(THREE)).containsExactly("n1", "n2");
   }
 
   @Test
@@ -81,7 +81,15 @@ final class StateDifferencesTest {
     FactsResponse recovered = member(1, 100, index -> index <= 70);
     StateDifferences differences = of(healthy(1, 100), recovered, healthy(1, 100));
     assertThat(differences.outliers(THREE)).isEmpty();
-    assertThat(differences.involved()).isEmpty();
+    assertThat(differences.undecided(THREE)).isEmpty();
+  }
+
+  @Test
+  void aLearnerIsNoEvidenceAgainstAVoter() {
+    FactsResponse recoveredLearner = member(1, 116, index -> index <= 71);
+    StateDifferences differences =
+        of(healthy(89, 119), healthy(1, 78), healthy(96, 120), recoveredLearner);
+    assertThat(differences.outliers(THREE)).isEmpty();
   }
 
   @Test
