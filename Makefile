@@ -7,6 +7,8 @@ ONLY_ITS = -Dtest=NoUnitTest -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.
 # Some modules compile against the shaded client, which exists only after the phase package.
 UNIT_TESTS = -Denforcer.skip -Dforbiddenapis.skip -Dmaven.deploy.skip package
 MODULE ?=
+# These two modules have their tests in a module of their own.
+TESTS_OF_MODULE = $(MODULE)$(if $(filter lease-raft lease-server,$(MODULE)),/tests)
 SEED ?=
 RUNS ?= 10000
 VARIANT ?=
@@ -78,7 +80,7 @@ verify-long: ## Run the long tests, and those of verify-tools.
 .PHONY: coverage
 coverage: ## Write a JaCoCo report of each module's unit tests; MODULE=lease-core selects one.
 	find . -name jacoco.exec -delete
-	$(MVN) -P 'coverage,!tagged-modules' -Dgroups='!tools & !long & !containers' $(if $(MODULE),-pl $(MODULE) -am) $(UNIT_TESTS)
+	$(MVN) -P 'coverage,!tagged-modules' -Dgroups='!tools & !long & !containers' $(if $(MODULE),-pl $(TESTS_OF_MODULE) -am) $(UNIT_TESTS)
 	@find $(or $(MODULE),.) -path '*/target/site/jacoco/index.html'
 
 .PHONY: mutations

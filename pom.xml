@@ -33,8 +33,10 @@
     <!-- A member -->
     <module>lease-core</module>
     <module>lease-raft</module>
+    <module>lease-raft/tests</module>
     <module>lease-backup</module>
     <module>lease-server</module>
+    <module>lease-server/tests</module>
 
     <module>libs/api</module>
     <module>libs/bolt</module>
@@ -158,6 +160,8 @@
     <test.jvm.args>-Dleasehold.root="${maven.multiModuleProjectDirectory}" ${test.jraft} ${test.memory} ${test.archunit} ${test.locale} ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
     <test.native.args/>
     <test.coverage.args/>
+    <!-- The goal of JaCoCo that writes a module's report. -->
+    <coverage.report>report</coverage.report>
     <!-- How many test classes of a module run in parallel, each in its own JVM. ./mvnw derives it from the cores. -->
     <test.forks>2</test.forks>
     <!-- The JDK that scripts use in tests. Each further JDK would train CDS or AOT caches of its own. -->
@@ -205,12 +209,6 @@
         <groupId>io.leasehold</groupId>
         <artifactId>lease-raft</artifactId>
         <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.leasehold</groupId>
-        <artifactId>lease-raft</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.leasehold</groupId>
@@ -929,8 +927,11 @@
                 <id>report</id>
                 <phase>test</phase>
                 <goals>
-                  <goal>report</goal>
+                  <goal>${coverage.report}</goal>
                 </goals>
+                <configuration>
+                  <outputDirectory>${project.reporting.outputDirectory}/jacoco</outputDirectory>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -12,11 +12,6 @@
   <name>Leasehold Raft engine</name>
   <description>The engine: replicated log, applied state on disk, snapshots, read barriers, leadership</description>
 
-  <properties>
-    <!-- Members run inside the tests' JVM, and a pause of the serial collector can make their leader step down. -->
-    <test.collector>-XX:+UseG1GC -XX:MaxGCPauseMillis=50</test.collector>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>
@@ -99,41 +94,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-core</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-tls</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-test-sockets</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-test-logs</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
   <build>

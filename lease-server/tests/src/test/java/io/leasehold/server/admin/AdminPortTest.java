@@ -193,7 +193,7 @@ final class AdminPortTest {
           .containsPattern("etcd_network_client_grpc_sent_bytes_total [1-9]");
       Set<String> documented =
           names(
-              Files.readString(Path.of("../docs/reference/metrics.md")),
+              Files.readString(Path.of("../../docs/reference/metrics.md")),
               "(?m)^\\| `((?:etcd|grpc|process)_(?!network_peer)\\w+)[`{]");
       if (OS.LINUX.isCurrentOs()) {
         assertThat(metrics).containsPattern("process_resident_memory_bytes [1-9]");
@@ -215,7 +215,7 @@ final class AdminPortTest {
       assertThat(names(metrics, "(?m)^# TYPE (leasehold_(?!engine_rocksdb_)\\w+) "))
           .isEqualTo(
               names(
-                  Files.readString(Path.of("../docs/reference/metrics.md")),
+                  Files.readString(Path.of("../../docs/reference/metrics.md")),
                   "`(leasehold_\\w+)[`{]"));
     }
   }

@@ -67,7 +67,7 @@ final class MemoryPlanTest {
 
   @Test
   void manualHasEachPartAndSum() throws IOException {
-    String page = Files.readString(Path.of("../docs/reference/resources.md"));
+    String page = Files.readString(Path.of("../../docs/reference/resources.md"));
     for (Area area : Area.values()) {
       List<MemoryPlan.Part> parts = MemoryPlan.CURRENT.parts(area);
       for (int i = 0; i < parts.size(); i++) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests serving the console's files, over in-memory connections. */
 final class ConsoleTest {
-  private static final Path SOURCES = Path.of("src/main/console");
+  private static final Path SOURCES = Path.of("../src/main/console");
   private static final Pattern REFERENCE =
       Pattern.compile("(?:from |href=|src=)\"(?:\\./)?([\\w.]+)\"");
 

@@ -430,7 +430,7 @@ final class ServerConfigTest {
   }
 
   private static List<Path> filesThatUsersRun() throws IOException {
-    Path root = Path.of("..");
+    Path root = Path.of("../..");
     List<Path> files =
         new ArrayList<>(List.of(root.resolve("leasehold"), root.resolve("docker-compose.yml")));
     for (String name : List.of("deploy", "docs", "tools")) {
@@ -480,7 +480,7 @@ final class ServerConfigTest {
 
   @Test
   void documentationListsEveryOption() throws Exception {
-    String page = Files.readString(Path.of("../docs/reference/configuration.md"));
+    String page = Files.readString(Path.of("../../docs/reference/configuration.md"));
     assertThat(page)
         .as("docs/reference/configuration.md holds the table that Usage.markdownTable() makes")
         .contains(Usage.markdownTable());

@@ -104,7 +104,7 @@ final class EtcdSettingsTest {
 
   @Test
   void documentationListsTheOtherFlags() throws IOException {
-    assertThat(Files.readString(Path.of("../docs/start/in-place-of-etcd.md")))
+    assertThat(Files.readString(Path.of("../../docs/start/in-place-of-etcd.md")))
         .contains(Usage.etcdTable());
   }
 

@@ -55,7 +55,7 @@ final class RoutesTest {
 
   @Test
   void documentationListsEachRoute() throws Exception {
-    assertThat(Files.readString(Path.of("../docs/use/gateway.md")))
+    assertThat(Files.readString(Path.of("../../docs/use/gateway.md")))
         .contains(Routes.read().keySet().stream().map(path -> "`" + path + "`").toList());
   }
 
