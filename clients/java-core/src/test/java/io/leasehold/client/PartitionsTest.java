@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -129,33 +130,41 @@ final class PartitionsTest {
   @Test
   void aConsumerThatIgnoresTheRequestIsInterruptedAndKeepsItsLockUntilItReturns() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
+    AtomicBoolean isInterrupted = new AtomicBoolean();
     Semaphore mayReturn = new Semaphore(0);
     Partitions a =
         start(
             "a",
-            1,
+            2,
             Duration.ZERO,
             (partition, hold) -> {
+              if (partition == 1) {
+                consume(partition, hold);
+                return;
+              }
               try {
                 boolean unused = BackgroundCall.beginAndBlock(begun);
               } finally {
-                starts.add(partition);
+                isInterrupted.set(true);
                 mayReturn.acquireUninterruptibly();
               }
             });
     begun.await();
-    Partitions b = start("b", 1, Duration.ZERO, this::consume);
+    cluster.awaitThat("a consumes both", () -> consuming.containsKey(1));
     BackgroundCall<Boolean> closing = BackgroundCall.run(a::close);
     cluster.awaitThat("a has left", () -> cluster.entry("p/instances/a").isEmpty());
-    assertThat(starts).isEmpty();
+    Partitions b = start("b", 2, Duration.ZERO, this::consume);
+    // Once b has taken partition 1, it has also decided about partition 0.
+    cluster.awaitThat("b takes the free partition", () -> b.owned().contains(1));
+    assertThat(isInterrupted).isFalse();
     cluster.pass(Duration.ofSeconds(1));
-    cluster.awaitThat("the interrupt", () -> !starts.isEmpty());
+    cluster.awaitThat("the interrupt", isInterrupted::get);
     cluster.pass(TTL.multipliedBy(2));
     assertThat(a.owned()).containsExactly(0);
-    assertThat(b.owned()).isEmpty();
+    assertThat(b.owned()).containsExactly(1);
     mayReturn.release();
     boolean unused = closing.get();
-    cluster.awaitThat("b takes over", () -> b.owned().size() == 1);
+    cluster.awaitThat("b takes over", () -> b.owned().size() == 2);
   }
 
   @Test
