@@ -162,6 +162,9 @@ final class PartitionsTest {
     cluster.pass(TTL.multipliedBy(2));
     assertThat(a.owned()).containsExactly(0);
     assertThat(b.owned()).containsExactly(1);
+    try (Session other = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW)) {
+      assertThat(other.lock("p/partitions/0").tryLock()).isFalse();
+    }
     mayReturn.release();
     boolean unused = closing.get();
     cluster.awaitThat("b takes over", () -> b.owned().size() == 2);
