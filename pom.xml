@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.leasehold</groupId>
   <artifactId>leasehold</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Leasehold</name>
   <description>Raft-replicated leases that speak the etcd v3 API</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>jepsen-style-tests</artifactId>
   <description>Runs that break a real cluster while clients use it, record what the clients saw, and judge it</description>

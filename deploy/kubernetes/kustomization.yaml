@@ -14,7 +14,7 @@
 #
 # Replace NAMESPACE with the members' namespace; docs/run/security.md has the details. Apply rollout-guard.yaml first.
 #
-# To use another image: kustomize edit set image leasehold=registry.example/leasehold:0.6.0
+# To use another image: kustomize edit set image leasehold=registry.example/leasehold:0.7.0
 resources:
   - leasehold.yaml
   - users.yaml

@@ -148,7 +148,7 @@ spec:
                     app.kubernetes.io/name: leasehold
       containers:
         - name: leasehold
-          image: leasehold:0.6.0
+          image: leasehold:0.7.0
           env:
             - name: POD_NAME
               valueFrom:

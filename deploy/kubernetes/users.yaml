@@ -31,7 +31,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: users
-          image: leasehold:0.6.0
+          image: leasehold:0.7.0
           command:
             - sh
             - -euc

@@ -2,7 +2,7 @@
 #
 # The client ports 2379, 22379 and 32379 are published on loopback only, because the members accept any client.
 x-member: &member
-  image: ${LEASEHOLD_IMAGE:-leasehold:0.6.0}
+  image: ${LEASEHOLD_IMAGE:-leasehold:0.7.0}
   restart: unless-stopped
   # Longer than a member's timeout for transferring leadership.
   stop_grace_period: 20s

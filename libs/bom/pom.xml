@@ -7,7 +7,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.leasehold</groupId>
   <artifactId>leasehold-bom</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Leasehold BOM</name>
   <description>The versions of Leasehold's artifacts</description>

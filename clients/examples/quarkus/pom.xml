@@ -33,7 +33,7 @@
     <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-client</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
     </dependency>
   </dependencies>
 

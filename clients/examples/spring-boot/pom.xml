@@ -22,7 +22,7 @@
     <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-spring-boot-starter</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
     </dependency>
   </dependencies>
 

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold-integrations</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>lease-spring-boot-health-4</artifactId>
   <name>Leasehold health indicator for Spring Boot 4</name>

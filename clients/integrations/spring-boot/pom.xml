@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold-integrations</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>lease-spring-boot</artifactId>
   <name>Leasehold for Spring Boot</name>
@@ -112,21 +112,6 @@
               <version>${spring-boot-3.version}</version>
             </path>
           </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <!-- japicmp mistakes an added attribute with a default for an abstract method. Delete these lines once the baseline has them. -->
-            <excludes combine.children="append">
-              <exclude>io.leasehold.spring.boot.Locked#job()</exclude>
-              <exclude>io.leasehold.spring.boot.Locked#maxIdle()</exclude>
-              <exclude>io.leasehold.spring.boot.Locked#maxWait()</exclude>
-              <exclude>io.leasehold.spring.boot.Locked#transactionManager()</exclude>
-            </excludes>
-          </parameter>
         </configuration>
       </plugin>
     </plugins>

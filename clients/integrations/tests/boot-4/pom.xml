@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>integration-tests</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>integration-tests-boot-4</artifactId>
   <description>The integrations in an application of Spring Boot 4.0</description>

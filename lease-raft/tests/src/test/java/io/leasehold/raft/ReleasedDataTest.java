@@ -80,6 +80,9 @@ class ReleasedDataTest {
   /** The same members before their stop: the logs are preallocated, and ahead of the states. */
   private static final String RELEASE_0_5_CRASHED = "0.5.0-crashed";
 
+  private static final String RELEASE_0_6 = "0.6.0";
+  private static final String RELEASE_0_6_CRASHED = "0.6.0-crashed";
+
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
   @TempDir Path root;
@@ -107,7 +110,8 @@ class ReleasedDataTest {
     RELEASE_0_2 + "," + ClusterVersion.EVENTS,
     RELEASE_0_3 + "," + ClusterVersion.LOCKS,
     RELEASE_0_4 + "," + ClusterVersion.LOCKS,
-    RELEASE_0_5 + "," + ClusterVersion.LOCKS
+    RELEASE_0_5 + "," + ClusterVersion.LOCKS,
+    RELEASE_0_6 + "," + ClusterVersion.LOCKS
   })
   void stateOfEachMemberHasTheHashThatItHad(String release, int version) throws IOException {
     unpack(release);
@@ -162,7 +166,9 @@ class ReleasedDataTest {
         RELEASE_0_3,
         RELEASE_0_4,
         RELEASE_0_5,
-        RELEASE_0_5_CRASHED
+        RELEASE_0_5_CRASHED,
+        RELEASE_0_6,
+        RELEASE_0_6_CRASHED
       })
   void releasedDataIsKeptAndUpgradedToTheNewestClusterVersion(String release) throws Exception {
     unpack(release);

@@ -85,7 +85,7 @@ final class BackupIT {
 
   /** The files were made by {@code tools/released-data}. */
   @ParameterizedTest
-  @CsvSource({"0.2.0, 4", "0.3.0, 5", "0.4.0, 5", "0.5.0, 5"})
+  @CsvSource({"0.2.0, 4", "0.3.0, 5", "0.4.0, 5", "0.5.0, 5", "0.6.0, 5"})
   void backupOfAReleaseIsRestoredWhole(String release, int leases) {
     Path file = Distribution.RELEASED_DATA.resolve(release + ".db");
     try (LoopbackCluster cluster =
