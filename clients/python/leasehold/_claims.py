@@ -36,6 +36,10 @@ class BaseClaim(ABC):
         # The runs that its stop can reach: its own, and those of holds within its work.
         self.reachable_runs: set[NamedRun] = set()
         self.is_released = False
+        # Whether it is a lock or a group of locks, unlike a permit, a leadership or a plain lease.
+        self.is_lock = False
+        # Whether it must outlast the caller's database transactions.
+        self.guards_database = True
         # Whether it belongs to lead.
         self.is_term = False
         # Whether its client was closed under work that the close does not wait for.

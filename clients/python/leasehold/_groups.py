@@ -33,9 +33,13 @@ def _in_lock_order(names: Iterable[str]) -> list[str]:
 class GroupClaim(BaseClaim):
     """Holds several locks as one. It has no lease of its own, and is as safe as its least safe lock."""
 
-    def __init__(self, locks: Locks, names: Iterable[str], ttl: Duration, max_hold: Duration | None) -> None:
+    def __init__(
+        self, locks: Locks, names: Iterable[str], ttl: Duration, max_hold: Duration | None, guards_database: bool
+    ) -> None:
         self._names = _in_lock_order(names)
         super().__init__(locks, f"the group of locks {', '.join(self._names)}")
+        self.is_lock = True
+        self.guards_database = guards_database
         self._ttl = ttl
         self._max_hold = max_hold
         self.parts = self._new_parts()
@@ -44,7 +48,8 @@ class GroupClaim(BaseClaim):
         self._is_notification_due = False
 
     def _new_parts(self) -> list[Claim]:
-        return [Claim(self.locks, "EXCLUSIVE", name, self._ttl).with_max_hold(self._max_hold) for name in self._names]
+        parts = (Claim(self.locks, "EXCLUSIVE", name, self._ttl) for name in self._names)
+        return [part.with_options(self._max_hold, self.guards_database) for part in parts]
 
     @property
     def _least_safe(self) -> Claim:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from ._claims import BaseClaim, WritingClaim
 from ._core import END_SECONDS, Core
+from ._enclosing import refuse_in_transaction
 from ._errors import LockLost
 from ._leases import State
 from ._scopes import Scope, TaskScope, caller, stopped_task_scopes
@@ -80,6 +81,13 @@ class BlockingGuard(Guard):
         self._core.release(self._claim).wait(END_SECONDS)
 
     def __enter__(self) -> Self:
+        if not self._claim.uses:
+            try:
+                # The end of this block releases the lock, even if it was taken before the transaction.
+                refuse_in_transaction(self._claim, "lock")
+            except RuntimeError:
+                self.release()
+                raise
         self._begin_work(Scope(self._claim))
         return self
 

@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable
 from typing import Any, TypeVar, overload
 
 from ._core import Core
+from ._enclosing import refuse_in_transaction, refuse_in_transaction_async
 from ._fence import Fence
 from ._groups import GroupClaim
 from ._guards import AsyncWriter, BlockingWriter, Guard, Writer
@@ -17,7 +18,7 @@ from ._shield import finish_despite_stops
 from ._sql import Connection
 from ._stacks import TransactionAdapter
 from ._transactions import Engine, Pool, Session, Transaction
-from ._work import require_awaitable, require_finished
+from ._work import await_finished, require_finished
 
 T = TypeVar("T")
 C = TypeVar("C", bound=Connection | Session)
@@ -104,7 +105,10 @@ class BaseHold(FencingGuard, Writer):
         Return None if the work ran, or the earlier run's record if it was skipped. If the lock was at risk during the
         work, or the work has learned that it must stop, raise LockLost and record nothing. The work can also run again
         if the process dies just before the run is recorded.
+
+        Inside a transaction, raise RuntimeError, unless the lock was taken with ``guards_database=False``.
         """
+        refuse_in_transaction(self._claim, "run")
         with NamedRun(self._core.cluster, self._claim, run).in_progress() as named:
             if earlier := self._core.submit(named.earlier).get():
                 return earlier
@@ -117,12 +121,13 @@ class BaseHold(FencingGuard, Writer):
 
     async def run_once_async(self, run: str, work: Callable[[], Awaitable[object]]) -> RecordedRun | None:
         """Await ``work()`` unless the named run is already recorded as done; see :meth:`run_once`."""
+        await refuse_in_transaction_async(self._claim, "run")
         with NamedRun(self._core.cluster, self._claim, run).in_progress() as named:
             if earlier := await self._core.submit(named.earlier):
                 return earlier
             self.require()
             with named.warning_on_failure():
-                await require_awaitable(work(), "use async def, or call run_once")
+                await await_finished(work(), "use async def, or call run_once")
                 named.require_recordable()
                 await finish_despite_stops(self._core.submit(named.record))
         return None
@@ -162,12 +167,14 @@ class AsyncHold(BaseHold, AsyncWriter):
 
 def take(core: Core, claim: Claim | GroupClaim, wait: Duration | None) -> None:
     claim.refuse_deadlock(wait)
+    refuse_in_transaction(claim, "lock")
     with core.taking(claim):
         unless_stopped(core.submit(lambda: claim.acquire(wait)))
 
 
 async def take_async(core: Core, claim: Claim | GroupClaim, wait: Duration | None) -> None:
     claim.refuse_deadlock(wait)
+    await refuse_in_transaction_async(claim, "lock")
     with core.taking(claim):
         await unless_stopped_async(core.submit(lambda: claim.acquire(wait)))
 

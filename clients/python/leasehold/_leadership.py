@@ -9,7 +9,6 @@ import inspect
 import math
 import os
 import socket
-import sys
 import threading
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Coroutine, Generator
@@ -17,6 +16,7 @@ from contextlib import closing, suppress
 from typing import TYPE_CHECKING, Any
 
 from ._core import END_SECONDS, Core, Cores
+from ._django import configured_connections
 from ._errors import Error, LockLost
 from ._holds import AsyncHold, Hold
 from ._locks import Claim
@@ -25,7 +25,7 @@ from ._scopes import Scope, TaskScope, leave_scopes
 from ._settings import Duration, seconds_of
 from ._tasks import clock, run_blocking, spawn, within
 from ._threads import Result
-from ._work import require_awaitable, require_finished
+from ._work import await_finished, require_finished
 
 if TYPE_CHECKING:
     from typing_extensions import Self
@@ -242,8 +242,8 @@ async def close_client(cores: Cores, timeout: Duration | None, wait: Wait) -> No
 
 def _close_django_connections() -> None:
     """Close the connections of this thread, as Django does after a request."""
-    if (db := sys.modules.get("django.db")) and sys.modules["django.conf"].settings.configured:
-        db.connections.close_all()
+    if connections := configured_connections():
+        connections.close_all()
 
 
 class Leadership(BaseLeadership):
@@ -340,7 +340,7 @@ class AsyncLeadership(BaseLeadership):
             with closing(scope := TaskScope(claim)):
                 if claim.is_safe:
                     result = self._work(AsyncHold(self._core, claim))
-                    await require_awaitable(result, "use async def, or the blocking client")
+                    await await_finished(result, "use async def, or the blocking client")
 
         task = spawn(work())
         while not task.done():

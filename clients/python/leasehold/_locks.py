@@ -261,6 +261,7 @@ class Claim(WritingClaim):
             raise ValueError("a lock needs a name")
         super().__init__(locks, f"lock {name}")
         self.name = name
+        self.is_lock = mode not in ("PERMIT", "CANDIDATE")
         self.runs: dict[str, object] = {}
         # The callers and databases of the open fenced transactions.
         self.transactions: set[tuple[object, int]] = set()
@@ -344,8 +345,9 @@ class Claim(WritingClaim):
         self.lose("its key is gone")
         raise self.report()
 
-    def with_max_hold(self, max_hold: Duration | None) -> "Claim":
+    def with_options(self, max_hold: Duration | None, guards_database: bool = True) -> "Claim":
         self._max_hold = math.inf if max_hold is None else millis(max_hold) / 1000
+        self.guards_database = guards_database
         return self
 
     def with_priority(self, priority: int, after: Duration | None) -> "Claim":
@@ -384,7 +386,9 @@ class Claim(WritingClaim):
                 raise Error(CLOSED)
             if entry.refusal:
                 raise entry.refusal
-            if entry.state == "NOT_ACQUIRED" or (remaining <= 0 and entry.state == "QUEUED"):
+            # During an outage, the client cannot know whether the lock has become free.
+            is_queued = entry.state == "QUEUED" and entry.lease.state == "alive" and not cluster.members.is_failing
+            if entry.state == "NOT_ACQUIRED" or (remaining <= 0 and is_queued):
                 raise NotAcquired(
                     f"lock {self.name} was not free within {limit:g} s; {cluster.members.problems()}".rstrip("; ")
                 )

@@ -14,6 +14,7 @@ Rows = Iterable[Iterable[object]] | None
 
 HAS_WRITTEN_ON_POSTGRES = "SELECT count(txid_current_if_assigned())"
 
+_COMMENT = re.compile(r"/\*.*?\*/|--[^\n]*", re.DOTALL)
 _MYSQL_VERSION_MIN = 8
 _MYSQL_IN_TRANSACTION = "1568"
 
@@ -31,6 +32,10 @@ def driver_connection(connection: Any) -> Any:
     while type(connection).__module__.startswith("dbutils."):
         connection = connection._con
     return getattr(connection, "dbapi_connection", connection)
+
+
+def without_comments(sql: str) -> str:
+    return _COMMENT.sub(" ", sql)
 
 
 def first_value(rows: Rows) -> str:

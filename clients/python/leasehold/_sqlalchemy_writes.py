@@ -12,9 +12,8 @@ from weakref import WeakKeyDictionary, WeakSet
 
 from sqlalchemy import event, exc
 
-from ._sql import HAS_WRITTEN_ON_POSTGRES, first_value
+from ._sql import HAS_WRITTEN_ON_POSTGRES, first_value, without_comments
 
-_COMMENT = re.compile(r"/\*.*?\*/|--[^\n]*", re.DOTALL)
 _WORD = re.compile(r"\w+")
 _READS = {"select", "show", "describe", "explain", "set", "do", "pragma", "begin", "savepoint", "release", "rollback"}
 _INNODB_ATTEMPTS_MAX = 3
@@ -40,7 +39,7 @@ def _on_begin(connection: Any) -> None:
 
 
 def _on_statement(connection: Any, cursor: Any, statement: str, *_: object) -> None:
-    word = _WORD.search(_COMMENT.sub(" ", statement))
+    word = _WORD.search(without_comments(statement))
     verb = word[0].lower() if word else ""
     if verb not in _READS and not (verb == "with" and cursor.description):
         _writes[connection] = True

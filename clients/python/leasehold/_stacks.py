@@ -1,18 +1,15 @@
-"""Defines what a fenced transaction needs from a database stack, and adapts Django and users' own stacks."""
+"""Defines what a fenced transaction needs from a database stack, and adapts users' own stacks."""
 
 import inspect
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable
 from contextlib import AbstractAsyncContextManager, AbstractContextManager, AsyncExitStack, suppress
 from dataclasses import dataclass
-from importlib import import_module
 from typing import Any, Generic, TypeVar
 
-from ._errors import Error
-from ._fence import ENDED_EARLY
 from ._handles import wrap
 from ._members import log
-from ._sql import Rows, execute, first_value
+from ._sql import Rows, first_value
 
 T = TypeVar("T")
 
@@ -124,28 +121,3 @@ class AdapterStack(Stack):
     async def before_end(self) -> None:
         # After the commit, the connection is out of reach.
         await self._restore()
-
-
-class DjangoStack(Stack):
-    async def begin(self, ends: AsyncExitStack) -> Any:
-        self._require_statement(is_async=False)
-        db = self._db
-        if not db.in_atomic_block and not db.get_autocommit():
-            raise ValueError(ENCLOSING)
-        ends.push_async_callback(self._restore)
-        try:
-            # A durable block refuses each enclosing one, except that of Django's TestCase.
-            ends.enter_context(import_module("django.db.transaction").atomic(using=db.alias, durable=True))
-        except RuntimeError as e:
-            raise ValueError(f"{ENCLOSING}. With ATOMIC_REQUESTS, mark the view with non_atomic_requests") from e
-        return db
-
-    async def query(self, sql: str) -> str:
-        return execute(self._db, sql)
-
-    async def before_commit(self) -> None:
-        if self._db.get_rollback():
-            raise Error(ENDED_EARLY)
-
-    async def _discard(self) -> None:
-        self._db.close()

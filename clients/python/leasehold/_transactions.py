@@ -10,6 +10,8 @@ from typing import Generic, Protocol, TypeVar
 from ._claims import BaseClaim
 from ._core import Core
 from ._dbapi import DbApiStack
+from ._django_stack import DjangoStack
+from ._enclosing import OwnTransaction
 from ._errors import Error, LockLost
 from ._fence import FenceSteps
 from ._idle import explain_idle_timeout, may_report_closed_connection
@@ -17,7 +19,7 @@ from ._locks import Claim
 from ._members import log
 from ._settings import Duration
 from ._shield import finish_despite_stops
-from ._stacks import ENCLOSING, LATE_CALL, AdapterStack, DjangoStack, Stack, TransactionAdapter
+from ._stacks import ENCLOSING, LATE_CALL, AdapterStack, Stack, TransactionAdapter
 from ._tasks import clock, run_blocking
 
 T_co = TypeVar("T_co", covariant=True)
@@ -82,6 +84,7 @@ class Transaction(Generic[T_co]):
         except BaseException as failure:
             await self._roll_back(failure)
             raise
+        self._enclosing = OwnTransaction()
         return handle
 
     def _require_open(self) -> None:
@@ -146,6 +149,7 @@ class Transaction(Generic[T_co]):
         self, kind: type[BaseException] | None, failure: BaseException | None, trace: TracebackType | None
     ) -> None:
         self._has_work_ended = True
+        self._enclosing.close()
         self._stack.after_work(has_failed=failure is not None)
         await (self._commit() if failure is None else self._fail(failure))
 

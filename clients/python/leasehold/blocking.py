@@ -109,7 +109,13 @@ class Client(_Closing, BaseClient):
     """
 
     def lock(
-        self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
+        self,
+        name: str,
+        *,
+        ttl: Duration = 10,
+        wait: Duration | None = None,
+        max_hold: Duration | None = None,
+        guards_database: bool = True,
     ) -> Hold:
         """Wait for a lock, which is fair and not reentrant. Durations are seconds or ``timedelta`` objects.
 
@@ -121,8 +127,13 @@ class Client(_Closing, BaseClient):
 
         If the lock is still taken after ``wait``, raise NotAcquired. By default, wait indefinitely, even through
         outages.
+
+        Inside a transaction of Django or of ``hold.transaction``, raise RuntimeError, because the lock would be
+        released before the commit. ``guards_database=False`` states that the lock guards something else.
         """
-        return self._hold(lambda locks: Claim(locks, "EXCLUSIVE", name, ttl).with_max_hold(max_hold), wait)
+        return self._hold(
+            lambda locks: Claim(locks, "EXCLUSIVE", name, ttl).with_options(max_hold, guards_database), wait
+        )
 
     def locks(
         self,
@@ -131,6 +142,7 @@ class Client(_Closing, BaseClient):
         ttl: Duration = 10,
         wait: Duration | None = None,
         max_hold: Duration | None = None,
+        guards_database: bool = True,
     ) -> Holds:
         """Wait for several locks. All clients take them in the same order, so two such calls cannot deadlock.
 
@@ -138,28 +150,42 @@ class Client(_Closing, BaseClient):
         and a call that fails releases the locks that it has taken. See :meth:`lock` for the options.
         """
         core = self._cores.get()
-        claim = GroupClaim(core.locks, names, ttl, max_hold)
+        claim = GroupClaim(core.locks, names, ttl, max_hold, guards_database)
         take(core, claim, wait)
         return Holds(core, claim)
 
-    def try_lock(self, name: str, *, ttl: Duration = 10, max_hold: Duration | None = None) -> Hold | None:
+    def try_lock(
+        self, name: str, *, ttl: Duration = 10, max_hold: Duration | None = None, guards_database: bool = True
+    ) -> Hold | None:
         """Acquire a lock if it is free now, or return None. See :meth:`lock` for the options."""
         try:
-            return self.lock(name, ttl=ttl, wait=0, max_hold=max_hold)
+            return self.lock(name, ttl=ttl, wait=0, max_hold=max_hold, guards_database=guards_database)
         except NotAcquired:
             return None
 
     def read_lock(
-        self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
+        self,
+        name: str,
+        *,
+        ttl: Duration = 10,
+        wait: Duration | None = None,
+        max_hold: Duration | None = None,
+        guards_database: bool = True,
     ) -> Hold:
         """Acquire a read-write lock for reading, shared with other readers. Wait for all earlier writers."""
-        return self._hold(lambda locks: Claim(locks, "READ", name, ttl).with_max_hold(max_hold), wait)
+        return self._hold(lambda locks: Claim(locks, "READ", name, ttl).with_options(max_hold, guards_database), wait)
 
     def write_lock(
-        self, name: str, *, ttl: Duration = 10, wait: Duration | None = None, max_hold: Duration | None = None
+        self,
+        name: str,
+        *,
+        ttl: Duration = 10,
+        wait: Duration | None = None,
+        max_hold: Duration | None = None,
+        guards_database: bool = True,
     ) -> Hold:
         """Acquire a read-write lock for writing. Wait for all earlier readers and writers."""
-        return self._hold(lambda locks: Claim(locks, "WRITE", name, ttl).with_max_hold(max_hold), wait)
+        return self._hold(lambda locks: Claim(locks, "WRITE", name, ttl).with_options(max_hold, guards_database), wait)
 
     def semaphore(
         self,
@@ -171,9 +197,7 @@ class Client(_Closing, BaseClient):
         max_hold: Duration | None = None,
     ) -> Hold:
         """Wait for one permit of a semaphore. All clients must pass the same total number of ``permits``."""
-        return self._hold(
-            lambda locks: Claim(locks, "PERMIT", name, ttl, permits=permits).with_max_hold(max_hold), wait
-        )
+        return self._hold(lambda locks: Claim(locks, "PERMIT", name, ttl, permits=permits).with_options(max_hold), wait)
 
     def lead(
         self,

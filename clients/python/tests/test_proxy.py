@@ -16,17 +16,26 @@ from leasehold._settings import parse_endpoints
 
 MEMBER = parse_endpoints(os.environ["LEASE_CLIENT_ENDPOINTS"])[0][0]
 HANG = "hang"
+DROP = "drop"
 BAD_GATEWAY = (502, {"message": "no upstream"})
 
 
 class Proxy:
-    """Passes each request on. Its rule may give a delay of the answer in seconds, HANG, or a status and a body."""
+    """Passes each request on. Its rule may give the answer's delay in seconds, HANG, DROP, or a status and a body."""
 
     def __init__(self):
         self.rule = lambda call: 0
         self.seen = Counter()
+        self._writers = []
+
+    def cut_off(self):
+        """End the open connections, and each later one at its first request."""
+        self.rule = lambda call: DROP
+        for writer in self._writers:
+            writer.close()
 
     async def serve(self, reader, writer):
+        self._writers.append(writer)
         with closing(writer), suppress(OSError, EOFError, asyncio.CancelledError):
             while True:
                 head = await reader.readuntil(b"\r\n\r\n")
@@ -34,6 +43,8 @@ class Proxy:
                 call = head.split()[1].decode().rpartition("/")[2]
                 self.seen[call] += 1
                 action = self.rule(call) or 0
+                if action == DROP:
+                    return
                 if action == HANG:
                     await reader.read()
                 elif isinstance(action, tuple):
@@ -104,6 +115,24 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
         self.assertNotEqual(hold.state, "alive")
         self.proxy.rule = lambda call: 0
         await hold.release()
+
+    async def test_an_outage_that_begins_in_the_queue_is_not_reported_as_a_busy_lock(self):
+        async def wait_in_outage(name, take):
+            proxy = Proxy()
+            client, rival = await self.connect(proxy), await self.connect(self.proxy)
+            async with rival.lock(name, ttl=60):
+                waiting = asyncio.ensure_future(take(client, name))
+                entries = client._cores.get().locks.attempts
+                while not any(entry.state == "QUEUED" for entry in list(entries.values())):
+                    self.assertFalse((await asyncio.wait([waiting], timeout=0.01))[0])
+                proxy.cut_off()
+            with self.assertRaises(leasehold.Unavailable):
+                await waiting
+
+        await asyncio.gather(
+            wait_in_outage(self.name, lambda client, name: client.lock(name, ttl=60, wait=4)),
+            wait_in_outage(f"{self.name}-group", lambda client, name: client.locks([name], ttl=60, wait=4)),
+        )
 
     async def test_a_wait_names_the_refusal_that_it_has_repeated(self):
         client = await self.connect(self.proxy)

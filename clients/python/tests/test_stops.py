@@ -96,7 +96,7 @@ CALLS = {
     "require": lambda hold, *_: hold.require(),
     "wait_for_risk": lambda hold, *_: hold.wait_for_risk(),
     "is_leader": lambda _, leadership, __: leadership.is_leader,
-    "lock": lambda _, __, client: client.lock("other"),
+    "lock": lambda _, __, client: client.lock("other", guards_database=False),
 }
 
 

@@ -39,7 +39,8 @@ class Cases:
             async with library.transaction(hold, idle=1) as tx:
                 balance = await library.read(tx)
                 self._sandbox.lose("account")
-                self._commit_as_successor(500)
+                with ThreadPoolExecutor(1) as successor:
+                    successor.submit(self._commit_as_successor, 500).result()
                 assert hold.wait_for_risk(30)
                 await library.write(tx, balance + 1)
         hold.release()

@@ -1,0 +1,1 @@
+"""A Django project whose own test runner runs the tests in cases.py; see test_django.py."""
