@@ -117,7 +117,8 @@ class BlockingScript(Script):
             case "lead":
                 self.leadership = self.client.lead(argument, lambda held: self.term(body, held), ttl=self.ttl)
             case "lock":
-                with self.client.lock(argument, ttl=self.ttl) as held:
+                # A script may take a lock inside a transaction, to learn of a stop.
+                with self.client.lock(argument, ttl=self.ttl, guards_database=False) as held:
                     self.run(body, held)
             case "once":
                 hold.run_once(argument, lambda: self.run(body, hold))
@@ -184,7 +185,7 @@ class AsyncScript(Script):
             case "lead":
                 self.leadership = self.client.lead(argument, lambda held: self.term(body, held), ttl=self.ttl)
             case "lock":
-                async with self.client.lock(argument, ttl=self.ttl) as held:
+                async with self.client.lock(argument, ttl=self.ttl, guards_database=False) as held:
                     await self.run(body, held)
             case "once":
                 await hold.run_once_async(argument, lambda: self.run(body, hold))
