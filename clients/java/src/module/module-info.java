@@ -9,6 +9,7 @@ open module io.leasehold.client {
 
   exports io.leasehold.client;
 
+  uses io.leasehold.client.TransactionFramework;
   uses io.leasehold.client.shaded.grpc.LoadBalancerProvider;
   uses io.leasehold.client.shaded.grpc.NameResolverProvider;
 

@@ -166,8 +166,10 @@ public final class DistributedLock implements Lock {
       HeldKey key = held;
       if (key == null) {
         PendingLock pending =
-            Acquisition.startBlocking(core, core.lockSpec(queue, 0), leases.get(), timeout);
-        held = waiter.await(pending).orElse(null);
+            Acquisition.startBlocking(core, session.lockSpec(queue, 0), leases.get(), timeout);
+        Optional<HeldKey> taken = waiter.await(pending);
+        held = taken.orElse(null);
+        taken.ifPresent(HeldKey::refreshCachedData);
       } else if (!key.isHeld()) {
         throw key.lost();
       }
@@ -374,7 +376,8 @@ public final class DistributedLock implements Lock {
       HeldKey key = ownKey();
       Hold hold = Hold.of(key, key::release);
       workHold = outer == null ? hold : outer;
-      return hold.runWhileHeld(work);
+      T result = hold.runWhileHeld(work);
+      return holdCount() > 1 ? result : FinishedWork.require(result);
     } finally {
       workHold = outer;
       // A loss that affected the work has already been thrown.

@@ -1,7 +1,6 @@
 package io.leasehold.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
@@ -16,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,10 @@ public final class Hold implements AutoCloseable {
   private final HeldKey held;
   private final Release release;
   private final Kind kind;
-  private final AtomicBoolean isGivenBack = new AtomicBoolean();
+  private final CompletableFuture<Void> givenBack = new CompletableFuture<>();
+
+  /** Counts the call that has taken this, and the stages of {@link Holds#keepUntil}. */
+  private final AtomicInteger users = new AtomicInteger(1);
 
   /** The instant before which closing this does not free it; null for none. */
   private volatile @Nullable Long notBeforeNanos;
@@ -91,11 +93,11 @@ public final class Hold implements AutoCloseable {
 
   private static Optional<Hold> take(Session session, WaitQueue queue, WaitTimeout timeout)
       throws InterruptedException {
-    ClientContext core = session.core();
-    LockSpec lock = core.lockSpec(queue, session.nextHold());
-    return Acquisition.startBlocking(core, lock, session.currentLease(), timeout)
-        .await()
-        .map(held -> closedByCaller(held, Kind.OWN_KEY));
+    LockSpec lock = session.lockSpec(queue, session.nextHold());
+    Optional<HeldKey> taken =
+        Acquisition.startBlocking(session.core(), lock, session.currentLease(), timeout).await();
+    taken.ifPresent(HeldKey::refreshCachedData);
+    return taken.map(held -> closedByCaller(held, Kind.OWN_KEY));
   }
 
   /** Returns whether this is held, as far as this process knows. */
@@ -331,7 +333,7 @@ public final class Hold implements AutoCloseable {
 
   @CanIgnoreReturnValue
   <T> T guard(GuardedWork.Kind workKind, HeldWork<T> work) throws Exception {
-    if (isGivenBack.get()) {
+    if (givenBack.isDone()) {
       throw new IllegalStateException("the hold was released");
     }
     return GuardedWork.run(held, workKind, () -> work.run(this));
@@ -352,6 +354,7 @@ public final class Hold implements AutoCloseable {
    *     prevents the record
    * @throws RefusedException if the record cannot be written. This is also checked before the job
    *     starts
+   * @throws IllegalStateException inside a transaction, which would commit after the record
    */
   public Optional<RecordedRun> once(String run, HeldTask<Exception> work) throws Exception {
     return NamedRun.perform(this, run, work);
@@ -400,7 +403,7 @@ public final class Hold implements AutoCloseable {
 
   @CanIgnoreReturnValue
   private boolean giveBack(boolean isToWarn) {
-    if (!isGivenBack.compareAndSet(false, true)) {
+    if (!givenBack.complete(null)) {
       return false;
     }
     long restNanos = restNanos();
@@ -409,9 +412,35 @@ public final class Hold implements AutoCloseable {
         : WorkScope.shield(() -> held.releaseAfter(restNanos, isToWarn));
   }
 
-  /** Closes a hold that has its own key, without blocking; a direct future. */
-  CompletableFuture<Boolean> closeAsync() {
-    if (!isGivenBack.compareAndSet(false, true)) {
+  /** Completes when the release begins, on the thread that releases. */
+  CompletableFuture<Void> givenBack() {
+    return givenBack;
+  }
+
+  /** Releases a hold that no work has used, without a wait. */
+  void abandon() {
+    held.releaseInBackground();
+    givenBack.complete(null);
+  }
+
+  void addUser() {
+    users.incrementAndGet();
+  }
+
+  boolean hasSeveralUsers() {
+    return users.get() > 1;
+  }
+
+  /** Closes this if its last user leaves; a direct future. */
+  CompletableFuture<Boolean> leave() {
+    return users.decrementAndGet() > 0
+        ? CompletableFuture.completedFuture(true)
+        : held.lease().whenRevoked().thenCompose(revoked -> closeAsync());
+  }
+
+  /** Closes this without blocking; a direct future. */
+  private CompletableFuture<Boolean> closeAsync() {
+    if (!givenBack.complete(null)) {
       return CompletableFuture.completedFuture(false);
     }
     long restNanos = restNanos();

@@ -1,13 +1,17 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.lock.HeldKey;
+import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.lock.EnclosingWork;
+import io.leasehold.client.internal.lock.GuardedWork;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import javax.sql.DataSource;
 
 /**
@@ -17,8 +21,9 @@ import javax.sql.DataSource;
 public final class Holds implements Iterable<Hold> {
   private final SortedMap<Bytes, Hold> byName = new TreeMap<>();
 
-  Holds(List<HeldKey> keys) {
-    keys.forEach(key -> byName.put(key.exclusiveName(), Hold.withOwnLease(key)));
+  /** Takes the holds by the names that the caller has given them. */
+  Holds(Map<String, Hold> holds) {
+    holds.forEach((name, hold) -> byName.put(Bytes.of(name), hold));
   }
 
   /**
@@ -49,17 +54,47 @@ public final class Holds implements Iterable<Hold> {
    * @throws LeaseLostException if any of the locks is lost, or has been at risk
    */
   public void requireHeld() {
-    first().requireHeld();
+    forEach(Hold::requireHeld);
   }
 
   /** Returns a future that completes when {@link Hold#atRisk} does for any of the locks. */
   public CompletableFuture<Void> atRisk() {
-    return first().atRisk();
+    CompletableFuture<?>[] risks =
+        all().stream().map(Hold::atRisk).toArray(CompletableFuture<?>[]::new);
+    return CompletableFuture.anyOf(risks).thenApply(first -> null);
   }
 
-  /** Each hold of a call also reports the stops of the others. */
-  private Hold first() {
-    return byName.values().iterator().next();
+  /**
+   * Keeps the locks beyond the end of the work, until a stage that the work has started completes.
+   * There is no thread to interrupt then, so the stage must check {@link #requireHeld} or {@link
+   * #atRisk}.
+   *
+   * @return the stage's outcome, or a {@link LeaseLostException} if a lock was at risk. Unless
+   *     other work still uses the locks, it completes after their release. Cancelling it releases
+   *     nothing
+   */
+  public <T> CompletableFuture<T> keepUntil(CompletionStage<T> stage) {
+    CompletionStage<T> guarded = stage;
+    for (Hold hold : this) {
+      hold.addUser();
+      CompletionStage<T> inner = guarded;
+      guarded = GuardedWork.start(hold.held(), new EnclosingWork(List.of()), () -> inner);
+    }
+    CompletionStage<T> outcome = guarded;
+    // The outcome fails early if a lock is at risk already.
+    CompletionStage<Boolean> ended =
+        stage
+            .handle((value, failure) -> true)
+            .thenCombine(outcome.handle((value, failure) -> true), Boolean::logicalAnd);
+    return CallFutures.on(
+        all().get(0).held().core().lockResults(),
+        ended.thenCompose(both -> leave()).thenCompose(left -> outcome).toCompletableFuture());
+  }
+
+  /** Calls {@link Hold#leave} for all holds; a direct future. */
+  CompletableFuture<Void> leave() {
+    return CompletableFuture.allOf(
+        all().stream().map(Hold::leave).toArray(CompletableFuture<?>[]::new));
   }
 
   /**

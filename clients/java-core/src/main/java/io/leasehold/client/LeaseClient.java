@@ -185,6 +185,11 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
     return LeasedLocks.take(clusters.ofName(lock), lock, wait, ttl);
   }
 
+  /** Acquires a lock like {@link #tryHold(String, Duration, Duration)}, with any of the options. */
+  public Optional<Hold> tryHold(String lock, LockOptions options) throws InterruptedException {
+    return LeasedLocks.take(clusters.ofName(lock), lock, options);
+  }
+
   @Deprecated(since = "0.6")
   @Override
   public CompletableFuture<Optional<Hold>> tryHoldAsync(String lock, Duration wait, Duration ttl) {

@@ -19,13 +19,20 @@ final class LeasedLocks {
   /** Takes a lock within a timeout; with zero, only if it is free now. */
   static Optional<Hold> take(ClientContext core, String name, Duration wait, Duration ttl)
       throws InterruptedException {
-    return Acquisition.startBlocking(
-            core,
-            core.lockSpec(WaitQueue.of(name), 0),
-            LeaseSource.own(core, ttl),
-            WaitTimeout.of(core.clock(), wait))
-        .await()
-        .map(Hold::withOwnLease);
+    return take(core, name, LockOptions.defaults().ttl(ttl).maxWait(wait.isNegative() ? Duration.ZERO : wait));
+  }
+
+  static Optional<Hold> take(ClientContext core, String name, LockOptions options)
+      throws InterruptedException {
+    Optional<HeldKey> taken =
+        Acquisition.startBlocking(
+                core,
+                options.lock(core, name),
+                options.ownLease(core),
+                options.beginWait(core.clock()))
+            .await();
+    taken.ifPresent(HeldKey::refreshCachedData);
+    return taken.map(Hold::withOwnLease).map(options::limit);
   }
 
   /** Takes a lock as above, without a thread that waits. */

@@ -1,7 +1,11 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
+import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.protocol.LockSpec;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +16,19 @@ import org.jspecify.annotations.Nullable;
 public final class LockOptions {
   static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
-  final Duration ttl;
+  /** Null for the default. */
+  final @Nullable Duration ttl;
+
   final @Nullable Duration maxWait;
   final @Nullable Duration maxHold;
+  final boolean guardsDatabase;
 
-  private LockOptions(Duration ttl, @Nullable Duration maxWait, @Nullable Duration maxHold) {
+  private LockOptions(
+      @Nullable Duration ttl,
+      @Nullable Duration maxWait,
+      @Nullable Duration maxHold,
+      boolean guardsDatabase) {
+    this.guardsDatabase = guardsDatabase;
     this.ttl = ttl;
     this.maxWait = maxWait;
     this.maxHold = maxHold;
@@ -24,7 +36,7 @@ public final class LockOptions {
 
   /** Returns the defaults: a TTL of 10 seconds, and no limit on waiting for or holding the lock. */
   public static LockOptions defaults() {
-    return new LockOptions(DEFAULT_TTL, null, null);
+    return new LockOptions(null, null, null, true);
   }
 
   /**
@@ -36,7 +48,7 @@ public final class LockOptions {
    */
   public LockOptions ttl(Duration time) {
     DeadlineRule.requireTtl(time);
-    return new LockOptions(time, maxWait, maxHold);
+    return new LockOptions(time, maxWait, maxHold, guardsDatabase);
   }
 
   /**
@@ -50,7 +62,7 @@ public final class LockOptions {
     if (time.isNegative()) {
       throw new IllegalArgumentException("maxWait must not be negative: " + time);
     }
-    return new LockOptions(ttl, time, maxHold);
+    return new LockOptions(ttl, time, maxHold, guardsDatabase);
   }
 
   /**
@@ -61,7 +73,24 @@ public final class LockOptions {
     if (time.isNegative() || time.isZero()) {
       throw new IllegalArgumentException("maxHold must be positive: " + time);
     }
-    return new LockOptions(ttl, maxWait, time);
+    return new LockOptions(ttl, maxWait, time, guardsDatabase);
+  }
+
+  /**
+   * Sets whether the lock protects data that this thread's transactions write; true by default.
+   * Such a lock is refused inside a transaction, which would commit after the release. Pass false
+   * if the lock guards something else, such as a file. Transactions then ignore the lock.
+   */
+  public LockOptions guardsDatabase(boolean isGuarding) {
+    return new LockOptions(ttl, maxWait, maxHold, isGuarding);
+  }
+
+  LockSpec lock(ClientContext core, String name) {
+    return core.lockSpec(WaitQueue.of(name), 0).guardingDatabase(guardsDatabase);
+  }
+
+  LeaseSource ownLease(ClientContext core) {
+    return LeaseSource.own(core, ttl == null ? DEFAULT_TTL : ttl);
   }
 
   WaitTimeout beginWait(MonotonicClock clock) {

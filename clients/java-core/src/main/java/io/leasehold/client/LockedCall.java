@@ -6,11 +6,8 @@ import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.EnclosingWork;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
-import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.PendingLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
-import io.leasehold.client.internal.protocol.LockSpec;
-import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,21 +36,23 @@ final class LockedCall {
     Optional<Hold> taken = Optional.empty();
     while (taken.isEmpty()) {
       PendingLock pending =
-          Acquisition.startBlocking(core, lock(), LeaseSource.own(core, options.ttl), timeout);
+          Acquisition.startBlocking(
+              core, options.lock(core, name), options.ownLease(core), timeout);
       taken = usable(pending.await().orElseThrow(pending::whyNot));
     }
 
     try (Hold hold = taken.get()) {
-      return hold.guard(GuardedWork.Kind.OWNS_HOLD, work::call);
+      return hold.guard(
+          GuardedWork.Kind.OWNS_HOLD,
+          own -> {
+            own.held().refreshCachedData();
+            return FinishedWork.require(work.call(own));
+          });
     } catch (InterruptedException | RuntimeException e) {
       throw e;
     } catch (Exception e) {
       throw (E) e;
     }
-  }
-
-  private LockSpec lock() {
-    return core.lockSpec(WaitQueue.of(name), 0);
   }
 
   /**
@@ -83,7 +82,7 @@ final class LockedCall {
 
   private void acquireFor(CompletableFuture<?> result, Consumer<Hold> next) {
     PendingLock pending =
-        Acquisition.start(core, lock(), LeaseSource.own(core, options.ttl), timeout);
+        Acquisition.start(core, options.lock(core, name), options.ownLease(core), timeout);
     var unusedStop = result.whenComplete((value, failure) -> pending.stop());
     enclosing.onStop(result, pending::stop);
     var unused =
@@ -118,8 +117,7 @@ final class LockedCall {
     var unused =
         outcome
             .handle((value, failure) -> true)
-            .thenCompose(ended -> held.lease().whenRevoked())
-            .thenCompose(revoked -> hold.closeAsync())
+            .thenCompose(ended -> hold.leave())
             .thenCompose(wasHeld -> outcome)
             .whenCompleteAsync(
                 (value, failure) -> {

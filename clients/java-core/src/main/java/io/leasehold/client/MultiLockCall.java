@@ -10,16 +10,16 @@ import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.PendingLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.lock.WorkScope;
-import io.leasehold.client.internal.protocol.WaitQueue;
-import java.util.ArrayList;
+import io.leasehold.client.internal.time.MonotonicClock;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Takes several locks in the order that all clients share, runs work under them, and releases them.
@@ -29,28 +29,53 @@ final class MultiLockCall {
   /** The same in all clients. Each check of a hold reads all holds of its call. */
   static final int LOCKS_MAX = 256;
 
-  private record Lock(ClientContext core, String name) {}
+  /** Takes one lock of a call, with {@link #await}. */
+  @FunctionalInterface
+  interface Acquirer {
+    Hold acquire(MultiLockCall call, String name) throws InterruptedException;
+  }
 
-  private final List<Lock> locks;
-  private final LockOptions options;
-  private final WaitTimeout timeout;
+  final LockOptions options;
+  final WaitTimeout timeout;
+  private final List<String> names;
+  private final Acquirer acquirer;
+
+  /** Completes with the first lock of the current attempt that is lost. */
+  private CompletableFuture<HeldKey> lost = new CompletableFuture<>();
+
   private boolean hasWorkBegun;
 
+  /** Creates a call that takes each lock with a lease of its own. */
   MultiLockCall(
       Function<String, ClientContext> clusters, Collection<String> names, LockOptions options) {
-    SortedMap<Bytes, Lock> sorted = new TreeMap<>();
-    for (String name : names) {
-      sorted.put(
-          Bytes.of(Objects.requireNonNull(name, "a lock's name")),
-          new Lock(clusters.apply(name), name));
-    }
+    this(
+        clusters.apply(sorted(names).get(0)).clock(),
+        names,
+        options,
+        (call, name) -> {
+          ClientContext core = clusters.apply(name);
+          return Hold.withOwnLease(call.await(core, name, options.ownLease(core)));
+        });
+  }
+
+  MultiLockCall(
+      MonotonicClock clock, Collection<String> names, LockOptions options, Acquirer acquirer) {
+    this.names = sorted(names);
+    this.options = options;
+    this.acquirer = acquirer;
+    this.timeout = options.beginWait(clock);
+  }
+
+  /** Returns the distinct names, in the order in which they are taken. */
+  static List<String> sorted(Collection<String> names) {
+    SortedMap<Bytes, String> sorted = new TreeMap<>();
+    names.forEach(
+        name -> sorted.put(Bytes.of(Objects.requireNonNull(name, "a lock's name")), name));
     if (sorted.isEmpty() || sorted.size() > LOCKS_MAX) {
       throw new IllegalArgumentException(
           "withLocks needs 1 to " + LOCKS_MAX + " lock names, but got " + sorted.size());
     }
-    this.locks = List.copyOf(sorted.values());
-    this.options = options;
-    this.timeout = options.beginWait(locks.get(0).core.clock());
+    return List.copyOf(sorted.values());
   }
 
   @SuppressWarnings("unchecked") // any other checked exception is the work's
@@ -76,61 +101,55 @@ final class MultiLockCall {
   }
 
   private <T> T attempt(HoldsCall<T, ?> work) throws Exception {
-    List<HeldKey> taken = new ArrayList<>();
+    Map<String, Hold> taken = new HashMap<>();
+    CompletableFuture<HeldKey> firstLost = new CompletableFuture<>();
+    lost = firstLost;
     try {
-      takeAll(taken);
-      return runUnder(taken, work);
+      for (String name : names) {
+        Hold hold = acquirer.acquire(this, name);
+        taken.put(name, hold);
+        var unused = hold.held().ended().thenRun(() -> firstLost.complete(hold.held()));
+      }
+      return runUnder(new Holds(taken), work);
     } finally {
       if (!hasWorkBegun) {
-        abandon(taken);
+        abandon(taken.values());
       }
     }
   }
 
-  /** Adds each lock to a list. Throws {@link LeaseLostException} as soon as one of them is lost. */
-  private void takeAll(List<HeldKey> taken) throws InterruptedException {
-    CompletableFuture<HeldKey> lost = new CompletableFuture<>();
-    for (Lock lock : locks) {
-      ClientContext core = lock.core;
-      PendingLock pending =
-          Acquisition.startBlocking(
-              core,
-              core.lockSpec(WaitQueue.of(lock.name), 0),
-              LeaseSource.own(core, options.ttl),
-              timeout);
-      var unusedStop = lost.thenRun(pending::stop);
-      HeldKey held =
-          pending.await().orElseThrow(() -> lost.isDone() ? lost.join().lost() : pending.whyNot());
-      taken.add(held);
-      var unused = held.ended().thenRun(() -> lost.complete(held));
-    }
+  /** Waits for a lock. Throws {@link LeaseLostException} as soon as an earlier one is lost. */
+  HeldKey await(ClientContext core, String name, LeaseSource leases) throws InterruptedException {
+    PendingLock pending =
+        Acquisition.startBlocking(core, options.lock(core, name), leases, timeout);
+    var unused = lost.thenRun(pending::stop);
+    return pending.await().orElseThrow(() -> lost.isDone() ? lost.join().lost() : pending.whyNot());
   }
 
-  private <T> T runUnder(List<HeldKey> keys, HoldsCall<T, ?> work) throws Exception {
-    Holds holds = new Holds(keys);
+  private <T> T runUnder(Holds holds, HoldsCall<T, ?> work) throws Exception {
+    List<HeldKey> keys = holds.all().stream().map(Hold::held).toList();
     try {
       return GuardedWork.runUnderAll(
           keys,
           () -> {
             hasWorkBegun = true;
             holds.forEach(options::limit);
-            return work.call(holds);
+            keys.get(0).refreshCachedData();
+            return FinishedWork.require(work.call(holds));
           });
     } finally {
       if (hasWorkBegun) {
-        WorkScope.runShielded(allOf(holds.all().stream().map(Hold::closeAsync))::join);
+        WorkScope.runShielded(holds.leave()::join);
       }
     }
   }
 
   /** Releases locks, but does not wait through an outage, which could outlast the maximum wait. */
-  private static void abandon(List<HeldKey> keys) {
-    keys.forEach(HeldKey::releaseInBackground);
+  private static void abandon(Collection<Hold> holds) {
+    holds.forEach(Hold::abandon);
+    CompletableFuture<?>[] releases =
+        holds.stream().map(hold -> hold.held().released()).toArray(CompletableFuture<?>[]::new);
     WorkScope.runShielded(
-        () -> Waits.await(allOf(keys.stream().map(HeldKey::released)), PendingLock.REMOVAL_MAX));
-  }
-
-  private static CompletableFuture<Void> allOf(Stream<CompletableFuture<?>> futures) {
-    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+        () -> Waits.await(CompletableFuture.allOf(releases), PendingLock.REMOVAL_MAX));
   }
 }

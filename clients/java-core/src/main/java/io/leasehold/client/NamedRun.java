@@ -2,6 +2,7 @@ package io.leasehold.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.EnclosingTransactions;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.ConfirmedWrites;
 import io.leasehold.client.internal.lock.GuardedWork;
@@ -42,6 +43,9 @@ public final class NamedRun {
     this.held = held;
     this.key = held.exclusiveName().plus(ConfirmedWrites.RUNS_SUFFIX);
     this.name = checkName(name);
+    if (held.guardsDatabase()) {
+      EnclosingTransactions.requireNoneForRun(name);
+    }
     // Writing the record unchanged proves that the run can be recorded.
     this.earlier = addUnlessRecorded(List.of());
   }

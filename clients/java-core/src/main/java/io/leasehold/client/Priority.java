@@ -58,6 +58,7 @@ public final class Priority {
         0,
         value,
         level,
-        level == 0 ? 0 : afterMillis);
+        level == 0 ? 0 : afterMillis,
+        true);
   }
 }

@@ -9,6 +9,8 @@ import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.OwnedLease;
 import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.protocol.LockSpec;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -55,6 +57,7 @@ public final class Session implements AutoCloseable {
   private volatile @Nullable OwnedLease lease;
 
   private volatile boolean isClosed;
+  private volatile boolean guardsDatabase = true;
 
   private Session(ClientContext core, Duration ttl, OnLoss onLoss) {
     this.core = core;
@@ -362,6 +365,27 @@ public final class Session implements AutoCloseable {
   }
 
   /**
+   * Sets {@link LockOptions#guardsDatabase} for all locks of this session. Call it before the first
+   * lock.
+   *
+   * @return this
+   */
+  @CanIgnoreReturnValue
+  public Session guardsDatabase(boolean isGuarding) {
+    guardsDatabase = isGuarding;
+    return this;
+  }
+
+  LockSpec lockSpec(WaitQueue queue, long number) {
+    return core.lockSpec(queue, number).guardingDatabase(guardsDatabase);
+  }
+
+  /** Returns the session in the cluster that owns a name; see {@link ClusterSessions#of}. */
+  Session inClusterOf(String name) {
+    return clusterSessions.of(name).guardsDatabase(guardsDatabase);
+  }
+
+  /**
    * Returns the named lock without acquiring it. The lock belongs to the thread that acquires it,
    * so do not use it in coroutines. Prefer {@link LeaseClient#withLock} or {@link
    * LeaseClient#withLockAsync}.
@@ -371,7 +395,7 @@ public final class Session implements AutoCloseable {
    * independent locks.
    */
   public DistributedLock lock(String name) {
-    return clusterSessions.of(name).locks.get(name);
+    return inClusterOf(name).locks.get(name);
   }
 
   /**
@@ -379,7 +403,7 @@ public final class Session implements AutoCloseable {
    * applies within this session as well as between sessions.
    */
   public DistributedReadWriteLock readWriteLock(String name) {
-    return new DistributedReadWriteLock(clusterSessions.of(name), name);
+    return new DistributedReadWriteLock(inClusterOf(name), name);
   }
 
   /**
@@ -388,7 +412,7 @@ public final class Session implements AutoCloseable {
    * @param permits the maximum number of concurrent holders; the same for all clients
    */
   public DistributedSemaphore semaphore(String name, int permits) {
-    return new DistributedSemaphore(clusterSessions.of(name), name, permits);
+    return new DistributedSemaphore(inClusterOf(name), name, permits);
   }
 
   /**

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects transactions of a lock's former holders on PostgreSQL, MariaDB or MySQL. Prefer {@link
@@ -50,6 +51,17 @@ public final class SqlFence implements AutoCloseable {
     return raiseOn(connection, new Fence(List.of(hold.held()), idleMax));
   }
 
+  /**
+   * Fences the connection's transaction like {@link #raise(Hold, Connection, Duration)}, for
+   * several locks at once.
+   *
+   * @param idleMax null for the TTL of the first hold
+   */
+  public static SqlFence raiseAll(
+      List<Hold> holds, Connection connection, @Nullable Duration idleMax) throws SQLException {
+    return raiseOn(connection, new Fence(holds.stream().map(Hold::held).toList(), idleMax));
+  }
+
   private static SqlFence raiseOn(Connection connection, Fence fence) throws SQLException {
     fence.raise(new JdbcSession(connection));
     return new SqlFence(fence);
@@ -67,6 +79,18 @@ public final class SqlFence implements AutoCloseable {
    */
   public void requireCommittable() throws SQLException {
     fence.requireCommittable();
+  }
+
+  /**
+   * Protects a read-only transaction, which cannot write a fence of its own. Call it first in that
+   * transaction, after this fence's transaction has committed. It forbids writes. On a replica, it
+   * waits up to the hold's TTL until that commit has arrived.
+   *
+   * @throws java.sql.SQLTransientException if the replica is still behind
+   * @throws LeaseLostException if a later holder has raised the fence
+   */
+  public void beginReadOnly(Connection connection) throws SQLException {
+    fence.beginReadOnly(connection);
   }
 
   /**

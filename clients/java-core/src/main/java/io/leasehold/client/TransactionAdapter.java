@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.EnclosingTransactions;
 import io.leasehold.client.internal.sql.AdaptedTransaction;
-import io.leasehold.client.internal.sql.EnclosingTransactions;
 import io.leasehold.client.internal.sql.Fence;
 import io.leasehold.client.internal.sql.JdbcTransaction;
 import io.leasehold.client.internal.sql.SqlLibrary;

@@ -104,7 +104,7 @@ final class SimulatedUser {
     registration = Registration.startSoon(core, Bytes.of("r/" + number), Bytes.of("up"), ttl());
     election =
         new LeaderElection(
-            core, new LockSpec(ELECTION, 0, Bytes.of("me"), 0, 0), ttl(), this::heard, time);
+            core, new LockSpec(ELECTION, 0, Bytes.of("me"), 0, 0, true), ttl(), this::heard, time);
   }
 
   private void sent(Request request) {

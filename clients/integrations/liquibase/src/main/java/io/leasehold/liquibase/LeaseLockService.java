@@ -3,6 +3,7 @@ package io.leasehold.liquibase;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClock;
 import io.leasehold.client.LeaseholdException;
+import io.leasehold.client.LockOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -109,13 +110,14 @@ public final class LeaseLockService extends StandardLockService {
   private Optional<Hold> takeLease(MigrationCluster cluster, Duration wait)
       throws InterruptedException {
     String name = LockName.of(database);
-    Duration ttl = MigrationCluster.ttl();
-    Optional<Hold> hold = cluster.client().tryHold(name, NOW, ttl);
-    if (hold.isPresent() || wait.isZero()) {
+    // A migration commits by itself, whatever transaction its caller has.
+    LockOptions options = LockOptions.defaults().ttl(MigrationCluster.ttl()).guardsDatabase(false);
+    Optional<Hold> hold = cluster.client().tryHold(name, options.maxWait(NOW));
+    if (hold.isPresent() || wait.compareTo(NOW) <= 0) {
       return hold;
     }
     log().info("Waiting for the changelog lock " + name);
-    return cluster.client().tryHold(name, wait, ttl);
+    return cluster.client().tryHold(name, options.maxWait(wait));
   }
 
   private boolean lockRow(MigrationLock lock, long endNanos)

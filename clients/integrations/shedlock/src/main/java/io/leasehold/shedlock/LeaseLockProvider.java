@@ -6,6 +6,7 @@ import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseClock;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseholdException;
+import io.leasehold.client.LockOptions;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
@@ -27,6 +28,10 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 public final class LeaseLockProvider implements ExtensibleLockProvider {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration TTL_MIN = Duration.ofSeconds(1);
+
+  /** ShedLock's locks are independent of the caller's transaction. */
+  private static final LockOptions IF_FREE =
+      LockOptions.defaults().maxWait(Duration.ZERO).guardsDatabase(false);
 
   private final LeaseClient client;
   private final String prefix;
@@ -67,7 +72,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
       if (client.holder(key).isPresent()) {
         return Optional.empty();
       }
-      Optional<Hold> hold = client.tryHold(key, Duration.ZERO, ttl(configuration));
+      Optional<Hold> hold = client.tryHold(key, IF_FREE.ttl(ttl(configuration)));
       return hold.isEmpty() ? Optional.empty() : begin(hold.get(), configuration, askedNanos);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

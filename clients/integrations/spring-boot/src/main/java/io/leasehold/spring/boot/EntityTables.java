@@ -35,19 +35,20 @@ final class EntityTables {
 
   private static boolean canRead(Connection connection, String table) throws SQLException {
     // On PostgreSQL, the error would abort the whole transaction.
-    Savepoint before = connection.setSavepoint();
-    boolean isFound = true;
+    boolean needsSavepoint =
+        !connection.getAutoCommit() && connection.getMetaData().supportsSavepoints();
+    Savepoint before = needsSavepoint ? connection.setSavepoint() : null;
     try (Statement statement = connection.createStatement()) {
       statement.execute("SELECT 1 FROM " + table + " probe WHERE 1 = 0");
+      return true;
     } catch (SQLException e) {
-      connection.rollback(before);
+      if (before != null) {
+        connection.rollback(before);
+      }
       // SQLite has no SQL states.
-      isFound =
-          e.getSQLState() == null
-              ? !String.valueOf(e.getMessage()).contains("no such table")
-              : !NO_SUCH_TABLE.contains(e.getSQLState());
+      return e.getSQLState() == null
+          ? !String.valueOf(e.getMessage()).contains("no such table")
+          : !NO_SUCH_TABLE.contains(e.getSQLState());
     }
-    connection.releaseSavepoint(before);
-    return isFound;
   }
 }

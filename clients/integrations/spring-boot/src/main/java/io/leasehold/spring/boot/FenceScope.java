@@ -1,28 +1,31 @@
 package io.leasehold.spring.boot;
 
+import io.leasehold.client.Hold;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Tracks the fenced calls in progress on one thread, and the transactions that they have open. */
 final class FenceScope {
   private static final ThreadLocal<@Nullable FenceScope> CURRENT = new ThreadLocal<>();
 
-  private record Call(FenceRequest fence, TransactionOutcomes outcomes) {}
-
   /** The outermost first. */
-  private final Deque<Call> calls = new ArrayDeque<>();
+  private final Deque<FenceRequest> calls = new ArrayDeque<>();
 
   private final List<OpenTransaction> transactions = new ArrayList<>();
+
+  /** The latest fence that each manager has committed. */
+  private final Map<AbstractPlatformTransactionManager, TransactionFence> committed =
+      new HashMap<>();
 
   private FenceScope() {}
 
@@ -33,10 +36,10 @@ final class FenceScope {
 
   static void requireNoTransaction() {
     FenceScope scope = current();
-    if (TransactionSynchronizationManager.isActualTransactionActive()
-        || (scope != null && scope.locksFenceRows())) {
+    if (ThreadTransactions.isInTransaction() || (scope != null && scope.locksFenceRows())) {
       throw new IllegalStateException(
-          "fenced work cannot be called within a transaction, unless the same lock fences that transaction");
+          "fenced work cannot be called within a transaction, unless the same locks fence that transaction."
+              + " Take all locks first, and begin the transaction under them");
     }
   }
 
@@ -45,12 +48,12 @@ final class FenceScope {
    *
    * @throws IllegalStateException if a transaction is open that lacks this fence
    */
-  static FenceScope enter(FenceRequest fence, TransactionOutcomes outcomes) {
+  static FenceScope enter(FenceRequest fence) {
     FenceScope scope = Objects.requireNonNullElseGet(current(), FenceScope::new);
     if (!scope.isReenteredBy(fence)) {
       requireNoTransaction();
     }
-    scope.calls.addLast(new Call(fence, outcomes));
+    scope.calls.addLast(fence);
     CURRENT.set(scope);
     return scope;
   }
@@ -63,37 +66,50 @@ final class FenceScope {
   }
 
   private boolean isReenteredBy(FenceRequest fence) {
-    return fences().anyMatch(fence::hasSameLockAs)
-        && transactions.stream().noneMatch(transaction -> transaction.lacks(fence));
+    return TransactionFence.containsAll(holdsOf(calls.stream()), fence.holds())
+        && transactions.stream()
+            .allMatch(open -> !fence.appliesTo(open.manager) || open.isFencedBy(fence.holds()));
   }
 
-  private Stream<FenceRequest> fences() {
-    return calls.stream().map(Call::fence);
+  private static List<Hold> holdsOf(Stream<FenceRequest> fences) {
+    return fences.flatMap(fence -> fence.holds().stream()).toList();
   }
 
-  /** Returns the fences of a manager's next transaction, the outermost first. */
-  List<FenceRequest> fencesOf(AbstractPlatformTransactionManager manager) {
-    List<FenceRequest> chosen = new ArrayList<>();
-    for (Call call : calls) {
-      FenceRequest fence = call.fence();
-      if (fence.appliesTo(manager)
-          && (fence.setsIdleTime() || chosen.stream().noneMatch(fence::hasSameLockAs))) {
-        chosen.add(fence);
-      }
-    }
-    return chosen;
+  private Stream<FenceRequest> callsOf(AbstractPlatformTransactionManager manager) {
+    return calls.stream().filter(call -> call.appliesTo(manager));
+  }
+
+  /** Returns the holds that fence a manager's next transaction. */
+  List<Hold> holdsOf(AbstractPlatformTransactionManager manager) {
+    return holdsOf(callsOf(manager));
+  }
+
+  /** Returns the fence of a manager's next transaction; null if no call fences that manager. */
+  @Nullable TransactionFence nextFence(AbstractPlatformTransactionManager manager) {
+    List<Hold> holds = holdsOf(manager);
+    Duration maxIdle =
+        callsOf(manager)
+            .flatMap(call -> Stream.ofNullable(call.maxIdle()))
+            .reduce((outer, inner) -> inner)
+            .orElse(null);
+    return holds.isEmpty()
+        ? null
+        : new TransactionFence(
+            holds, maxIdle, committed.get(manager), fence -> committed.put(manager, fence));
   }
 
   /**
-   * Returns whether committed fences already keep all former holders out of a manager's database.
+   * Returns whether a committed fence already keeps all former holders out of a manager's database.
    */
   boolean isCommittedIn(AbstractPlatformTransactionManager manager) {
-    return fencesOf(manager).stream()
-        .allMatch(
-            fence ->
-                fences()
-                    .filter(fence::hasSameLockAs)
-                    .anyMatch(same -> same.isCommittedIn(manager)));
+    TransactionFence latest = committed.get(manager);
+    return latest != null && latest.covers(holdsOf(manager));
+  }
+
+  /** Returns whether the latest committed fence can protect a read-only transaction. */
+  boolean canReadIn(AbstractPlatformTransactionManager manager) {
+    TransactionFence latest = committed.get(manager);
+    return latest != null && latest.hasOnly(holdsOf(manager));
   }
 
   boolean locksFenceRows() {
@@ -108,12 +124,8 @@ final class FenceScope {
     transactions.remove(transaction);
   }
 
-  Optional<OpenTransaction> find(TransactionExecution status) {
-    return transactions.stream().filter(transaction -> transaction.has(status)).findFirst();
-  }
-
   /** Reports the outcome of a transaction to all calls that enclose it. */
   void report(Consumer<TransactionOutcomes> outcome) {
-    calls.stream().map(Call::outcomes).forEach(outcome);
+    calls.stream().map(FenceRequest::outcomes).forEach(outcome);
   }
 }

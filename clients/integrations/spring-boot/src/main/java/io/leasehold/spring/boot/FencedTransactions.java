@@ -1,6 +1,7 @@
 package io.leasehold.spring.boot;
 
 import io.leasehold.client.Hold;
+import io.leasehold.client.Holds;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.SqlFence;
 import java.time.Duration;
@@ -29,7 +30,7 @@ public final class FencedTransactions {
 
   /** Creates an instance for a manager with JDBC connections, which need not be a bean. */
   public FencedTransactions(PlatformTransactionManager manager) {
-    this(SingletonSupplier.of(FenceListener.attach(manager)), null);
+    this(SingletonSupplier.of(TransactionTracker.attach(manager)), null);
   }
 
   private FencedTransactions(
@@ -41,7 +42,7 @@ public final class FencedTransactions {
   /** Finds the manager at the first use, since an application may have none or several. */
   static FencedTransactions lazy(Supplier<PlatformTransactionManager> manager) {
     return new FencedTransactions(
-        SingletonSupplier.of(() -> FenceListener.attach(manager.get())), null);
+        SingletonSupplier.of(() -> TransactionTracker.attach(manager.get())), null);
   }
 
   /**
@@ -55,12 +56,22 @@ public final class FencedTransactions {
     return new FencedTransactions(manager, maxIdle);
   }
 
-  /** Runs work that has no result in a fenced transaction; see {@link #call}. */
+  /** Runs work that has no result in a fenced transaction; see {@link #call(Hold, Function)}. */
   public void run(Hold hold, Consumer<TransactionStatus> work) {
+    run(List.of(hold), work);
+  }
+
+  /** Runs work that has no result in a transaction with the fences of several locks. */
+  public void run(Holds holds, Consumer<TransactionStatus> work) {
+    run(FenceRequest.list(holds), work);
+  }
+
+  @SuppressWarnings("try") // The suspension only has to end.
+  private void run(List<Hold> holds, Consumer<TransactionStatus> work) {
     AbstractPlatformTransactionManager chosen = manager.obtain();
     FenceScope scope =
-        FenceScope.enter(new FenceRequest(hold, chosen, maxIdle), new TransactionOutcomes());
-    try {
+        FenceScope.enter(new FenceRequest(holds, chosen, maxIdle, new TransactionOutcomes()));
+    try (ThreadTransactions.Suspension ended = ThreadTransactions.suspendIfEnded()) {
       new TransactionTemplate(chosen).executeWithoutResult(work);
     } finally {
       scope.leave();
@@ -76,8 +87,18 @@ public final class FencedTransactions {
    *     changes
    */
   public <T extends @Nullable Object> T call(Hold hold, Function<TransactionStatus, T> work) {
+    return call(List.of(hold), work);
+  }
+
+  /** Runs work like {@link #call(Hold, Function)}, with the fences of several locks. */
+  public <T extends @Nullable Object> T call(Holds holds, Function<TransactionStatus, T> work) {
+    return call(FenceRequest.list(holds), work);
+  }
+
+  private <T extends @Nullable Object> T call(
+      List<Hold> holds, Function<TransactionStatus, T> work) {
     List<T> result = new ArrayList<>(1);
-    run(hold, status -> result.add(work.apply(status)));
+    run(holds, status -> result.add(work.apply(status)));
     return result.get(0);
   }
 }

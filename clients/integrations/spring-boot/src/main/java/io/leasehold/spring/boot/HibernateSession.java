@@ -1,9 +1,11 @@
 package io.leasehold.spring.boot;
 
+import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,13 +25,9 @@ import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
-import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.transaction.support.AbstractPlatformTransactionManager;
-import org.springframework.transaction.support.ResourceTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Refreshes the entities that a session of Hibernate 6 or 7 has cached before a fence, as with
+ * Refreshes the entities that a session of Hibernate 6 or 7 has cached before a lock, as with
  * open-in-view.
  *
  * <p>It uses Hibernate's SPI, since JPA cannot list the managed entities. The session's thread.
@@ -41,19 +39,16 @@ final class HibernateSession implements OrmSession {
     this.session = session;
   }
 
-  static OrmSession of(AbstractPlatformTransactionManager manager) {
-    if (manager instanceof ResourceTransactionManager resources
-        && TransactionSynchronizationManager.getResource(resources.getResourceFactory())
-            instanceof EntityManagerHolder holder
-        && holder.getEntityManager().getDelegate() instanceof EventSource session) {
-      return new HibernateSession(session);
-    }
-    return NONE;
+  static Optional<OrmSession> of(EntityManager entities) {
+    return entities.getDelegate() instanceof EventSource session
+        ? Optional.of(new HibernateSession(session))
+        : Optional.empty();
   }
 
   @Override
   public void refreshEntities() {
     requireNoChanges();
+    endImplicitTransaction();
     forgetCollectionShortcuts();
     List<CachedEntity> stale = new ArrayList<>();
     List<CachedEntity> deleted = new ArrayList<>();
@@ -70,6 +65,21 @@ final class HibernateSession implements OrmSession {
     stale.forEach(cached -> refresh(cached, replaced));
     deleted.forEach(replaced::watchDeleted);
     deleted.forEach(this::detach);
+  }
+
+  /**
+   * Without auto-commit, an earlier read has left a transaction open, whose snapshot may be old.
+   */
+  private void endImplicitTransaction() {
+    if (!session.isTransactionInProgress()
+        && session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected()) {
+      session.doWork(
+          connection -> {
+            if (!connection.getAutoCommit()) {
+              connection.commit();
+            }
+          });
+    }
   }
 
   private void compare(
@@ -113,7 +123,7 @@ final class HibernateSession implements OrmSession {
       loadedEntities().forEach(cached -> markEqualColumnsClean(cached, undo));
       if (session.isDirty()) {
         throw new IllegalStateException(
-            "an entity was changed before the fence, so the change may rest on stale data; change it within the fenced transaction");
+            "an entity was changed before the lock or its fence, so the change may rest on stale data; change it in the transaction under the lock");
       }
     } finally {
       undo.forEach(Runnable::run);

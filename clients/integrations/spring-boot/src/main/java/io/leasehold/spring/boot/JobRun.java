@@ -1,12 +1,13 @@
 package io.leasehold.spring.boot;
 
-import io.leasehold.client.HeldWork;
 import io.leasehold.client.Hold;
+import io.leasehold.client.Holds;
+import io.leasehold.client.HoldsCall;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LossReason;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.Function;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -26,14 +27,17 @@ final class JobRun {
   private final LeaseLocks locks;
   private final Shutdown shutdown;
   private final LockedMethod method;
-  private final Function<TransactionOutcomes, HeldWork<Boolean>> body;
+  private final List<String> lockNames;
+  private final Function<TransactionOutcomes, HoldsCall<Object, Exception>> body;
   private final String name;
 
   JobRun(
       LeaseLocks locks,
       Shutdown shutdown,
       LockedMethod method,
-      Function<TransactionOutcomes, HeldWork<Boolean>> body) {
+      List<String> lockNames,
+      Function<TransactionOutcomes, HoldsCall<Object, Exception>> body) {
+    this.lockNames = lockNames;
     this.locks = locks;
     this.shutdown = shutdown;
     this.method = method;
@@ -41,14 +45,14 @@ final class JobRun {
     this.name = method.runNameAt(InstantSource.system().instant());
   }
 
-  void perform() throws Exception {
+  /** Returns false if the lock was busy. */
+  boolean perform() throws Exception {
     // A lock that an outer call holds cannot be taken anew.
-    boolean canRetry = method.isFenced() && !locks.isHeldHere(method.lock());
+    boolean canRetry = method.isFenced() && lockNames.stream().noneMatch(locks::isHeldHere);
     for (int number = 1; ; number++) {
       Attempt attempt = new Attempt(number > 1);
       try {
-        attempt.run();
-        return;
+        return attempt.run();
       } catch (Exception e) {
         if (!canRetry || number == ATTEMPTS_MAX || shutdown.hasBegun() || !attempt.isVetoed(e)) {
           throw e;
@@ -66,7 +70,7 @@ final class JobRun {
   /** Takes the lock once, and notes how far the method gets. */
   private final class Attempt {
     private final TransactionOutcomes outcomes = new TransactionOutcomes();
-    private final HeldWork<Boolean> work = body.apply(outcomes);
+    private final HoldsCall<Object, Exception> work = body.apply(outcomes);
     private final boolean isRetry;
     private boolean hasBegun;
     private boolean hasReturned;
@@ -76,31 +80,34 @@ final class JobRun {
       this.isRetry = isRetry;
     }
 
-    void run() throws Exception {
+    boolean run() throws Exception {
       // A retry waits out the outage, since the other instances may have skipped the run by now.
-      locks.runWithin(
-          method.lock(),
-          isRetry ? Optional.empty() : method.maxWait(),
-          hold -> {
-            hold.once(name, this::callMethod)
-                .ifPresent(earlier -> LOG.info(method.lock() + " is skipped: " + earlier));
+      return locks.tryWithLocks(
+          lockNames,
+          isRetry ? method.optionsWithoutLimit() : method.options(),
+          holds -> {
+            String lock = lockNames.get(0);
+            holds
+                .get(lock)
+                .once(name, hold -> callMethod(holds, hold))
+                .ifPresent(earlier -> LOG.info(lock + " is skipped: " + earlier));
             return true;
           });
     }
 
-    private void callMethod(Hold hold) throws Exception {
+    private void callMethod(Holds holds, Hold hold) throws Exception {
       if (isRetry && shutdown.hasBegun()) {
         throw new LeaseLostException("the application shuts down", LossReason.CLOSED);
       }
       hasBegun = true;
       try {
-        RunningJob.run(shutdown, hold, work);
+        RunningJob.run(shutdown, () -> work.call(holds));
         hasReturned = true;
       } catch (LeaseLostException e) {
         wasStopped = hold.isHandOverRequested();
         throw e;
       } finally {
-        wasStopped |= wasAtRisk(hold);
+        wasStopped |= wasAtRisk(holds);
       }
     }
 
@@ -115,10 +122,10 @@ final class JobRun {
     }
   }
 
-  /** Asks the hold, since the method's exception may be about another lock, or hide the cause. */
-  private static boolean wasAtRisk(Hold hold) {
+  /** Asks the holds, since the method's exception may be about another lock, or hide the cause. */
+  private static boolean wasAtRisk(Holds holds) {
     try {
-      hold.requireHeld();
+      holds.requireHeld();
       return false;
     } catch (LeaseLostException e) {
       return e.reason() != LossReason.CLOSED;

@@ -1,32 +1,39 @@
 package io.leasehold.spring.boot;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.leasehold.client.DistributedLock;
+import io.leasehold.client.HeldCall;
 import io.leasehold.client.HeldWork;
 import io.leasehold.client.Hold;
+import io.leasehold.client.HoldsCall;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LockCalls;
+import io.leasehold.client.LockOptions;
+import io.leasehold.client.NotAcquiredException;
+import io.leasehold.client.ReentrantLocks;
 import io.leasehold.client.Session;
+import io.leasehold.client.UnavailableException;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs work under distributed locks. The thread is interrupted when its lock is at risk, a third of
- * the TTL before another client can acquire it.
+ * Runs work under the locks that {@link Locked} methods use. The thread is interrupted when a lock
+ * is at risk, a third of the TTL before another client can acquire it.
  *
- * <p>All locks are attached to one lease, which is renewed until this is closed. They are reentrant
- * per thread. Each run is observed as {@code lease.lock}. Thread-safe.
+ * <p>All locks share one lease, which is renewed until this is closed. If that lease is lost, they
+ * are all lost. They are reentrant per thread. Each call is observed as {@code lease.lock}.
+ * Thread-safe.
  */
-public final class LeaseLocks implements AutoCloseable {
-  private static final Duration ENDLESS = Duration.ofDays(36_500);
-
+public final class LeaseLocks implements LockCalls, AutoCloseable {
   /** Records for each run whether its lock was acquired. */
   private static final String TAKEN = "lease.lock.taken";
 
   private final Session session;
-  private final String prefix;
+  private final ReentrantLocks locks;
   private final ObservationRegistry observations;
 
   /**
@@ -38,79 +45,90 @@ public final class LeaseLocks implements AutoCloseable {
   public LeaseLocks(
       LeaseClient client, String prefix, Duration ttl, ObservationRegistry observations) {
     this.session = client.startSession(ttl);
-    this.prefix = prefix;
+    this.locks = new ReentrantLocks(session, prefix);
     this.observations = observations;
   }
 
-  /**
-   * Runs work under a lock, waiting indefinitely to acquire it.
-   *
-   * @throws LeaseLostException if the lock was lost or at risk before the work was done
-   */
-  public <T> T run(String name, HeldWork<T> work) throws Exception {
-    Observation observation = observation(name);
-    return observation.observeChecked(
-        () -> {
-          DistributedLock lock = session.lock(prefix + name);
-          while (!isTaken(lock, ENDLESS, observation)) {
-            // A lifetime is over.
-          }
-          return runAndRelease(lock, work);
-        });
-  }
-
-  /**
-   * Runs work under a lock, if it is acquired within a timeout.
-   *
-   * @param wait the timeout; zero to run only if the lock is free now
-   * @return whether the lock was acquired and the work is done
-   * @throws LeaseLostException if the lock was lost or at risk before the work was done
-   */
-  public boolean tryRun(String name, Duration wait, HeldWork<?> work) throws Exception {
-    Observation observation = observation(name);
-    return observation.observeChecked(
-        () -> {
-          DistributedLock lock = session.lock(prefix + name);
-          boolean isTaken = isTaken(lock, wait, observation);
-          if (isTaken) {
-            runAndRelease(lock, work);
-          }
-          return isTaken;
-        });
-  }
-
-  /** As {@link #tryRun}, and without a timeout as {@link #run}. */
+  @Override
   @CanIgnoreReturnValue
-  boolean runWithin(String name, Optional<Duration> wait, HeldWork<?> work) throws Exception {
-    return tryRun(name, wait.orElse(ENDLESS), work);
+  public <T, E extends Exception> T callWithLock(
+      String name, LockOptions options, HeldCall<T, E> work) throws E, InterruptedException {
+    return callWithLocks(List.of(name), options, holds -> work.call(holds.get(name)));
   }
 
-  private Observation observation(String name) {
-    return Observation.createNotStarted("lease.lock", observations)
-        .contextualName("lock " + name)
-        .lowCardinalityKeyValue(TAKEN, "false")
-        .highCardinalityKeyValue("lease.lock.name", name);
-  }
-
-  private static boolean isTaken(DistributedLock lock, Duration wait, Observation observation)
-      throws InterruptedException {
-    boolean isTaken = lock.tryLockThroughOutages(wait);
-    observation.lowCardinalityKeyValue(TAKEN, Boolean.toString(isTaken));
-    return isTaken;
-  }
-
+  @Override
   @CanIgnoreReturnValue
-  private static <T> T runAndRelease(DistributedLock lock, HeldWork<T> work) throws Exception {
-    try {
-      return lock.runWhileHeld(work);
+  @SuppressWarnings("try") // The scope only has to end.
+  public <T, E extends Exception> T callWithLocks(
+      Collection<String> names, LockOptions options, HoldsCall<T, E> work)
+      throws E, InterruptedException {
+    String label = String.join(", ", names);
+    Observation observation =
+        Observation.createNotStarted("lease.lock", observations)
+            .contextualName("lock " + label)
+            .lowCardinalityKeyValue(TAKEN, "false")
+            .highCardinalityKeyValue("lease.lock.name", label)
+            .start();
+    AtomicBoolean isTaken = new AtomicBoolean();
+    try (Observation.Scope scope = observation.openScope()) {
+      return locks.callWithLocks(
+          names,
+          options,
+          holds -> {
+            isTaken.set(true);
+            observation.lowCardinalityKeyValue(TAKEN, "true");
+            return work.call(holds);
+          });
+    } catch (Throwable e) {
+      if (isTaken.get() || !(e instanceof NotAcquiredException)) {
+        observation.error(e);
+      }
+      throw e;
     } finally {
-      // If losing the lock affected the work, an exception was already thrown.
-      lock.release();
+      observation.stop();
     }
   }
 
+  /** Runs work like {@link #callWithLock(String, HeldCall)}, but declares any exception. */
+  public <T> T run(String name, HeldWork<T> work) throws Exception {
+    return callWithLock(name, work::run);
+  }
+
+  /**
+   * Runs work under a lock, unless the lock stays busy for a time.
+   *
+   * @param wait zero to run only if the lock is free now
+   * @return whether the lock was acquired and the work is done
+   * @throws UnavailableException if the cluster does not answer
+   * @throws LeaseLostException if the lock was lost or at risk before the work was done
+   */
+  public boolean tryRun(String name, Duration wait, HeldWork<?> work) throws Exception {
+    LockOptions options = LockOptions.defaults().maxWait(wait.isNegative() ? Duration.ZERO : wait);
+    return tryWithLocks(List.of(name), options, holds -> work.run(holds.get(name)));
+  }
+
+  /** Returns false if one of the locks was busy, but not if a lock inside the work was. */
+  boolean tryWithLocks(List<String> names, LockOptions options, HoldsCall<?, Exception> work)
+      throws Exception {
+    AtomicBoolean hasBegun = new AtomicBoolean();
+    try {
+      callWithLocks(
+          names,
+          options,
+          holds -> {
+            hasBegun.set(true);
+            return work.call(holds);
+          });
+    } catch (NotAcquiredException e) {
+      if (hasBegun.get()) {
+        throw e;
+      }
+    }
+    return hasBegun.get();
+  }
+
   boolean isHeldHere(String name) {
-    return session.lock(prefix + name).currentHold().isPresent();
+    return locks.currentHold(name).isPresent();
   }
 
   /**
@@ -119,9 +137,8 @@ public final class LeaseLocks implements AutoCloseable {
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
   public Hold hold(String name) {
-    return session
-        .lock(prefix + name)
-        .currentHold()
+    return locks
+        .currentHold(name)
         .orElseThrow(
             () -> new IllegalMonitorStateException("this thread does not have the lock " + name));
   }
@@ -149,7 +166,7 @@ public final class LeaseLocks implements AutoCloseable {
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
   public long fencingToken(String name) {
-    return session.lock(prefix + name).fencingToken();
+    return hold(name).fencingToken();
   }
 
   /**

@@ -12,26 +12,38 @@ import java.lang.annotation.Target;
  * fail, the method's thread is interrupted and the caller gets a {@link LeaseLostException}.
  *
  * <p>The lock is acquired before the method's transaction begins, and released after the
- * transaction ends. It covers only the call itself, not asynchronous work that continues after the
- * method returns. As with other Spring annotations, a call from within the same bean bypasses the
- * proxy and takes no lock.
+ * transaction ends. That transaction gets fresh entities, and rolls back if the lock was at risk. A
+ * call inside another writing transaction is refused. If the method returns a {@link
+ * java.util.concurrent.CompletionStage}, the lock is kept until that completes.
  *
- * <p>For suspending functions and reactive code, use {@link
- * io.leasehold.client.LeaseClient#withLockAsync} instead.
+ * <p>As with other Spring annotations, a call from within the same bean bypasses the proxy and
+ * takes no lock.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Locked {
-  /** Returns the lock's name, which may have placeholders such as {@code ${app.region}}. */
-  String value();
+  /**
+   * Returns the names of one or more locks. A name may have placeholders such as {@code
+   * ${app.region}}, and SpEL templates over the arguments, such as {@code order-#{#id}}.
+   */
+  String[] value();
 
   /**
-   * Returns the timeout for acquiring the lock, such as {@code 0s} or {@code 5m}; empty to wait
-   * indefinitely. On timeout, a void method is skipped, and any other throws {@link
+   * Returns the timeout for acquiring the locks, such as {@code 0s} or {@code 5m}; empty to wait
+   * indefinitely. If a lock stays busy, a scheduled method is skipped, and any other throws {@link
    * LockBusyException}.
    */
   String maxWait() default "";
+
+  /** Returns whether a void method that is not scheduled is skipped, too, if a lock stays busy. */
+  boolean skipIfBusy() default false;
+
+  /**
+   * Returns whether the lock protects what transactions write. Set it to false if the lock guards
+   * something else, so that the method may be called inside a transaction.
+   */
+  boolean guardsDatabase() default true;
 
   /**
    * Returns the timeout for acquiring the lock. This is an alias of {@link #maxWait}; set only one
@@ -40,9 +52,9 @@ public @interface Locked {
   String atMost() default "";
 
   /**
-   * Returns whether to protect the method's transactions from former holders of the lock. If true,
-   * each transaction that the method begins on its own thread uses a {@link
-   * io.leasehold.client.SqlFence}, and rolls back if the lock was at risk before the commit.
+   * Returns whether the database itself rejects the transactions of former holders, even of one
+   * that was paused just before its commit. If true, each transaction that the method begins on its
+   * own thread uses a {@link io.leasehold.client.SqlFence}.
    */
   boolean fenced() default false;
 

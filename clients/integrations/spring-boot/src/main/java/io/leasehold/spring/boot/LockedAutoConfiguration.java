@@ -31,13 +31,13 @@ public final class LockedAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(name = "org.springframework.jdbc.datasource.JdbcTransactionObjectSupport")
+  @ConditionalOnClass(name = "org.springframework.transaction.TransactionExecution")
   static final class Transactions {
     private Transactions() {}
 
     @Bean
-    static TransactionFences leaseholdTransactionFences(ConfigurableListableBeanFactory beans) {
-      return new TransactionFences(beans);
+    static ManagedTransactions leaseholdManagedTransactions(ConfigurableListableBeanFactory beans) {
+      return new ManagedTransactions(beans);
     }
 
     @Bean
@@ -47,6 +47,7 @@ public final class LockedAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
+    @ConditionalOnClass(name = "org.springframework.jdbc.datasource.JdbcTransactionObjectSupport")
     static FencedTransactions leaseholdFencedTransactions(
         ObjectProvider<PlatformTransactionManager> manager) {
       return FencedTransactions.lazy(manager::getObject);

@@ -1,14 +1,25 @@
 package io.leasehold.spring.boot;
 
+import io.leasehold.client.LockOptions;
 import io.leasehold.client.NamedRun;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
 
 /** Reads the attributes of a {@link Locked} method, and resolves their placeholders. Immutable. */
 final class LockedMethod {
@@ -17,16 +28,64 @@ final class LockedMethod {
   private final Method method;
   private final Locked locked;
   private final UnaryOperator<String> placeholders;
+  private final List<LockName> names;
+  private final boolean isScheduled;
 
+  /**
+   * @throws IllegalStateException if the method cannot be locked, or its attributes are invalid
+   */
   LockedMethod(Method method, UnaryOperator<String> placeholders) {
     this.method = method;
     this.locked =
         Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, Locked.class));
     this.placeholders = placeholders;
+    this.names =
+        Stream.of(locked.value())
+            .map(name -> new LockName(placeholders.apply(name), method))
+            .toList();
+    this.isScheduled =
+        !AnnotatedElementUtils.getMergedRepeatableAnnotations(
+                method, Scheduled.class, Schedules.class)
+            .isEmpty();
+    checkMethod();
+    checkAttributes();
+  }
+
+  private void checkMethod() {
+    require(
+        (method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL | Modifier.STATIC)) == 0,
+        "a method that is not private, final or static, since Spring's proxy cannot intercept those");
+    require(
+        !isLazy(),
+        "a method that is not reactive or suspending, since its work would run after the release."
+            + " Return a CompletableFuture, or use LeaseClient.withLockAsync");
+  }
+
+  private boolean isLazy() {
+    Class<?> type = method.getReturnType();
+    return KotlinDetector.isSuspendingFunction(method)
+        || Flow.Publisher.class.isAssignableFrom(type)
+        || (!CompletionStage.class.isAssignableFrom(type)
+            && ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null);
+  }
+
+  /** Refuses a method that the proxy of a bean, which is in the bean's package, cannot override. */
+  void checkVisibleIn(Class<?> beanClass) {
+    require(
+        (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0
+            || method.getDeclaringClass().getPackageName().equals(beanClass.getPackageName()),
+        "a public or protected method, since "
+            + beanClass.getName()
+            + " inherits it from another package");
   }
 
   /** Refuses attributes that are invalid, contradict each other, or would have no effect. */
-  void check() {
+  private void checkAttributes() {
+    require(!names.isEmpty(), "the name of a lock");
+    require(locked.guardsDatabase() || !isFenced(), "guardsDatabase = true for fenced");
+    require(
+        !locked.skipIfBusy() || (isVoid() && !(locked.maxWait() + locked.atMost()).isEmpty()),
+        "a void method and a maxWait for skipIfBusy");
     if (!locked.maxWait().isEmpty()) {
       require(locked.atMost().isEmpty(), "either maxWait or atMost, which mean the same");
       require(maxWait().filter(Duration::isNegative).isEmpty(), "a maxWait of 0 or more");
@@ -53,8 +112,29 @@ final class LockedMethod {
     return method;
   }
 
-  String lock() {
-    return placeholders.apply(locked.value());
+  /** Returns the names of a call's locks. The runs of a job are recorded under the first. */
+  List<String> locks(@Nullable Object[] arguments) {
+    return names.stream().map(name -> name.of(arguments)).toList();
+  }
+
+  String firstTemplate() {
+    return names.get(0).template();
+  }
+
+  LockOptions options() {
+    return maxWait().map(optionsWithoutLimit()::maxWait).orElseGet(this::optionsWithoutLimit);
+  }
+
+  LockOptions optionsWithoutLimit() {
+    return LockOptions.defaults().guardsDatabase(locked.guardsDatabase());
+  }
+
+  boolean skipsIfBusy() {
+    return locked.skipIfBusy() || (isScheduled && isVoid());
+  }
+
+  private boolean isVoid() {
+    return method.getReturnType() == void.class;
   }
 
   Optional<Duration> maxWait() {

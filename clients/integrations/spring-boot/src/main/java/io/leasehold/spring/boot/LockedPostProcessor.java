@@ -2,7 +2,9 @@ package io.leasehold.spring.boot;
 
 import java.io.Serial;
 import java.lang.reflect.Method;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
@@ -36,14 +38,15 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
   private final transient ConfigurableListableBeanFactory beans;
   private final transient Shutdown shutdown = new Shutdown();
   private final transient JobNames jobs = new JobNames();
+  private final transient Map<Method, LockedMethod> methods = new ConcurrentHashMap<>();
 
   LockedPostProcessor(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
     LockedInterceptor interceptor =
         new LockedInterceptor(
             beans.getBeanProvider(LeaseLocks.class),
-            beans.getBeanProvider(Fencing.class),
-            this::resolve,
+            beans.getBeanProvider(MethodTransactions.class),
+            this::lockedMethod,
             shutdown);
     setBeforeExistingAdvisors(true);
     setProxyTargetClass(true);
@@ -60,8 +63,10 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
         || bean instanceof TaskExecutor
         || bean instanceof TaskScheduler
         || isEligible(AopUtils.getTargetClass(bean))) {
-      Stream.of(ReflectionUtils.getUniqueDeclaredMethods(AopUtils.getTargetClass(bean)))
-          .forEach(method -> check(beanName, method));
+      Class<?> type = AopUtils.getTargetClass(bean);
+      Stream.of(
+              ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS))
+          .forEach(method -> check(beanName, type, method));
       for (String locks : beans.getBeanNamesForType(LeaseLocks.class, false, false)) {
         beans.registerDependentBean(locks, beanName);
       }
@@ -69,15 +74,19 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     return super.postProcessAfterInitialization(bean, beanName);
   }
 
-  /** Refuses a method whose attributes cannot be honoured. */
-  private void check(String beanName, Method method) {
+  /** Refuses a method that cannot be locked as its attributes say. */
+  private void check(String beanName, Class<?> type, Method method) {
     if (AnnotatedElementUtils.hasAnnotation(method, Locked.class)) {
-      LockedMethod locked = new LockedMethod(method, this::resolve);
-      locked.check();
+      LockedMethod locked = lockedMethod(method);
+      locked.checkVisibleIn(type);
       if (locked.isOnce() && locked.schedule().isEnabled()) {
-        jobs.add(locked.lock(), locked.job(), beanName, method);
+        jobs.add(locked.firstTemplate(), locked.job(), beanName, method);
       }
     }
+  }
+
+  private LockedMethod lockedMethod(Method method) {
+    return methods.computeIfAbsent(method, unknown -> new LockedMethod(method, this::resolve));
   }
 
   private String resolve(String text) {

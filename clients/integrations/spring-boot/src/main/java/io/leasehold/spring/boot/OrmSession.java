@@ -1,17 +1,18 @@
 package io.leasehold.spring.boot;
 
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
-import org.springframework.util.ClassUtils;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/**
- * Exposes what a fence needs of a transaction's persistence context. It keeps Hibernate's classes
- * optional.
- */
+/** Exposes what a lock needs of a persistence context. It keeps the classes of JPA optional. */
 interface OrmSession {
-  boolean HAS_HIBERNATE =
-      Stream.of("org.hibernate.Session", "org.springframework.orm.jpa.EntityManagerHolder")
-          .allMatch(name -> ClassUtils.isPresent(name, OrmSession.class.getClassLoader()));
+  boolean HAS_JPA =
+      Stream.of(
+              "jakarta.persistence.EntityManager",
+              "org.springframework.orm.jpa.EntityManagerHolder")
+          .allMatch(SpringTransactions::isPresent);
 
   /** Stands for a transaction with plain JDBC. */
   OrmSession NONE =
@@ -32,13 +33,26 @@ interface OrmSession {
 
   /** Returns a manager's session on this thread: that of its transaction, or of open-in-view. */
   static OrmSession of(AbstractPlatformTransactionManager manager) {
-    return HAS_HIBERNATE ? HibernateSession.of(manager) : NONE;
+    return resourceOf(manager).map(OrmSession::in).orElse(NONE);
+  }
+
+  /** Returns what Spring has bound to this thread for a manager. */
+  static Optional<Object> resourceOf(AbstractPlatformTransactionManager manager) {
+    return manager instanceof ResourceTransactionManager resources
+        ? Optional.ofNullable(
+            TransactionSynchronizationManager.getResource(resources.getResourceFactory()))
+        : Optional.empty();
+  }
+
+  /** Returns the session in a resource that Spring has bound to this thread. */
+  static OrmSession in(Object resource) {
+    return HAS_JPA ? JpaSession.in(resource) : NONE;
   }
 
   /**
    * Reloads the cached entities that may be stale, and detaches those whose rows are deleted.
    *
-   * @throws IllegalStateException if an entity has unsaved changes
+   * @throws IllegalStateException if an entity has unsaved changes, or the provider cannot do this
    */
   void refreshEntities();
 

@@ -38,7 +38,7 @@ final class ReplacedValues implements TransactionObserver {
               owner,
               attribute,
               () -> former,
-              "it was taken from the entity before the fence refreshed that entity; get it from the entity within the fenced transaction"));
+              "it was taken from the entity before the lock refreshed that entity; get it from the entity under the lock"));
     }
   }
 
@@ -51,7 +51,7 @@ final class ReplacedValues implements TransactionObserver {
                         deleted,
                         attribute,
                         () -> deleted.persister().getValue(deleted.entity(), attribute),
-                        "its row was deleted before the fence; load the entity within the fenced transaction")));
+                        "its row was deleted before the lock; load the entity under the lock")));
   }
 
   private void add(Replaced replaced) {

@@ -1,9 +1,8 @@
 package io.leasehold.spring.boot;
 
-import io.leasehold.client.HeldWork;
-import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LossReason;
+import java.util.concurrent.Callable;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
@@ -23,13 +22,13 @@ final class RunningJob {
   }
 
   /** Runs a method, and throws if its run must not be recorded. */
-  static void run(Shutdown shutdown, Hold hold, HeldWork<?> method) throws Exception {
+  static void run(Shutdown shutdown, Callable<?> method) throws Exception {
     boolean isOutermost = CURRENT.get() == null;
     if (isOutermost) {
       CURRENT.set(new RunningJob(shutdown));
     }
     try {
-      Object unused = method.run(hold);
+      Object unused = method.call();
       requireNoInterrupt();
     } finally {
       if (isOutermost) {

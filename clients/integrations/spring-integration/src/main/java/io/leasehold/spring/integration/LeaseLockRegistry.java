@@ -68,7 +68,8 @@ public final class LeaseLockRegistry
    * @param ttl for how long the locks outlive this process
    */
   public LeaseLockRegistry(LeaseClient client, String prefix, Duration ttl) {
-    this.session = client.startSession(ttl);
+    // Spring Integration takes its locks inside the transactions of its flows.
+    this.session = client.startSession(ttl).guardsDatabase(false);
     this.prefix = prefix;
   }
 

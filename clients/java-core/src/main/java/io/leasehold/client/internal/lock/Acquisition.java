@@ -9,6 +9,7 @@ import io.leasehold.client.LossReason;
 import io.leasehold.client.NotAcquiredException;
 import io.leasehold.client.UnavailableException;
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.EnclosingTransactions;
 import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
@@ -99,11 +100,14 @@ public final class Acquisition implements OpenSessions.Open {
   }
 
   /**
-   * As {@link #start}, for a caller that will block its thread, and so must not wait for its own
-   * work.
+   * As {@link #start}, for a caller that will block its thread. It must not wait for its own work,
+   * or be in a transaction.
    */
   public static PendingLock startBlocking(
       ClientContext core, LockSpec lock, LeaseSource leases, WaitTimeout timeout) {
+    if (lock.guardsDatabase()) {
+      EnclosingTransactions.requireNoneForLock(lock.queue().name());
+    }
     if (timeout.isUnlimited()) {
       EnclosingWork.ofThisThread().requireNotBlocking(core, lock.queue());
     }

@@ -4,7 +4,9 @@ import io.leasehold.client.CallInterruptedException;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LossReason;
+import io.leasehold.client.TransactionFramework;
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.EnclosingTransactions;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks one piece of work under a lock, permit or leadership, and remembers the first stop that
  * reaches it. Any thread may stop it.
  */
-public final class GuardedWork {
+public final class GuardedWork implements TransactionFramework.CommitCheck {
   /** Lists how work relates to its hold. */
   public enum Kind {
     /** The hold may outlast the work, and is usable again when its lease recovers. */
@@ -76,7 +78,10 @@ public final class GuardedWork {
     try {
       work.begin();
       hasBegun = true;
-      result = task.call();
+      result =
+          held.guardsDatabase()
+              ? EnclosingTransactions.framework().runUnderLock(work, task)
+              : task.call();
       work.requireRecordable();
     } catch (Exception e) {
       failure = e;
@@ -197,6 +202,16 @@ public final class GuardedWork {
       return isStopped();
     }
     return hasEndedItsHold ? held.reason() != LossReason.CLOSED : remembersRisk();
+  }
+
+  @Override
+  public boolean isReleased() {
+    return hasEndedItsHold && !mustStop();
+  }
+
+  @Override
+  public void requireCommittable() {
+    held.stops().requireCommittable(riskMark);
   }
 
   private boolean isOnThisThread() {

@@ -13,6 +13,7 @@ import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.EnclosingTransactions;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
 import io.leasehold.client.internal.protocol.LockProtocol;
@@ -171,6 +172,17 @@ public final class HeldKey {
           "this needs an exclusive lock, but other holders share " + lock.queue().name());
     }
     return lock.queue().name();
+  }
+
+  public boolean guardsDatabase() {
+    return lock.guardsDatabase();
+  }
+
+  /** Lets the framework of the acquiring thread refresh what it has read before this lock. */
+  public void refreshCachedData() {
+    if (guardsDatabase()) {
+      EnclosingTransactions.framework().lockAcquired(this::isHeld);
+    }
   }
 
   public long fencingToken() {

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.sql;
 
+import io.leasehold.client.internal.EnclosingTransactions;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;

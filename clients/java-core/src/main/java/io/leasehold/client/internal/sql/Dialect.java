@@ -11,10 +11,10 @@ public interface Dialect {
       return new PostgresDialect(session);
     }
     boolean isMariaDb = product.contains("MariaDB");
-    if (isMariaDb || product.startsWith("MySQL")) {
+    if (isMariaDb || isMySql(product)) {
       return new MySqlDialect(session, isMariaDb);
     }
-    String need = "PostgreSQL, MariaDB or MySQL, not " + product;
+    String need = "PostgreSQL, MariaDB or MySQL 8, not " + product;
     Fence.require(product.startsWith("H2") || product.startsWith("SQLite"), need);
     Fence.require(
         allowsUnfenced,
@@ -22,6 +22,12 @@ public interface Dialect {
             + ". To run tests on it without a fence, set allowUnfencedDatabases(true) on the client's builder,"
             + " leasehold.allow-unfenced-databases in Spring, or LEASE_CLIENT_ALLOW_UNFENCED_DATABASES=true");
     return new UnfencedDialect();
+  }
+
+  /** Some servers report a version of MySQL, but lock and time out differently. */
+  private static boolean isMySql(String product) {
+    return product.matches("MySQL ([89]|\\d\\d+)\\..*")
+        && !product.matches("(?i).*(TiDB|Vitess|OceanBase).*");
   }
 
   /** Returns the SQL expression for bytes that are given in hexadecimal. */
@@ -40,15 +46,21 @@ public interface Dialect {
    * has a larger one. In that case, and after an exception, the row is not left locked.
    *
    * @param name the lock's name as a {@link #literal}
-   * @return the row's token
+   * @return the row as this transaction leaves it
    */
-  long raise(String name, long token, long idleSeconds) throws SQLException;
+  FenceRow raise(String name, long token, long idleSeconds) throws SQLException;
 
   /** Sets a marker that ends with the current transaction. */
   void mark() throws SQLException;
 
   /** Returns whether the transaction that was marked is still open and can commit. */
   boolean isMarked() throws SQLException;
+
+  /** Makes the server refuse writes, since a driver may take read-only as a mere hint. */
+  void beginReadOnly() throws SQLException;
+
+  /** Returns the server's host and port, for messages. */
+  String server() throws SQLException;
 
   /** Returns how an operator ends the session that blocks a fence, and the query that finds it. */
   String blockerAdvice();

@@ -4,12 +4,21 @@ import io.leasehold.client.Bytes;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.RefusedException;
+import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.HeldKey;
+import io.leasehold.client.internal.lock.WaitTimeout;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +38,11 @@ public final class Fence {
   /** Below the limits of all databases. */
   private static final long IDLE_SECONDS_MAX = Duration.ofDays(24).toSeconds();
 
+  /** The pauses between two looks at a replica. */
+  private static final long POLL_MIN_NANOS = Duration.ofMillis(1).toNanos();
+
+  private static final long POLL_MAX_NANOS = Duration.ofMillis(100).toNanos();
+
   /** Holds a lock, its name in the table, and the mark after which a risk forbids the commit. */
   private record Row(HeldKey held, Bytes lock, long riskMark) {
     static Row of(HeldKey held) {
@@ -43,6 +57,7 @@ public final class Fence {
   }
 
   private final List<Row> rows;
+  private final Map<Row, FenceRow> written = new HashMap<>();
   private final ClientContext core;
   private final Duration ttl;
   private final long idleSeconds;
@@ -54,11 +69,12 @@ public final class Fence {
   /**
    * Checks the arguments. Any risk from here on forbids the commit.
    *
-   * @param keys the holds of one call, in the order in which their rows are locked
+   * @param keys one or more holds, whose rows are locked in the order of their names
    * @param maxIdle null for the hold's TTL
    */
   public Fence(List<HeldKey> keys, @Nullable Duration maxIdle) {
-    rows = keys.stream().map(Row::of).toList();
+    require(!keys.isEmpty(), "a hold");
+    rows = keys.stream().distinct().map(Row::of).sorted(Comparator.comparing(Row::lock)).toList();
     core = keys.get(0).core();
     ttl = core.kept().ttl(keys.get(0).lease().kept());
     Duration idle = maxIdle == null ? ttl : maxIdle;
@@ -82,8 +98,7 @@ public final class Fence {
     Dialect database = dialectOf(session);
     dialect = database;
     session.requireTransaction(database);
-    // This covers all holds of the call.
-    rows.get(0).held.stops().requireSafe();
+    rows.forEach(row -> row.held.stops().requireSafe());
     database.mark();
     long patienceSeconds = 2 * Math.min(ttl.toSeconds(), IDLE_SECONDS_MAX);
     Future<?> warning =
@@ -104,10 +119,53 @@ public final class Fence {
 
   private void raise(Dialect database, Row row) throws SQLException {
     String name = row.literal(database);
-    long stored = database.raise(name, row.held.fencingToken(), idleSeconds);
-    if (stored != row.held.fencingToken()) {
-      throw refusal(row, name, stored);
+    FenceRow stored = database.raise(name, row.held.fencingToken(), idleSeconds);
+    if (stored.token() != row.held.fencingToken()) {
+      throw refusal(row, name, stored.token());
     }
+    written.put(row, stored);
+  }
+
+  /** Protects a later, read-only transaction; see {@code SqlFence.beginReadOnly}. */
+  public void beginReadOnly(Connection connection) throws SQLException {
+    Dialect database = dialectOf(new JdbcSession(connection));
+    long endNanos = core.clock().nanoTime() + WaitTimeout.nanos(ttl);
+    database.beginReadOnly();
+    for (long pauseNanos = POLL_MIN_NANOS;
+        !isVisible(connection, database);
+        pauseNanos = Math.min(2 * pauseNanos, POLL_MAX_NANOS)) {
+      requireNoRisk();
+      if (core.clock().nanoTime() - endNanos >= 0) {
+        throw new SQLTransientException(
+            "the replica %s has not received the fence of lock %s within %s s, so its data is stale;"
+                    .formatted(database.server(), names(), ttl.toSeconds())
+                + " repair its replication, or read in a transaction that is not read-only");
+      }
+      boolean unused = CallFutures.await(core.within(pauseNanos, new CompletableFuture<>()));
+      if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
+        // The first read has fixed the snapshot.
+        connection.rollback();
+        database.beginReadOnly();
+      }
+    }
+  }
+
+  /** Returns whether a connection sees what this fence's transaction has committed. */
+  private boolean isVisible(Connection connection, Dialect database) throws SQLException {
+    if (database instanceof UnfencedDialect) {
+      return true;
+    }
+    for (Row row : rows) {
+      FenceRow own = Objects.requireNonNull(written.get(row));
+      String name = row.literal(database);
+      FenceRow seen = FenceRow.parse(new JdbcSession(connection).execute(FenceRow.query(name)));
+      if (seen.uses() < own.uses() || seen.token() < own.token()) {
+        return false;
+      } else if (seen.token() > own.token()) {
+        throw refusal(row, name, seen.token());
+      }
+    }
+    return true;
   }
 
   private String names() {

@@ -1,6 +1,7 @@
 package io.leasehold.client.internal.sql;
 
 import io.leasehold.client.TransactionWork;
+import io.leasehold.client.internal.EnclosingTransactions;
 import io.leasehold.client.internal.lock.WorkScope;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,7 +35,8 @@ public final class JdbcTransaction {
     JdbcTransaction transaction = new JdbcTransaction(source.getConnection(), fence);
     try {
       transaction.begin();
-      return transaction.complete(work);
+      return transaction.complete(
+          tx -> EnclosingTransactions.framework().runOnConnection(source, tx, () -> work.run(tx)));
     } finally {
       WorkScope.runShielded(transaction::returnConnection);
     }

@@ -47,13 +47,13 @@ final class MySqlDialect implements Dialect {
 
   /** InnoDB accepts writes from an older snapshot, which only a plain read shows. */
   @Override
-  public long raise(String name, long token, long idleSeconds) throws SQLException {
+  public FenceRow raise(String name, long token, long idleSeconds) throws SQLException {
     boolean isRaised = false;
     try {
-      String read = "SELECT CONCAT(token, ' ', uses) FROM leasehold_fence WHERE name = " + name;
+      String read = FenceRow.query(name);
       String latest = session.execute(read + " FOR UPDATE");
-      long stored = Long.parseLong(latest.split(" ", -1)[0]);
-      if (stored > token) {
+      FenceRow stored = FenceRow.parse(latest);
+      if (stored.token() > token) {
         return stored;
       } else if (!session.execute(read).equals(latest)) {
         throw new SQLTransactionRollbackException(
@@ -63,7 +63,7 @@ final class MySqlDialect implements Dialect {
           "UPDATE leasehold_fence SET token = %s, uses = uses + 1 WHERE name = %s"
               .formatted(token, name));
       isRaised = true;
-      return token;
+      return new FenceRow(token, stored.uses() + 1);
     } finally {
       if (!isRaised) {
         undo();
@@ -95,6 +95,17 @@ final class MySqlDialect implements Dialect {
     // All fences of a transaction share the savepoint.
     mark();
     return true;
+  }
+
+  /** On MariaDB, SET would also apply to the next transaction if this one stays empty. */
+  @Override
+  public void beginReadOnly() throws SQLException {
+    session.execute("START TRANSACTION READ ONLY");
+  }
+
+  @Override
+  public String server() throws SQLException {
+    return session.execute("SELECT CONCAT(@@hostname, ':', @@port)");
   }
 
   @Override

@@ -20,7 +20,7 @@ record PostgresDialect(SqlSession session) implements Dialect {
 
   /** Each call writes the row, so that PostgreSQL refuses an older snapshot. */
   @Override
-  public long raise(String name, long token, long idleSeconds) throws SQLException {
+  public FenceRow raise(String name, long token, long idleSeconds) throws SQLException {
     // A server that waits for the data of a COPY is not idle and sends nothing. Only keepalive
     // probes let tcp_user_timeout find out that the holder's host has vanished.
     session.execute(
@@ -34,11 +34,12 @@ record PostgresDialect(SqlSession session) implements Dialect {
     String upsert =
         """
         INSERT INTO leasehold_fence AS f (name, token, uses) VALUES (%s, %s, 1) ON CONFLICT (name)
-        DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1 RETURNING token
+        DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1
+        RETURNING token || ' ' || uses
         """
             .formatted(name, token);
-    long stored = Long.parseLong(session.execute(upsert));
-    if (stored > token) {
+    FenceRow stored = FenceRow.parse(session.execute(upsert));
+    if (stored.token() > token) {
       try {
         session.execute(ABORT);
       } catch (SQLException | RuntimeException expected) {
@@ -74,9 +75,22 @@ record PostgresDialect(SqlSession session) implements Dialect {
    * such as a test query, may leave a transaction open that has done neither.
    */
   boolean hasUsedTables() throws SQLException {
-    // Object IDs below 16384 belong to the system catalogs.
-    String locks = "SELECT 1 FROM pg_locks WHERE pid = pg_backend_pid() AND relation >= 16384";
+    // Object IDs below 16384 belong to the system catalogs. The predicate locks of a serializable
+    // transaction outlast its commit.
+    String locks =
+        "SELECT 1 FROM pg_locks WHERE pid = pg_backend_pid() AND relation >= 16384 AND mode <> 'SIReadLock'";
     return !session.execute(locks).isEmpty();
+  }
+
+  @Override
+  public void beginReadOnly() throws SQLException {
+    session.execute("SET TRANSACTION READ ONLY");
+  }
+
+  @Override
+  public String server() throws SQLException {
+    return session.execute(
+        "SELECT concat_ws(':', host(inet_server_addr()), current_setting('port'))");
   }
 
   @Override

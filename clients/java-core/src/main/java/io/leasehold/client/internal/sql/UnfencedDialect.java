@@ -3,8 +3,8 @@ package io.leasehold.client.internal.sql;
 /** Accepts every token without a statement, for users' tests on H2 and SQLite. */
 final class UnfencedDialect implements Dialect {
   @Override
-  public long raise(String name, long token, long idleSeconds) {
-    return token;
+  public FenceRow raise(String name, long token, long idleSeconds) {
+    return new FenceRow(token, 0);
   }
 
   @Override
@@ -13,6 +13,14 @@ final class UnfencedDialect implements Dialect {
   @Override
   public boolean isMarked() {
     return true;
+  }
+
+  @Override
+  public void beginReadOnly() {}
+
+  @Override
+  public String server() {
+    return "";
   }
 
   @Override

@@ -1,10 +1,9 @@
 package io.leasehold.spring.boot;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
-import org.apache.commons.logging.LogFactory;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -17,8 +16,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Applies a thread's {@link FenceScope} to each transaction of one manager. Any thread. */
-record FenceListener(AbstractPlatformTransactionManager manager, AtomicBoolean hasWarned)
+/** Applies a thread's locks and fences to each transaction of one manager. Any thread. */
+record TransactionTracker(AbstractPlatformTransactionManager manager)
     implements TransactionExecutionListener {
   /** Names the empty transaction that only raises the fence. */
   private static final String FENCE_ONLY = "leasehold.fence";
@@ -39,11 +38,11 @@ record FenceListener(AbstractPlatformTransactionManager manager, AtomicBoolean h
           "the fence needs an AbstractPlatformTransactionManager, and no lazy proxy: " + candidate);
     }
     if (manager.getTransactionExecutionListeners().stream()
-        .noneMatch(FenceListener.class::isInstance)) {
+        .noneMatch(TransactionTracker.class::isInstance)) {
       // Other threads may be iterating over the present list.
       List<TransactionExecutionListener> listeners =
           new CopyOnWriteArrayList<>(manager.getTransactionExecutionListeners());
-      listeners.add(new FenceListener(manager, new AtomicBoolean()));
+      listeners.add(new TransactionTracker(manager));
       manager.setTransactionExecutionListeners(listeners);
     }
     return manager;
@@ -51,22 +50,25 @@ record FenceListener(AbstractPlatformTransactionManager manager, AtomicBoolean h
 
   @Override
   public void beforeBegin(TransactionExecution status) {
+    if (!status.isNewTransaction()) {
+      return;
+    }
+    if (SpringTransactions.HAS_JDBC) {
+      FencedConnection.requireOtherDatabase(manager);
+    }
     FenceScope scope = FenceScope.current();
-    if (scope == null || !status.isNewTransaction() || scope.fencesOf(manager).isEmpty()) {
+    if (scope == null || scope.holdsOf(manager).isEmpty()) {
       return;
     } else if (scope.locksFenceRows()) {
       throw new IllegalStateException(
           "a new transaction (REQUIRES_NEW) within a fenced one would wait for its fence;"
               + " with two databases, set the transactionManager of @Locked");
-    } else if (status.isReadOnly() && !scope.isCommittedIn(manager)) {
+    } else if (status.isReadOnly() && !scope.canReadIn(manager)) {
       // It cannot write the fence, so an empty transaction does that before it reads.
       commitFence(manager);
-    }
-    if (!OrmSession.of(manager).equals(OrmSession.NONE) && !hasWarned.getAndSet(true)) {
-      LogFactory.getLog(Locked.class)
-          .warn(
-              "a fenced transaction uses a session that was opened before it, so values from before the lock may be stale;"
-                  + " set spring.jpa.open-in-view=false, and load the data within the fenced transaction");
+    } else if (!scope.isCommittedIn(manager)) {
+      // A former holder can commit until the fence is raised.
+      scope.holdsOf(manager).forEach(hold -> StaleSessions.mark(manager, hold));
     }
   }
 
@@ -79,15 +81,16 @@ record FenceListener(AbstractPlatformTransactionManager manager, AtomicBoolean h
 
   @Override
   public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
-    FenceScope scope = FenceScope.current();
-    if (scope == null || failure != null || !execution.isNewTransaction()) {
+    if (failure != null || !execution.isNewTransaction()) {
       return;
     }
     DefaultTransactionStatus status = (DefaultTransactionStatus) execution;
-    OpenTransaction transaction = new OpenTransaction(manager, status, scope.fencesOf(manager));
-    scope.add(transaction);
+    OpenTransaction transaction = new OpenTransaction(manager, status);
+    ThreadTransactions.add(transaction);
+    inFenceScope(scope -> scope.add(transaction));
     try {
-      transaction.raise(!scope.isCommittedIn(manager));
+      FenceScope scope = FenceScope.current();
+      transaction.begin(scope == null ? null : scope.nextFence(manager));
     } catch (RuntimeException | Error e) {
       rollBack(status, e);
       throw e;
@@ -97,9 +100,10 @@ record FenceListener(AbstractPlatformTransactionManager manager, AtomicBoolean h
   /** Runs after the application's synchronizations, which may still write. */
   @Override
   public void beforeCommit(TransactionExecution status) {
+    Optional<OpenTransaction> transaction = ThreadTransactions.find(status);
     try {
       RunningJob.requireNoInterrupt();
-      ifTracked(status, (scope, transaction) -> transaction.requireCommittable());
+      transaction.ifPresent(OpenTransaction::requireCommittable);
       // The flush may have taken long.
       RunningJob.requireNoInterrupt();
     } catch (RuntimeException e) {
@@ -107,46 +111,46 @@ record FenceListener(AbstractPlatformTransactionManager manager, AtomicBoolean h
       beforeRollback(status);
       throw e;
     }
-    ifTracked(
-        status,
-        (scope, transaction) -> {
-          if (transaction.canWrite() && !status.getTransactionName().equals(FENCE_ONLY)) {
-            scope.report(TransactionOutcomes::commitBegins);
-          }
-        });
+    if (transaction.filter(OpenTransaction::canWrite).isPresent()
+        && !status.getTransactionName().equals(FENCE_ONLY)) {
+      inFenceScope(scope -> scope.report(TransactionOutcomes::commitBegins));
+    }
   }
 
   @Override
   public void afterCommit(TransactionExecution status, @Nullable Throwable failure) {
     RollbackShield.end();
-    ifTracked(status, FenceScope::remove);
+    ThreadTransactions.find(status).ifPresent(TransactionTracker::forget);
   }
 
   @Override
   public void beforeRollback(TransactionExecution status) {
-    if (FenceScope.current() != null || RunningJob.isOnThisThread()) {
+    if (!ThreadTransactions.locks().isEmpty()
+        || FenceScope.current() != null
+        || RunningJob.isOnThisThread()) {
       RollbackShield.begin();
     }
-    ifTracked(status, (scope, transaction) -> transaction.beforeEnd());
+    ThreadTransactions.find(status).ifPresent(OpenTransaction::beforeEnd);
   }
 
   @Override
   public void afterRollback(TransactionExecution status, @Nullable Throwable failure) {
     RollbackShield.end();
-    ifTracked(
-        status,
-        (scope, transaction) -> {
-          scope.remove(transaction);
-          scope.report(TransactionOutcomes::rolledBack);
-        });
+    ThreadTransactions.find(status)
+        .ifPresent(
+            transaction -> {
+              forget(transaction);
+              inFenceScope(scope -> scope.report(TransactionOutcomes::rolledBack));
+            });
   }
 
-  private static void ifTracked(
-      TransactionExecution status, BiConsumer<FenceScope, OpenTransaction> action) {
-    FenceScope scope = FenceScope.current();
-    if (scope != null) {
-      scope.find(status).ifPresent(transaction -> action.accept(scope, transaction));
-    }
+  private static void forget(OpenTransaction transaction) {
+    ThreadTransactions.remove(transaction);
+    inFenceScope(scope -> scope.remove(transaction));
+  }
+
+  private static void inFenceScope(Consumer<FenceScope> action) {
+    Optional.ofNullable(FenceScope.current()).ifPresent(action);
   }
 
   /**

@@ -1,27 +1,30 @@
 package io.leasehold.spring.boot;
 
-import io.leasehold.client.HeldWork;
+import io.leasehold.client.HoldsCall;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Connects {@link Locked} methods to the application's transaction managers. Any thread. */
-final class TransactionFences implements Fencing, BeanPostProcessor, PriorityOrdered {
+final class ManagedTransactions implements MethodTransactions, BeanPostProcessor, PriorityOrdered {
   private final BeanFactory beans;
   private final List<AbstractPlatformTransactionManager> managers = new CopyOnWriteArrayList<>();
   private final TransactionAttributeSource annotations =
       new AnnotationTransactionAttributeSource(false);
 
-  TransactionFences(BeanFactory beans) {
+  ManagedTransactions(BeanFactory beans) {
     this.beans = beans;
   }
 
@@ -33,34 +36,61 @@ final class TransactionFences implements Fencing, BeanPostProcessor, PriorityOrd
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
     if (bean instanceof AbstractPlatformTransactionManager manager) {
-      managers.add(FenceListener.attach(manager));
+      managers.add(TransactionTracker.attach(manager));
     }
     return bean;
   }
 
   @Override
-  public void requireNoTransaction() {
-    FenceScope.requireNoTransaction();
+  @SuppressWarnings("try") // The suspension only has to end.
+  public <T> T aroundNewLock(LockedMethod method, Callable<T> call) throws Exception {
+    try (ThreadTransactions.Suspension outer =
+        leavesEnclosingTransaction(method)
+            ? ThreadTransactions.suspend()
+            : ThreadTransactions.Suspension.NONE) {
+      if (method.isFenced()) {
+        FenceScope.requireNoTransaction();
+        StaleSessions.postpone();
+      }
+      return call.call();
+    } finally {
+      StaleSessions.endPostponement();
+    }
+  }
+
+  /** Such a method commits its own work before it releases the lock. */
+  private boolean leavesEnclosingTransaction(LockedMethod method) {
+    TransactionAttribute own = annotations.getTransactionAttribute(method.reflected(), null);
+    return own != null
+        && TransactionSynchronizationManager.isActualTransactionActive()
+        && (own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+            || own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
   }
 
   @Override
-  public <T> HeldWork<T> around(
-      HeldWork<T> work, LockedMethod method, TransactionOutcomes outcomes) {
+  public <T> HoldsCall<T, Exception> fence(
+      HoldsCall<T, Exception> work, LockedMethod method, TransactionOutcomes outcomes) {
+    if (!SpringTransactions.HAS_JDBC) {
+      throw new IllegalStateException(NEEDS_JDBC);
+    }
     String manager = method.transactionManager();
     Duration maxIdle = method.maxIdle().orElse(null);
     AbstractPlatformTransactionManager chosen =
         manager.isBlank()
             ? null
-            : FenceListener.attach(
+            : TransactionTracker.attach(
                 BeanFactoryAnnotationUtils.qualifiedBeanOfType(
                     beans, PlatformTransactionManager.class, manager));
-    return hold -> {
-      FenceScope scope = FenceScope.enter(new FenceRequest(hold, chosen, maxIdle), outcomes);
+    return holds -> {
+      StaleSessions.endPostponement();
+      FenceScope scope =
+          FenceScope.enter(new FenceRequest(FenceRequest.list(holds), chosen, maxIdle, outcomes));
       try {
         if (annotations.getTransactionAttribute(method.reflected(), null) == null) {
           fenceOpenSession(scope, chosen == null ? managers : List.of(chosen));
+          StaleSessions.refreshIfPossible();
         }
-        return work.run(hold);
+        return work.call(holds);
       } finally {
         scope.leave();
       }
@@ -81,7 +111,7 @@ final class TransactionFences implements Fencing, BeanPostProcessor, PriorityOrd
     }
     AbstractPlatformTransactionManager manager = candidates.get(0);
     if (!scope.isCommittedIn(manager) && !OrmSession.of(manager).equals(OrmSession.NONE)) {
-      FenceListener.commitFence(manager);
+      TransactionTracker.commitFence(manager);
     }
   }
 }

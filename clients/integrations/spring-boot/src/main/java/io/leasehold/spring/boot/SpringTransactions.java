@@ -1,0 +1,46 @@
+package io.leasehold.spring.boot;
+
+import io.leasehold.client.TransactionFramework;
+import io.leasehold.client.TransactionFramework.CommitCheck;
+import java.sql.Connection;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import javax.sql.DataSource;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Shows Spring's transactions to every client of this JVM. The client loads this class as a
+ * service, and applications do not use it. It keeps Spring's transaction classes optional.
+ */
+public final class SpringTransactions implements TransactionFramework {
+  private static final boolean HAS_TRANSACTIONS =
+      isPresent("org.springframework.transaction.TransactionExecution");
+  static final boolean HAS_JDBC = isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
+
+  static boolean isPresent(String className) {
+    return ClassUtils.isPresent(className, SpringTransactions.class.getClassLoader());
+  }
+
+  @Override
+  public boolean isWriting() {
+    return HAS_TRANSACTIONS && ThreadTransactions.isWriting();
+  }
+
+  @Override
+  public void lockAcquired(BooleanSupplier isHeld) {
+    if (HAS_TRANSACTIONS) {
+      StaleSessions.lockAcquired(isHeld);
+    }
+  }
+
+  @Override
+  public <T> T runUnderLock(CommitCheck check, Callable<T> work) throws Exception {
+    return HAS_TRANSACTIONS ? ThreadTransactions.runUnderLock(check, work) : work.call();
+  }
+
+  @Override
+  public <T> T runOnConnection(DataSource source, Connection connection, Callable<T> work)
+      throws Exception {
+    return HAS_JDBC ? FencedConnection.run(source, connection, work) : work.call();
+  }
+}
