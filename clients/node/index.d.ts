@@ -63,6 +63,12 @@ export interface HoldOptions extends LeaseOptions {
    * released when the work ends, or expires within one TTL if the work hangs.
    */
   maxHold?: number | undefined;
+  /**
+   * Whether the lock guards data in a database; true by default. The work of {@link Hold.transaction} can neither take
+   * such a lock nor call its {@link Hold.runOnce}. Pass false if the lock guards something else, such as a file.
+   * Permits and elections can be taken there without this option.
+   */
+  guardsDatabase?: boolean | undefined;
 }
 
 export interface LockOptions extends HoldOptions {
@@ -126,7 +132,8 @@ export interface Client extends AsyncDisposable {
    * {@link Hold.signal} aborts: pass the signal on, or call {@link Hold.require} before each step.
    *
    * Rejects with NotAcquired if the lock is still taken after `wait` seconds, and with LockLost if the lock was lost
-   * before the work ended.
+   * before the work ended. Rejects with a TypeError inside {@link Hold.transaction}, and if the work returns a
+   * generator or an observable, which would run after the release. The promises in a returned array are awaited.
    */
   withLock<T>(name: string, work: Work<T>): Promise<T>;
   withLock<T>(name: string, options: LockOptions | undefined, work: Work<T>): Promise<T>;
@@ -286,7 +293,7 @@ export interface Hold extends AsyncDisposable {
   /**
    * Runs the work in a database transaction that is protected from former holders of the lock, and commits. Rolls back
    * if the work throws. If the lock was at risk in the meantime, rolls back and throws LockLost. Cannot be called
-   * within another transaction.
+   * within another transaction. Take all locks before it: see {@link HoldOptions.guardsDatabase}.
    */
   transaction<Tx, T>(database: SqlAdapter<Tx>, ...rest: OptionsAndWork<FenceOptions, Tx, T>): Promise<T>;
   transaction<D extends SqlConnection, T>(
@@ -304,7 +311,8 @@ export interface Hold extends AsyncDisposable {
    * null if the job ran, or the earlier run's record if it was skipped. Does not release the lock. If the lock was
    * at risk, or a stop can have reached the job, throws LockLost and records nothing.
    *
-   * If the process dies after the job's last step but before the run is recorded, the job can run again.
+   * If the process dies after the job's last step but before the run is recorded, the job can run again. Begin a
+   * transaction inside the job: within the work of {@link Hold.transaction}, this call is refused.
    */
   runOnce(run: string, work: Work<unknown>): Promise<RecordedRun | null>;
   release(): Promise<void>;
@@ -345,7 +353,10 @@ export type ConnectionOf<D> = D extends { promise(): infer Promised }
  * A pool of pg needs an error listener on each connection.
  */
 export interface SqlAdapter<Tx> {
-  /** Runs the work in a new transaction. Commits when the work resolves, and rolls back when it rejects. */
+  /**
+   * Runs the work in a new transaction. Commits when the work resolves, and rolls back when it rejects. It must not
+   * write after the work: on MariaDB and MySQL, the client may have committed by then.
+   */
   transaction(work: (tx: Tx) => Promise<unknown>): PromiseLike<unknown>;
   /** Runs one statement, and gives its rows, or the result of pg or mysql2 that contains them. */
   query(tx: Tx, sql: string): unknown;

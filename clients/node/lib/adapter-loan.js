@@ -1,6 +1,7 @@
 // Wraps a library's transaction object for the work, so that it rejects calls that might run outside the fence.
 "use strict";
-const { isSubmittable, Loan } = require("./loan.js");
+const { isKnex } = require("./libraries.js");
+const { ENDED_EARLY, isSubmittable, Loan, NESTED } = require("./loan.js");
 const { refusedCall } = require("./refusal.js");
 
 /** @type {Set<string | symbol>} methods that send no statement, and that programs call after the transaction */
@@ -40,6 +41,10 @@ class AdapterLoan extends Loan {
   /** Whether the library returns results without promises, so that a refused call must throw. */
   isSynchronous = false;
   #requireNoRisk;
+  /** @type {{commit?: unknown, rollback?: unknown}} knex's methods, which would return the connection to its pool */
+  #ends = {};
+  /** @type {unknown} why the call fails, once the work has called one of them */
+  #earlyEnd;
   /** @type {WeakMap<object, object>} */
   #proxies = new WeakMap();
   /** @type {WeakMap<object, object>} */
@@ -59,8 +64,11 @@ class AdapterLoan extends Loan {
    * @param {unknown} tx
    * @param {(tx: unknown) => T | PromiseLike<T>} work
    */
-  lend(tx, work) {
-    return this.run(() => work(this.#wrap(tx)));
+  async lend(tx, work) {
+    if (isKnex(tx)) this.#ends = Object(tx);
+    const result = await this.run(() => work(this.#wrap(tx)));
+    if (this.#earlyEnd) throw this.#earlyEnd;
+    return result;
   }
 
   #currentRefusal() {
@@ -118,12 +126,20 @@ class AdapterLoan extends Loan {
   #call(method, name, receiver, args) {
     if (!HARMLESS.has(name) && !(name in Object.prototype)) {
       this.noteCall();
+      if (method === this.#ends.commit && !this.refusal) this.end((this.#earlyEnd = new TypeError(NESTED)));
       const refusal = this.#currentRefusal();
       if (refusal) return this.#refuse(refusal, name === "query" || name === "execute" ? args : []);
+      if (method === this.#ends.rollback) return this.#rollBackAfterWork(args[0]);
     }
     const passed = NESTING.has(name) ? args.map((arg) => this.#wrapNestedWork(arg)) : args;
     const result = Reflect.apply(method, this.#unwrap(receiver), passed);
     return this.#proxies.get(result) ?? result;
+  }
+
+  /** @param {unknown} reason */
+  async #rollBackAfterWork(reason) {
+    this.end(new TypeError(ENDED_EARLY));
+    this.#earlyEnd = reason || this.refusal;
   }
 
   /** @param {unknown} work */

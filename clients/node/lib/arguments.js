@@ -1,6 +1,10 @@
 // Checks what callers pass.
 "use strict";
 const { warn } = require("./errors.js");
+const { refuseDeferred } = require("./results.js");
+
+// What a template makes of a missing value, and of an object without a toString of its own.
+const NO_VALUE = /(?<![\p{L}\p{N}])undefined(?![\p{L}\p{N}])|\[object \w+\]/u;
 
 /**
  * Throws for an option that would otherwise be ignored.
@@ -16,6 +20,16 @@ function checkOptions(options, known) {
 /** @param {string} name */
 function checkName(name, what = "a name") {
   if (typeof name !== "string" || !name) throw new TypeError(`${what} must be a string that is not empty`);
+}
+
+/**
+ * Throws for the name of a lock or run whose template lacked its value, since unrelated calls would share that name.
+ * @param {string} name
+ */
+function checkInterpolation(name) {
+  const [found] = NO_VALUE.exec(name) ?? [];
+  if (found)
+    throw new TypeError(`the name "${name}" contains "${found}". Build it from a string or number, such as an ID`);
 }
 
 /**
@@ -37,18 +51,8 @@ function checkEntry(key, value) {
 function optionsAndWork(rest) {
   const [options = {}, work] = rest.length === 1 ? [undefined, rest[0]] : rest;
   if (typeof work !== "function") throw new TypeError("the last argument must be the work, as a function");
+  refuseDeferred(work);
   return [options, work];
-}
-
-/**
- * Returns the result of work, unless it shows that the work has not run.
- * @template T
- * @param {T} result
- */
-function checkResult(result) {
-  if (/Generator$/.test(Object(result)[Symbol.toStringTag]))
-    throw new TypeError("the work is a generator, and has not run");
-  return result;
 }
 
 /**
@@ -68,4 +72,4 @@ function timeoutOf(options) {
   return timeout;
 }
 
-module.exports = { timeoutOf, checkOptions, checkName, checkEntry, optionsAndWork, checkResult };
+module.exports = { timeoutOf, checkOptions, checkName, checkInterpolation, checkEntry, optionsAndWork };

@@ -49,6 +49,10 @@ async function detectDialect(execute, allowsUnfenced) {
 class Standard {
   /** Finds the session that blocks the fence. */
   blockerQuery = "";
+  /** Whether statements commit by themselves after the database has rolled back, as it does after a deadlock. */
+  resumesAutoCommit = false;
+  /** Whether `begin` turns auto-commit off. `restore` then commits, so a commit or rollback must be decided first. */
+  suspendsAutoCommit = false;
 
   /** @param {Execute} execute */
   constructor(execute) {
@@ -74,20 +78,25 @@ class Standard {
       await this.execute(`RELEASE SAVEPOINT ${savepoint}`);
       return true;
     } catch (error) {
-      if (Object(error).errno === NO_SAVEPOINT_ERRNO || /does not exist|no such savepoint/.test(textOf(error))) {
-        return false;
-      }
+      // Drizzle wraps its driver's errors.
+      const isMissing = [error, Object(error).cause].some((it) => Object(it).errno === NO_SAVEPOINT_ERRNO);
+      if (isMissing || /does not exist|no such savepoint/.test(textOf(error))) return false;
       throw error;
     }
   }
 
   /** Returns whether the fence is known to be within a savepoint of an enclosing transaction. */
-  async isNested() {
+  isNested() {
     return false;
   }
 
   /** Restores the settings of the session, or throws. */
   async restore() {}
+
+  /** Restores the settings of the session without a commit, before a library rolls back. Throws if that fails. */
+  async abandon() {
+    await this.restore();
+  }
 
   /** Restores the settings of the session after the transaction, or warns. */
   async close() {}
@@ -108,7 +117,8 @@ class Postgres extends Standard {
     "SELECT pid, client_addr, state, query FROM pg_stat_activity " +
     "WHERE pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity)";
   #transaction = "";
-  #lastName = "";
+  /** The ID under which the fence has written its row. A savepoint has an ID of its own. */
+  #writer = "";
 
   /**
    * @override
@@ -130,16 +140,19 @@ class Postgres extends Standard {
 
   /**
    * Returns the larger of the two tokens. Each call writes the row, so that PostgreSQL refuses an older snapshot.
+   * The fence never reads the table: at SERIALIZABLE, a read would conflict with the fences of other locks.
    * @param {bigint} token
    * @param {string} name
    */
   async lockRow(token, name) {
-    this.#lastName = name;
-    const stored = await this.execute(`
+    const row = await this.execute(`
       INSERT INTO leasehold_fence AS f (name, token, uses) SELECT ${name}, ${token}, 1
       WHERE txid_current() = ${this.#transaction} ON CONFLICT (name)
-      DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1 RETURNING token::text`);
+      DO UPDATE SET token = GREATEST(f.token, excluded.token), uses = f.uses + 1
+      RETURNING CONCAT(token, ' ', xmin)`);
+    const [stored, writer = ""] = row.split(" ");
     if (!stored) throw new TypeError(AUTO_COMMIT);
+    this.#writer = writer;
     if (BigInt(stored) > token) await this.execute(ABORT).catch(() => {});
     return BigInt(stored);
   }
@@ -161,9 +174,8 @@ class Postgres extends Standard {
   }
 
   /** @override */
-  async isNested() {
-    const writer = await this.execute(`SELECT xmin::text FROM leasehold_fence WHERE name = ${this.#lastName}`);
-    return BigInt(writer) !== BigInt.asUintN(32, BigInt(this.#transaction));
+  isNested() {
+    return BigInt(this.#writer) !== BigInt.asUintN(32, BigInt(this.#transaction));
   }
 }
 
@@ -172,6 +184,8 @@ class MariaDb extends Standard {
   blockerQuery =
     "SELECT trx_mysql_thread_id, trx_started FROM information_schema.innodb_trx " +
     "WHERE trx_id IN (SELECT blocking_trx_id FROM information_schema.innodb_lock_waits)";
+  /** @override */
+  resumesAutoCommit = true;
   idleVariable = "idle_write_transaction_timeout";
   #replacesIdle = false;
   /** @type {{name: string, token: bigint, latest: string}[]} */
@@ -189,7 +203,8 @@ class MariaDb extends Standard {
   async begin(idle) {
     if (await this.isAutoCommit()) throw new TypeError(AUTO_COMMIT);
     this.#replacesIdle = true;
-    await this.#step(`SET @leasehold_idle = ${this.#ownIdle}, ${this.idleVariable} = ${idle}`);
+    const autoCommit = this.suspendsAutoCommit ? ", @leasehold_autocommit = @@autocommit, autocommit = 0" : "";
+    await this.#step(`SET @leasehold_idle = ${this.#ownIdle}, ${this.idleVariable} = ${idle}${autoCommit}`);
   }
 
   /**
@@ -243,7 +258,8 @@ class MariaDb extends Standard {
   /** Frees the rows, which must not stay locked without the timeout, and restores the session. */
   async #rollBack() {
     await this.execute("ROLLBACK").catch((error) => warnOfCleanup("ROLLBACK", error));
-    await this.close();
+    // After a failed rollback, restoring auto-commit would commit. Its caller can discard the connection instead.
+    if (!this.suspendsAutoCommit) await this.close();
   }
 
   /** The session keeps its own timeout in a variable, so that several fences can be closed in any order. */
@@ -254,8 +270,23 @@ class MariaDb extends Standard {
   /** @override */
   async restore() {
     if (!this.#replacesIdle) return;
-    await this.execute(`SET ${this.idleVariable} = CAST(${this.#ownIdle} AS UNSIGNED), @leasehold_idle = NULL`);
+    const idle = `${this.idleVariable} = CAST(${this.#ownIdle} AS UNSIGNED), @leasehold_idle = NULL`;
+    const autoCommit = this.suspendsAutoCommit ? "autocommit = @leasehold_autocommit, " : "";
+    await this.execute(`SET ${autoCommit}${idle}`);
     this.#replacesIdle = false;
+  }
+
+  /**
+   * A branch of the work may send statements until the library has rolled back, so no step leaves them a way to write.
+   * @override
+   */
+  async abandon() {
+    if (!this.suspendsAutoCommit || !this.#replacesIdle) return this.restore();
+    await this.execute("SET SESSION TRANSACTION READ ONLY");
+    await this.execute("ROLLBACK");
+    await this.restore();
+    await this.execute("START TRANSACTION READ ONLY");
+    await this.execute("SET SESSION TRANSACTION READ WRITE");
   }
 
   /** @override */

@@ -1,13 +1,10 @@
 // Wraps a connection of pg or mysql2 for the work, so that no statement commits early or runs after the transaction.
 "use strict";
-const { ENDED_EARLY, isSubmittable, Loan } = require("./loan.js");
-
-const NESTED =
-  "hold.transaction refuses a nested transaction or a commit inside its work, and rolls back. " +
-  "Run the statements directly on tx, or use a savepoint; return from the work to commit";
+const { ENDED_EARLY, isSubmittable, Loan, NESTED } = require("./loan.js");
 
 const COMMENT = /\/\*[^]*?\*\/|(?:--|#).*/g;
 const BEGIN = /^\s*(?:BEGIN\b(?!\s+NOT\s+ATOMIC)|START\s+TRANSACTION\b)/i;
+const AUTO_COMMIT_ON = /^\s*SET\s(?:[^']*[\s,.])?(?:@@)?autocommit\s*:?=(?!\s*(?:0|OFF|FALSE)\b)/i;
 const COMMIT = /^\s*(?:COMMIT|END)\b/i;
 const ROLLBACK = /^\s*(?:ROLLBACK|ABORT)\b(?!\s+(?:WORK\s+|TRANSACTION\s+)?TO\b)/i;
 // The search for a statement's first words reads at most this many characters.
@@ -33,8 +30,8 @@ function refuseRelease() {
 class DriverLoan extends Loan {
   /** @type {Error | undefined} */
   #refusedCommit;
-  /** On PostgreSQL, a BEGIN within a transaction has no effect. */
-  #beginCommits = false;
+  /** On MariaDB and MySQL, a BEGIN commits, and so does turning auto-commit on. */
+  #commitsImplicitly = false;
 
   /**
    * Runs the work. Fails after a refused commit, even if the work or its library has caught or replaced that error.
@@ -43,7 +40,7 @@ class DriverLoan extends Loan {
    * @param {(tx: unknown) => T | PromiseLike<T>} work
    */
   lend(connection, work) {
-    this.#beginCommits = "beginTransaction" in connection;
+    this.#commitsImplicitly = "beginTransaction" in connection;
     return this.run(() => work(this.#wrap(connection))).finally(() => {
       if (this.#refusedCommit) throw this.#refusedCommit;
     });
@@ -76,7 +73,7 @@ class DriverLoan extends Loan {
   #send(target, method, args) {
     this.noteCall();
     const sql = STATEMENTS.get(method) ?? headOf(args[0]);
-    if (COMMIT.test(sql) || (this.#beginCommits && BEGIN.test(sql))) {
+    if (COMMIT.test(sql) || (this.#commitsImplicitly && (BEGIN.test(sql) || AUTO_COMMIT_ON.test(sql)))) {
       this.end((this.#refusedCommit ??= new TypeError(NESTED)));
     }
     if (this.refusal) {

@@ -2,6 +2,7 @@
 "use strict";
 const { SILENCE_SECONDS } = require("./attempts.js");
 const { LockLost, warn, withoutAbortError } = require("./errors.js");
+const { runToEnd } = require("./results.js");
 const { openScopes, reportStops, Scope } = require("./scopes.js");
 const { StopSignal } = require("./signals.js");
 const { afterInput, keepProcess, within } = require("./time.js");
@@ -239,7 +240,7 @@ class Guard {
     this.uses++;
     try {
       this.require();
-      const result = await new Scope(this, this).run(work);
+      const result = await new Scope(this, this).run(() => runToEnd(work));
       const failure = this.#failureOfWork();
       if (failure) throw this.report(failure);
       return result;

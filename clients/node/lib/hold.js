@@ -11,7 +11,7 @@ const { CLOSED, RELEASED } = require("./leases.js");
 const { Meter } = require("./metrics.js");
 const { Entry } = require("./queue.js");
 const { NamedRun, runsOf } = require("./runs.js");
-const { openScopes } = require("./scopes.js");
+const { isInTransaction, openScopes } = require("./scopes.js");
 const { clock, timeout } = require("./time.js");
 const { Transaction } = require("./transaction.js");
 
@@ -35,6 +35,8 @@ class Hold {
   /** @type {Meter | undefined} set while the lock is held */
   #meter;
   #wasAtRisk = false;
+  /** Whether the lock guards data in a database, so that its runs must enclose their transactions. */
+  guardsDatabase = true;
   /** Notifies the group of locks that it belongs to. */
   onRisk = () => {};
 
@@ -114,6 +116,8 @@ class Hold {
         if (entry.refusal) throw entry.refusal;
         if (entry.state === "NOT_ACQUIRED" || (remaining <= 0 && entry.state === "QUEUED")) {
           const problems = cluster.members.problems();
+          // The lock may have become free during an outage.
+          if (problems && entry.state === "QUEUED" && !entry.isInContact) cluster.giveUp();
           throw new NotAcquired(`lock ${this.name} was not free within ${wait} s${problems && `; ${problems}`}`);
         }
         if (remaining <= 0 && isOverdue) cluster.giveUp();
@@ -270,6 +274,13 @@ class Hold {
   /** @type {Api["runOnce"]} */
   async runOnce(run, work) {
     const named = new NamedRun(this.#queues.cluster, this.#entry, this.guard, run);
+    if (this.guardsDatabase && isInTransaction()) {
+      throw new TypeError(
+        `run ${run} cannot start inside a transaction, because it would be recorded before the commit. ` +
+          "Call runOnce first, and begin the transaction inside its work. " +
+          `If lock ${this.name} guards something other than this database, take it with { guardsDatabase: false }`,
+      );
+    }
     if (this.#runs.has(run)) throw new TypeError(`run ${run} is already in progress on this hold`);
     this.#runs.add(run);
     try {

@@ -1,6 +1,6 @@
 // Acquires several locks in the order that all clients share, and combines their stops.
 "use strict";
-const { checkName, optionsAndWork } = require("./arguments.js");
+const { checkInterpolation, checkName, optionsAndWork } = require("./arguments.js");
 const { NotAcquired, Refused } = require("./errors.js");
 const { Fence } = require("./fence.js");
 const { Guard } = require("./guard.js");
@@ -30,6 +30,7 @@ function inLockOrder(names) {
   if (unique.length > LOCKS_MAX) throw new RangeError(`withLocks takes at most ${LOCKS_MAX} names`);
   for (const name of unique) {
     checkName(name);
+    checkInterpolation(name);
     // Two such names can have the same bytes, and the call would then wait for itself.
     if (/\p{Surrogate}/u.test(name)) throw new TypeError(`a name is not valid Unicode: ${JSON.stringify(name)}`);
   }

@@ -1,6 +1,13 @@
 // Implements the API that index.d.ts describes.
 "use strict";
-const { checkEntry, checkName, checkOptions, optionsAndWork, timeoutOf } = require("./arguments.js");
+const {
+  checkEntry,
+  checkInterpolation,
+  checkName,
+  checkOptions,
+  optionsAndWork,
+  timeoutOf,
+} = require("./arguments.js");
 const { Cluster, decode, encode } = require("./cluster.js");
 const {
   HandOver,
@@ -20,7 +27,7 @@ const { CLOSED, Lease, Leases, millis, wholeSeconds } = require("./leases.js");
 const { os } = require("./node.js");
 const { Queues } = require("./queue.js");
 const { runName } = require("./schedule.js");
-const { reportStops, requireNoStop, scopeOf, unlessStopped, warnIfStopped } = require("./scopes.js");
+const { isInTransaction, reportStops, requireNoStop, scopeOf, unlessStopped, warnIfStopped } = require("./scopes.js");
 const { Settings } = require("./settings.js");
 const { clock, keepProcess, requireRealTimers, Signal, within } = require("./time.js");
 const { findHolder, valuesOf, leaderOf, readPrefix, Registration, View } = require("./views.js");
@@ -72,13 +79,24 @@ function candidateFields(value, priority = 0, priorityAfter) {
  * @param {import("../index.js").LockOptions} options
  */
 function lockOptions(options) {
-  checkOptions(options, ["ttl", "wait", "maxHold", "signal"]);
-  const { ttl, wait = Infinity, maxHold = Infinity, signal } = options;
+  checkOptions(options, ["ttl", "wait", "maxHold", "signal", "guardsDatabase"]);
+  const { ttl, wait = Infinity, maxHold = Infinity, signal, guardsDatabase = true } = options;
+  if (typeof guardsDatabase !== "boolean") throw new TypeError("guardsDatabase must be true or false");
   if (typeof wait !== "number" || !(wait >= 0)) throw new RangeError(`wait must be 0 or more seconds: ${wait}`);
   if (typeof maxHold !== "number" || !(maxHold > 0))
     throw new RangeError(`maxHold must be more than 0 seconds: ${maxHold}`);
   signal?.throwIfAborted();
-  return { ttl: wholeSeconds(ttl), wait, maxHold, signal };
+  return { ttl: wholeSeconds(ttl), wait, maxHold, signal, guardsDatabase };
+}
+
+/** @param {string} name of a lock that guards a database */
+function requireNoTransaction(name) {
+  if (!isInTransaction()) return;
+  throw new TypeError(
+    `lock ${name} cannot be taken inside a transaction, which may have read old data and would commit after the ` +
+      "release. Take all locks first, with withLocks, and begin the transaction inside them. " +
+      "If the lock guards something other than this database, pass { guardsDatabase: false }",
+  );
 }
 
 /** @param {string} service */
@@ -127,12 +145,13 @@ class Client {
    */
   withLocks = async (names, ...rest) => {
     const [options, work] = optionsAndWork(rest);
-    const { ttl, wait, maxHold, signal } = lockOptions(options);
+    const { ttl, wait, maxHold, signal, guardsDatabase } = lockOptions(options);
     const ordered = inLockOrder(names);
     warnIfStopped(`lock ${ordered[0]}`);
     await requireNoStop();
+    if (guardsDatabase) requireNoTransaction(ordered.join(", "));
     /** @param {string} name */
-    const newHold = (name) => this.#newHold(name, this.#request("EXCLUSIVE", name, ttl, wait));
+    const newHold = (name) => this.#newHold(name, this.#request("EXCLUSIVE", name, ttl, wait), guardsDatabase);
     /** @type {Holds} */
     const holds = new Holds(this.#cluster, ordered, newHold, () => this.#forget(holds.guard));
     // Added before its locks, so that a close stops the group before the work can see a stopped lock.
@@ -209,7 +228,7 @@ class Client {
 
   /** @type {Api["tryLock"]} */
   tryLock = async (name, options = {}) => {
-    checkOptions(options, ["ttl", "maxHold"]);
+    checkOptions(options, ["ttl", "maxHold", "guardsDatabase"]);
     return this.lock(name, { ...options, wait: 0 }).catch((error) => {
       if (error instanceof NotAcquired) return null;
       throw error;
@@ -230,7 +249,7 @@ class Client {
 
   /** @type {Api["campaign"]} */
   campaign = async (name, value, options = {}) => {
-    checkOptions(options, ["ttl", "wait", "maxHold", "signal", "priority", "priorityAfter"]);
+    checkOptions(options, ["ttl", "wait", "maxHold", "signal", "guardsDatabase", "priority", "priorityAfter"]);
     const { priority, priorityAfter, ...rest } = options;
     return this.#hold("CANDIDATE", name, rest, candidateFields(value, priority, priorityAfter));
   };
@@ -362,11 +381,13 @@ class Client {
    * @param {{value?: string, permits?: number}} fields
    */
   async #hold(mode, name, options = {}, fields = {}) {
-    const { ttl, wait, maxHold, signal } = lockOptions(options);
+    const { ttl, wait, maxHold, signal, guardsDatabase } = lockOptions(options);
     warnIfStopped(`lock ${name}`);
     // Stopped work gets its LockLost before a request is sent, and in place of the error of a closed client.
     await requireNoStop();
-    const hold = this.#newHold(name, { ...this.#request(mode, name, ttl, wait), ...fields });
+    const request = { ...this.#request(mode, name, ttl, wait), ...fields };
+    if (guardsDatabase && mode !== "PERMIT" && mode !== "CANDIDATE") requireNoTransaction(name);
+    const hold = this.#newHold(name, request, guardsDatabase);
     await this.#take(hold.guard, () => hold.acquire(wait, signal, maxHold));
     return hold;
   }
@@ -375,9 +396,10 @@ class Client {
    * @param {string} name
    * @param {import("./queue.js").Request} request
    */
-  #newHold(name, request) {
+  #newHold(name, request, guardsDatabase = true) {
     /** @type {Hold} */
     const hold = new Hold(this.#queues, name, request, () => this.#forget(hold.guard));
+    hold.guardsDatabase = guardsDatabase;
     this.#guards.add(hold.guard);
     return hold;
   }
@@ -389,9 +411,11 @@ class Client {
    * @param {number} wait
    */
   #request(mode, name, ttl, wait) {
+    const key = this.#key(name);
+    checkInterpolation(name);
     const holder = this.#cluster.settings.name;
     const value = encode(holder && `${new Date().toISOString()} ${holder}`);
-    return { mode, name: this.#key(name), ttl: wholeSeconds(ttl), wait_millis: wait ? -1 : 0, value, permits: 0 };
+    return { mode, name: key, ttl: wholeSeconds(ttl), wait_millis: wait ? -1 : 0, value, permits: 0 };
   }
 
   /**

@@ -2,6 +2,7 @@
 "use strict";
 const { timeoutOf } = require("./arguments.js");
 const { isError, LockLost, textOf, warn, withoutAbortError } = require("./errors.js");
+const { runToEnd } = require("./results.js");
 const { outsideScopes, scopeOf } = require("./scopes.js");
 const { clock, keepProcess, Signal, timeout, within } = require("./time.js");
 
@@ -125,7 +126,7 @@ class Leadership {
     try {
       await hold.guard.asRun(this, () => {
         cancelWarning = this.#warnOfSlowStop();
-        return this.#candidate.work(hold);
+        return runToEnd(() => this.#candidate.work(hold));
       });
       return wasStopped() ? "" : "the work has returned";
     } catch (error) {

@@ -2,20 +2,18 @@
 "use strict";
 const { isAborted } = require("./dialects.js");
 const { isError } = require("./errors.js");
+const { runToEnd } = require("./results.js");
 const { clock } = require("./time.js");
 
 const WORK_ENDED = "the work of this transaction has ended, so the statement would not be fenced; await it in the work";
 const ENDED_EARLY =
   "the transaction was committed or rolled back inside its work, so later statements are not fenced. " +
-  "Return from the work to commit, and throw to roll back";
+  "Return from the work to commit, and throw to roll back. A deadlock rolls back, so catch it outside the transaction";
+const NESTED =
+  "hold.transaction refuses a nested transaction or a commit inside its work, and rolls back. " +
+  "Run the statements directly on tx, or use a savepoint; return from the work to commit";
 // The database's idle time begins with its last answer to the fence, shortly before the work.
 const IDLE_MARGIN_SECONDS = 0.2;
-
-/**
- * Returns whether a value may run only once it is awaited. The queries of postgres.js are a subclass of Promise.
- * @param {unknown} value
- */
-const isLazy = (value) => typeof Object(value).then === "function" && Object(value).constructor?.name !== "Promise";
 
 /**
  * Returns whether pg would return this query itself, as for a cursor or a stream. Its caller expects no promise.
@@ -39,7 +37,7 @@ class Loan {
   }
 
   /**
-   * Runs the work and the lazy queries that it returns, and ends the loan.
+   * Runs the work and the queries that it returns, and ends the loan.
    * A branch of a rejected Promise.all may go on after that.
    * @template T
    * @param {() => T | PromiseLike<T>} work
@@ -47,9 +45,7 @@ class Loan {
   async run(work) {
     this.#lastCallAt = clock();
     try {
-      const result = await work();
-      if (!Array.isArray(result) || !result.some(isLazy)) return result;
-      return /** @type {T} */ (await Promise.all(result));
+      return await runToEnd(work);
     } finally {
       this.noteCall();
       this.#lastCallAt = undefined;
@@ -96,4 +92,4 @@ class Loan {
   }
 }
 
-module.exports = { ENDED_EARLY, isSubmittable, Loan };
+module.exports = { ENDED_EARLY, isSubmittable, Loan, NESTED };

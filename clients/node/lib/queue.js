@@ -145,6 +145,8 @@ class Entry {
   state = "";
   /** When its first acquire was sent; 0 until then. */
   sentAt = 0;
+  /** @type {Stream | undefined} the last one that has followed its key */
+  #stream;
   /** @type {unknown} */
   refusal;
   /** @type {import("./http.js").PendingHandOver | undefined} */
@@ -166,6 +168,11 @@ class Entry {
     queues.unanswered.add(this);
     queues.leaderSearch.countAcquire();
     void this.#follow();
+  }
+
+  /** Whether a grant of the lock would reach this client, and could be used. */
+  get isInContact() {
+    return this.#stream?.isEnded === false && this.lease.state() === "alive";
   }
 
   /** Repeats the acquire for each new stream. That also checks a held lock in another incarnation. */
@@ -200,6 +207,7 @@ class Entry {
       try {
         this.told(await this.#send(stream, origin), origin.incarnation);
         stream.reachedAt = clock();
+        this.#stream = stream;
         return true;
       } catch (error) {
         if (!(error instanceof Unavailable)) throw error;

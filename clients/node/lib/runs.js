@@ -1,9 +1,10 @@
 // Checks and records the runs of a job under its lock; docs/reference/lock-protocol.md has the format.
 "use strict";
-const { checkResult } = require("./arguments.js");
+const { checkInterpolation } = require("./arguments.js");
 const { decode, encode, expectUnavailable } = require("./cluster.js");
 const { LockLost, Refused, textOf, warn } = require("./errors.js");
 const { os } = require("./node.js");
+const { runToEnd } = require("./results.js");
 const { openScopes } = require("./scopes.js");
 const { clock, keepProcess, sleep } = require("./time.js");
 
@@ -35,6 +36,7 @@ class NamedRun {
     if (typeof name !== "string" || !/^\P{Cc}{1,200}$/u.test(name)) {
       throw new TypeError("the name of a run needs 1 to 200 characters, and no control character");
     }
+    checkInterpolation(name);
     this.#cluster = cluster;
     this.#entry = entry;
     this.#guard = guard;
@@ -57,7 +59,7 @@ class NamedRun {
     for (const guard of guards) guard.addRun(this);
     try {
       await this.#guard.asRun(this, async () => {
-        checkResult(await work());
+        await runToEnd(work);
         this.requireRecordable();
         await this.#record().finally(keepProcess());
       });

@@ -47,6 +47,12 @@ class Scope {
   }
 }
 
+/** Encloses the work of `hold.transaction`. Its owner is the database. */
+class TransactionScope extends Scope {}
+
+/** Returns whether the caller is within the work of a transaction that has not ended. */
+const isInTransaction = () => openScopes().some((scope) => scope instanceof TransactionScope);
+
 /**
  * Returns the owner's scope that encloses the caller, unless its work has ended.
  * @param {object} owner
@@ -111,6 +117,8 @@ async function unlessStopped(wait) {
 
 module.exports = {
   Scope,
+  TransactionScope,
+  isInTransaction,
   openScopes,
   scopeOf,
   outsideScopes,

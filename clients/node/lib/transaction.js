@@ -2,14 +2,14 @@
 "use strict";
 const { AdapterLoan } = require("./adapter-loan.js");
 const { AdapterSession, isAdapter } = require("./adapters.js");
-const { checkResult } = require("./arguments.js");
 const { warnOfCleanup } = require("./dialects.js");
 const { DriverLoan } = require("./driver-loan.js");
 const { borrow, ENCLOSED } = require("./drivers.js");
 const { LockLost, withoutAbortError } = require("./errors.js");
+const { allowsOwnEnd, isSavepoint } = require("./libraries.js");
 const { ENDED_EARLY } = require("./loan.js");
 const { requireCommittable } = require("./runs.js");
-const { Scope, scopeOf } = require("./scopes.js");
+const { scopeOf, TransactionScope } = require("./scopes.js");
 
 /**
  * @typedef {import("./dialects.js").Dialect} Dialect
@@ -66,6 +66,7 @@ class Transaction {
     try {
       await session.begin();
       dialect = await this.#fence.dialectOf(session.execute);
+      dialect.suspendsAutoCommit = dialect.resumesAutoCommit;
       await this.#fence.raise(dialect);
       const result = await this.#runWork(dialect, () => loan.lend(session.connection, this.#work));
       this.#allowCommit();
@@ -90,7 +91,7 @@ class Transaction {
       await adapter.transaction((tx) => {
         const loan = (this.#loan = new AdapterLoan(this.#fence.idle, () => this.#requireNoRisk()));
         session = new AdapterSession(adapter, tx, loan);
-        attempt = this.#runWithin(session);
+        attempt = this.#runWithin(session, tx);
         return session.report(attempt);
       });
       session?.end();
@@ -106,23 +107,33 @@ class Transaction {
     return attempt;
   }
 
-  /** @param {AdapterSession} session */
-  async #runWithin(session) {
+  /**
+   * Restores the session before the library ends the transaction, since the connection is out of reach after that.
+   * @param {AdapterSession} session
+   * @param {unknown} tx
+   */
+  async #runWithin(session, tx) {
     const dialect = await this.#fence.dialectOf(session.execute);
-    let result;
+    dialect.suspendsAutoCommit = dialect.resumesAutoCommit && allowsOwnEnd(tx);
+    if (dialect.suspendsAutoCommit && isSavepoint(tx)) throw new TypeError(ENCLOSED);
+    /** @param {unknown} error */
+    const discard = async (error) => {
+      warnOfCleanup("restoring the session's settings", error);
+      await dialect.execute("KILL CONNECTION_ID()").catch(() => {});
+    };
     try {
       await this.#fence.raise(dialect);
-      if (await dialect.isNested()) throw new TypeError(ENCLOSED);
-      result = await this.#runWork(dialect, () => session.lend(this.#work));
-    } finally {
-      // After the commit, the connection is out of reach. Only MariaDB and MySQL have a setting to restore.
-      await dialect.restore().catch(async (error) => {
-        warnOfCleanup("restoring the session's idle timeout", error);
-        await dialect.execute("KILL CONNECTION_ID()").catch(() => {});
-      });
+      if (dialect.isNested()) throw new TypeError(ENCLOSED);
+      const result = await this.#runWork(dialect, () => session.lend(this.#work));
+      if (!dialect.suspendsAutoCommit) await dialect.restore();
+      this.#allowCommit();
+      // Turning auto-commit on is the commit, and leaves the library nothing to commit.
+      if (dialect.suspendsAutoCommit) await dialect.restore();
+      return result;
+    } catch (error) {
+      await dialect.abandon().catch(discard);
+      throw error;
     }
-    this.#allowCommit();
-    return result;
   }
 
   /**
@@ -135,7 +146,7 @@ class Transaction {
     // The lock may have become at risk during the wait for a connection or for the fence.
     this.#requireNoRisk();
     try {
-      const result = checkResult(await new Scope(this.#database).run(work));
+      const result = await new TransactionScope(this.#database).run(work);
       if (!(await dialect.takeMark())) this.#reportEarlyEnd();
       return result;
     } catch (error) {

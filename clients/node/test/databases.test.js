@@ -266,7 +266,7 @@ function testDatabase({ protocol, hostname, port, pathname, searchParams }) {
   withStack("knex pool", "an early commit is an error once the work has ended", async ({ hold, db, payThen }) => {
     let hasEnded = false;
     const commit = async (trx) => {
-      await trx.commit();
+      await assert.rejects(trx.commit(), /inside its work/);
       await setImmediate();
       hasEnded = true;
     };

@@ -45,6 +45,7 @@ function withProxy(title, { ports = 1, rule = () => 0, ...options }, body) {
     const proxy = { rule, seen: {} };
     const servers = Array.from({ length: ports }, () => http.createServer(serve.bind(null, proxy)));
     await Promise.all(servers.map((server) => once(server.listen(0, "127.0.0.1"), "listening")));
+    proxy.disconnect = () => servers.forEach((server) => server.closeAllConnections());
     t.after(() => servers.forEach((server) => server.close().closeAllConnections()));
     const endpoints = servers.map((server) => `127.0.0.1:${server.address().port}`);
     const client = await connect(endpoints, { discoverMembers: false, ...options });
@@ -116,6 +117,20 @@ describe("behind a proxy", { concurrency: 4 }, () => {
       message: /503.*no upstream/,
     });
   });
+
+  for (const [call, take] of Object.entries({
+    lock: (client, name) => client.lock(name, { ttl: 60, wait: 4 }),
+    withLocks: (client, name) => client.withLocks([name], { ttl: 60, wait: 4 }, assert.fail),
+  })) {
+    withProxy(`a wait of ${call} that ends in an outage is not busy`, {}, async (proxy, client, name) => {
+      await client.lock(name, { ttl: 60 });
+      const failed = assert.rejects(take(client, name), /^Unavailable.*no upstream/);
+      await until(async () => (await client.getPrefix(`${name}/`)).size === 2);
+      proxy.rule = () => [503, "no upstream"];
+      proxy.disconnect();
+      await failed;
+    });
+  }
 
   for (const [kind, take] of Object.entries({
     hold: (client, name) => client.lock(name, { ttl: 600 }),

@@ -46,6 +46,7 @@ export function withAccount(server, open, title, body) {
 
     await body({
       t,
+      client,
       outside: form.outside,
       rows: form.rows,
       lock: () => client.lock(id, { ttl }),

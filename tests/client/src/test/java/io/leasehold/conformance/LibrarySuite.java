@@ -15,7 +15,8 @@ record LibrarySuite(String client, String command) {
           + " -B -m pytest -p no:cacheprovider -p leasehold.pytest_plugin tests/databases";
 
   private static final String NODE_TEST =
-      "node --test --test-concurrency=1 test/databases.test.js test/adapters.test.js";
+      "node --test --test-concurrency=1 test/databases.test.js test/adapters.test.js"
+          + " test/conflicts.test.js test/order.test.js";
 
   /** Returns the suites of Python and Node, or skips the test if their packages are missing. */
   static List<LibrarySuite> all() {
