@@ -55,7 +55,8 @@ class Script {
         this.#leadership = this.#client.lead(argument, options, (held) => this.#noting("term", () => work(held)));
         return;
       case "lock":
-        return this.#client.withLock(argument, options, work);
+        // A script may take a lock inside a transaction, to learn of a stop.
+        return this.#client.withLock(argument, { ...options, guardsDatabase: false }, work);
       case "once":
         return hold.runOnce(argument, work);
       case "transaction":

@@ -42,11 +42,14 @@ def _refuse_unfenced_write(
     connection = context["connection"]
     if connection not in _fenced and _WRITE.match(without_comments(str(sql))):
         raise Error(
-            f"a write to the database {connection.alias!r} would be outside the fenced transaction, and survive its "
-            "rollback. Write through the fenced alias, move the write into transaction.on_commit, or give it a "
-            f"hold.transaction(connections[{connection.alias!r}]) of its own"
+            f"a write through the alias {connection.alias!r} would be outside the fenced transaction, and survive its "
+            "rollback. Write through the fenced alias, or move the write into transaction.on_commit"
         )
     return run(sql, parameters, many, context)
+
+
+def _address(connection: Any) -> list[object]:
+    return [connection.vendor, *(connection.settings_dict[key] for key in ("HOST", "PORT", "NAME"))]
 
 
 @contextmanager
@@ -59,7 +62,7 @@ def _confined_to(alias: str) -> Iterator[None]:
         _fenced.add(own := db.connections[alias])
         ends.callback(_fenced.discard, own)
         for connection in db.connections.all():
-            if connection is not own:
+            if connection is not own and _address(connection) == _address(own):
                 ends.enter_context(connection.execute_wrapper(_refuse_unfenced_write))
         yield
 

@@ -240,22 +240,27 @@ class WithRouter(Checks, TransactionTestCase):
             self.assertEqual(threads.submit(lambda: Account.objects.all().db).result(30), "replica")
         self.assertEqual(Account.objects.all().db, "replica")
 
-    def test_a_write_through_another_alias_is_refused(self):
+    def test_a_write_through_another_alias_of_the_same_database_is_refused(self):
         def raw(sql):
-            with connections["other"].cursor() as cursor:
+            with connections["twin"].cursor() as cursor:
                 cursor.execute(sql)
 
-        Rate.objects.create(percent=3)
+        twin = Account.objects.using("twin")
         for write in (
-            partial(Rate.objects.create, percent=4),
-            partial(Rate.objects.update, percent=4),
-            Rate.objects.all().delete,
-            partial(raw, "/* why */ WITH new AS (SELECT 4) UPDATE bank_rate SET percent = (SELECT * FROM new)"),
+            partial(twin.create, balance=4),
+            partial(twin.update, balance=4),
+            twin.all().delete,
+            partial(raw, "/* why */ WITH new AS (SELECT 4) UPDATE bank_account SET balance = (SELECT * FROM new)"),
         ):
-            with self.assertRaisesRegex(leasehold.Error, "'other' would be outside the fenced"), fenced():
+            with self.assertRaisesRegex(leasehold.Error, "'twin' would be outside the fenced"), fenced():
                 Account.objects.update(balance=1)
                 write()
-        self.assertEqual((Account.objects.using("default").get().balance, Rate.objects.get().percent), (0, 3))
+        self.assertEqual(Account.objects.using("default").get().balance, 0)
+
+    def test_another_database_takes_writes(self):
+        with fenced():
+            Rate.objects.create(percent=3)
+        self.assertEqual(Rate.objects.get().percent, 3)
 
     def test_another_alias_takes_writes_under_its_own_fence_and_after_the_commit(self):
         with fenced() as hold:

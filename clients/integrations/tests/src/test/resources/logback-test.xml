@@ -6,6 +6,7 @@
   </appender>
   <!-- The Raft library tells at length of each member that is down, which here is what is wanted. -->
   <logger name="com.alipay.sofa" level="OFF"/>
+  <logger name="io.leasehold.spring.boot.Locked" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="out"/>
   </root>

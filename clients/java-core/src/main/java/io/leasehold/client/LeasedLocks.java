@@ -19,7 +19,10 @@ final class LeasedLocks {
   /** Takes a lock within a timeout; with zero, only if it is free now. */
   static Optional<Hold> take(ClientContext core, String name, Duration wait, Duration ttl)
       throws InterruptedException {
-    return take(core, name, LockOptions.defaults().ttl(ttl).maxWait(wait.isNegative() ? Duration.ZERO : wait));
+    return take(
+        core,
+        name,
+        LockOptions.defaults().ttl(ttl).maxWait(wait.isNegative() ? Duration.ZERO : wait));
   }
 
   static Optional<Hold> take(ClientContext core, String name, LockOptions options)

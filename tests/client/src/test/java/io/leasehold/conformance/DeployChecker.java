@@ -37,6 +37,7 @@ final class DeployChecker {
     checker.checkOverlaps();
     checker.checkRecords();
     checker.checkPayments();
+    checker.checkDeposits();
     checker.checkProgress();
     checker.checkExits();
     checker.checkOutages();
@@ -106,6 +107,25 @@ final class DeployChecker {
     }
   }
 
+  /** Without a fence, a pause between the last check and the commit can still lose a deposit. */
+  private void checkDeposits() {
+    long excused = 0;
+    boolean wasPaused = false;
+    for (Event event : events) {
+      wasPaused |= injects(event, Fault.PAUSE);
+      if (event.kind() == Kind.COUNTED) {
+        long lost = Long.parseLong(event.detail()) - Long.parseLong(event.subject());
+        if (lost != excused && !wasPaused) {
+          findings.add(
+              "lost update: a balance of %s after %s deposits"
+                  .formatted(event.subject(), event.detail()));
+        }
+        excused = lost;
+        wasPaused = false;
+      }
+    }
+  }
+
   private void checkProgress() {
     List<Event> finished = new ArrayList<>();
     for (Event event : events) {
@@ -166,6 +186,11 @@ final class DeployChecker {
       if (all(kind).isEmpty()) {
         findings.add("not exercised: " + kind);
       }
+    }
+    boolean hasDeposited =
+        all(Kind.WORKED).stream().anyMatch(event -> event.subject().equals("account"));
+    if (hasDeposited && all(Kind.COUNTED).stream().allMatch(event -> event.subject().equals("0"))) {
+      findings.add("not exercised: a deposit that commits");
     }
     long leaders =
         all(Kind.WORKED).stream()

@@ -31,6 +31,7 @@ final class DeployCheckerTest {
       b finished payout sunday
       b finished payout tuesday
       run waited
+      run counted 4 5
       c recorded payout monday
       run paid payout monday
       """;
@@ -55,6 +56,7 @@ final class DeployCheckerTest {
           recorded but unfinished | a finished report x; a began report x; a recorded report x
           not recorded            | a began report x; a spared report; a finished report x
           recorded but unpaid     | b recorded payout tuesday
+          lost update             | run counted 8 10
           paid twice: monday      | run paid payout monday
           not resumed: order      | run healed; a finished payout x; a finished payout y; a finished order; run waited
           not resumed: payout     | run healed; a finished order; a finished order; run waited

@@ -40,7 +40,9 @@ final class DeployJournal {
     /** The cluster has a record of the named job and run, by this instance. */
     RECORDED,
     /** The database has a payment for the named job and run. */
-    PAID
+    PAID,
+    /** A round has ended. Names the balance, and the number of deposits that have committed. */
+    COUNTED
   }
 
   /** Is one line. Parts that the line lacks are empty. */

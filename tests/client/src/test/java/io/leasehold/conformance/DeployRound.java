@@ -46,7 +46,7 @@ record DeployRound(
    * Returns a stop during a long job, followed in random order by each fault alone and one
    * combination.
    */
-  static List<DeployRound> plan(Random random, List<String> jobs) {
+  static List<DeployRound> plan(Random random, List<String> jobs, List<String> otherWork) {
     List<Set<Fault>> sets = new ArrayList<>();
     for (Fault fault : Fault.values()) {
       sets.add(EnumSet.of(fault));
@@ -57,12 +57,18 @@ record DeployRound(
     Set<Fault> restart = EnumSet.of(Fault.DATABASE_RESTART);
     sets.add(sets.indexOf(restart), restart);
     // The choice of an order comes just before the wait for its lock.
-    List<String> works = Stream.concat(Stream.of("choice", "order"), jobs.stream()).toList();
+    List<String> works =
+        Stream.of(List.of("choice", "order"), jobs, otherWork).flatMap(List::stream).toList();
     List<DeployRound> rounds = new ArrayList<>();
     sets.forEach(faults -> rounds.add(draw(faults, random, works)));
     String job = jobs.get(random.nextInt(jobs.size()));
     rounds.add(
         0, new DeployRound(Set.of(Fault.STOP), job, Step.UNINTERRUPTIBLE, false, Duration.ZERO));
+    // No such work may commit once an outage has put its lock at risk.
+    otherWork.forEach(
+        work ->
+            rounds.add(
+                new DeployRound(Set.of(Fault.OUTAGE), work, Step.WATCHFUL, false, Duration.ZERO)));
     return rounds;
   }
 

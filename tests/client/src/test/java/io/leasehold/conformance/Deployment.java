@@ -43,9 +43,15 @@ final class Deployment implements AutoCloseable {
    * Describes the shop in one language.
    *
    * @param jobs the work that records its runs
+   * @param otherWork what the shop does beside its orders and jobs
    * @param sparedJobs the jobs that a graceful stop does not interrupt
    */
-  record Shop(String name, List<String> command, List<String> jobs, Set<String> sparedJobs) {
+  record Shop(
+      String name,
+      List<String> command,
+      List<String> jobs,
+      List<String> otherWork,
+      Set<String> sparedJobs) {
     @Override
     public String toString() {
       return name;
@@ -86,7 +92,9 @@ final class Deployment implements AutoCloseable {
         """
         CREATE TABLE job_run (job varchar(255), run varchar(255), PRIMARY KEY (job, run));
         CREATE TABLE payment (run text);
-        CREATE TABLE shipment (id serial)""");
+        CREATE TABLE shipment (id serial);
+        CREATE TABLE receipt (id serial);
+        CREATE TABLE account AS SELECT 1 AS id, 0 AS balance""");
     startMissingInstances();
     Conditions.await("the shop works", START_MAX, () -> hasWorkedSince(0));
     for (DeployRound round : rounds) {
@@ -94,6 +102,7 @@ final class Deployment implements AutoCloseable {
       boolean hasRecovered = play(round);
       System.out.printf("%s, %.1f s: %s%n", shop, (System.nanoTime() - begunNanos) / 1e9, round);
       noteRecords();
+      noteDeposits();
       if (!hasRecovered) {
         break;
       }
@@ -221,6 +230,12 @@ final class Deployment implements AutoCloseable {
         }
       }
     }
+  }
+
+  private void noteDeposits() throws IOException, SQLException {
+    String totals =
+        database.execute("SELECT balance || ' ' || (SELECT count(*) FROM receipt) FROM account");
+    journal.note(RUN, Kind.COUNTED, totals);
   }
 
   @Override

@@ -51,7 +51,9 @@ final class DeploysIT {
     List<Shop> shops = shops();
     Random random = new Random(seed);
     List<List<DeployRound>> plans =
-        shops.stream().map(shop -> DeployRound.plan(random, shop.jobs())).toList();
+        shops.stream()
+            .map(shop -> DeployRound.plan(random, shop.jobs(), shop.otherWork()))
+            .toList();
     List<String> findings = new CopyOnWriteArrayList<>();
     // No fault hits a member, so one is enough.
     try (LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
@@ -79,10 +81,11 @@ final class DeploysIT {
         List.of("env", "PYTHONPATH=" + library, Adapter.PYTHON, "-Bu", library + "/tests/shop.py");
     List<String> node = List.of("node", Adapter.CLIENTS + "/node/test/shop.js");
     return List.of(
-        new Shop("java", java, List.of("payout"), Set.of()),
-        new Shop("spring", spring, List.of("payout"), Set.of("payout")),
-        new Shop("python", python, List.of("payout", "report"), Set.of("payout", "report")),
-        new Shop("node", node, List.of("payout", "report"), Set.of("payout", "report")));
+        new Shop("java", java, List.of("payout"), List.of(), Set.of()),
+        new Shop("spring", spring, List.of("payout"), List.of("deposit"), Set.of("payout")),
+        new Shop(
+            "python", python, List.of("payout", "report"), List.of(), Set.of("payout", "report")),
+        new Shop("node", node, List.of("payout", "report"), List.of(), Set.of("payout", "report")));
   }
 
   private static List<String> java(String jdk, Class<?> main) {

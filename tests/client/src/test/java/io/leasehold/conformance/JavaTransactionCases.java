@@ -160,6 +160,40 @@ abstract class JavaTransactionCases {
     assertThat(Databases.execute(pool, settings())).isEqualTo(before);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void serializableTransactionsFollowEachOtherBesideAnOpenOne(boolean isAdapted) throws Exception {
+    try (Connection own = database.connect();
+        Connection neighbour = database.connect()) {
+      for (Connection connection : List.of(own, neighbour)) {
+        connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+        connection.setAutoCommit(false);
+      }
+      // PostgreSQL keeps the predicate locks of later transactions until this one has ended.
+      SqlServer.execute(neighbour, "SELECT 1");
+      DataSource source = new SingleConnectionDataSource(own, true);
+      TransactionAdapter<Connection> adapter =
+          TransactionAdapter.of(
+              work -> {
+                work.accept(own);
+                own.commit();
+              },
+              (tx, sql) ->
+                  List.of(List.of(SqlServer.execute(tx, sql))).stream()
+                      .filter(row -> !row.get(0).equals("ok"))
+                      .toList());
+      for (int i = 0; i < 3; i++) {
+        hold.transaction(
+            isAdapted ? adapter : TransactionAdapter.of(source),
+            tx -> {
+              SqlServer.execute(tx, "SELECT count(*) FROM work");
+              write(tx);
+            });
+      }
+    }
+    assertCommitted(3);
+  }
+
   @Test
   void theWorkMayCloseItsConnectionAndUseSavepoints() throws SQLException {
     String before = Databases.execute(pool, settings());

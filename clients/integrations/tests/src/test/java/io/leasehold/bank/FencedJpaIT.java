@@ -4,12 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.leasehold.client.LeaseClient;
-import io.leasehold.harness.SqlServer;
-import io.leasehold.spring.boot.FencedTransactions;
 import io.leasehold.spring.boot.Locked;
-import io.leasehold.testkit.LeaseholdCluster;
-import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Collections;
 import java.util.List;
@@ -24,35 +19,15 @@ import java.util.function.Consumer;
 import org.hibernate.Hibernate;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.context.annotation.Configurations;
-import org.springframework.boot.context.annotation.ImportCandidates;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.mock.web.MockHttpServletRequest;
-import org.springframework.orm.jpa.JpaTransactionManager;
-import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.util.ClassUtils;
-import org.springframework.web.context.request.ServletWebRequest;
 
 /**
  * Tests fenced methods with Spring Data JPA, Hibernate and open-in-view, in Spring Boot's default
@@ -60,21 +35,8 @@ import org.springframework.web.context.request.ServletWebRequest;
  */
 @Timeout(120)
 @Tag("tools")
-final class FencedJpaIT {
-  @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
-
-  /** Their packages differ between the versions of Spring Boot. */
-  private static final String CONFIGURATIONS =
-      ".*\\.(Ssl|Leasehold|Locked|DataSource|JdbcTemplate|HibernateJpa|(Data)?JpaRepositories|Transaction)AutoConfiguration";
-
-  private static final AnnotationConfigApplicationContext context =
-      new AnnotationConfigApplicationContext();
-  private static @Nullable SqlServer server;
-
-  private final Accounts accounts = context.getBean(Accounts.class);
+final class FencedJpaIT extends BankCases {
   private final Bank bank = context.getBean(Bank.class);
-  private final JdbcTemplate database = context.getBean(JdbcTemplate.class);
-  private final EntityManager entities = context.getBean(EntityManager.class);
 
   /** Runs what it is given. */
   @AutoConfigurationPackage
@@ -90,9 +52,6 @@ final class FencedJpaIT {
       work.run();
     }
 
-    @Locked("accounts")
-    public void unfenced() {}
-
     @Scheduled(cron = "0 0 0 29 2 *", zone = "UTC")
     @Locked(value = "payout", fenced = true, once = true)
     @Transactional
@@ -103,36 +62,7 @@ final class FencedJpaIT {
 
   @BeforeAll
   static void start() throws Exception {
-    server = SqlServer.start(SqlServer.Kind.POSTGRESQL);
-    TestPropertyValues.of(
-            "leasehold.endpoints=" + cluster.connectString(),
-            "spring.datasource.url=jdbc:" + server.url(),
-            "spring.jpa.hibernate.ddl-auto=update",
-            "spring.jpa.properties.hibernate.generate_statistics=true",
-            "spring.jpa.properties.hibernate.session.events.log=false")
-        .applyTo(context);
-    Class<?>[] configurations =
-        ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-            .filter(name -> name.matches(CONFIGURATIONS))
-            .map(name -> ClassUtils.resolveClassName(name, null))
-            .toArray(Class<?>[]::new);
-    context.register(Bank.class);
-    context.register(Configurations.getClasses(AutoConfigurations.of(configurations)));
-    context.refresh();
-  }
-
-  @AfterAll
-  static void stop() {
-    context.close();
-    if (server != null) {
-      server.close();
-    }
-  }
-
-  @BeforeEach
-  void openAccount() {
-    database.execute(
-        "TRUNCATE account, customer CASCADE; INSERT INTO account (id, balance) VALUES (1, 0)");
+    startWith(Bank.class);
   }
 
   @Test
@@ -253,7 +183,7 @@ final class FencedJpaIT {
           () -> {
             change.run();
             assertThatThrownBy(() -> bank.inTransaction(() -> account().deposit(1)))
-                .hasMessageContaining("changed before the fence");
+                .hasMessageContaining("changed before the lock");
           });
     }
     assertThat(balance()).isZero();
@@ -304,7 +234,7 @@ final class FencedJpaIT {
           bank.inTransaction(() -> customer.notes.append(" fenced"));
           customer.notes.append(" unfenced");
           assertThatThrownBy(() -> bank.inTransaction(() -> {}))
-              .hasMessageContaining("changed before the fence");
+              .hasMessageContaining("changed before the lock");
         });
     assertThat(database.queryForObject("SELECT notes FROM customer", String.class))
         .isEqualTo("new fenced");
@@ -488,41 +418,6 @@ final class FencedJpaIT {
     assertThat(balance()).isOne();
   }
 
-  @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  void openInViewWarnsOnce(CapturedOutput output) throws InterruptedException {
-    var transactions =
-        new FencedTransactions(
-            new JpaTransactionManager(context.getBean(EntityManagerFactory.class)));
-    context
-        .getBean(LeaseClient.class)
-        .withLock(
-            "accounts",
-            hold -> {
-              Runnable call = () -> transactions.run(hold, status -> {});
-              call.run();
-              assertThat(output).doesNotContain("open-in-view");
-              inRequest(call);
-              inRequest(call);
-            });
-    assertThat(output).containsOnlyOnce("spring.jpa.open-in-view=false");
-  }
-
-  @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  void anUnfencedLockInsideATransactionWarnsOnceButNotOnReentry(CapturedOutput output) {
-    bank.unfenced();
-    bank.inTransaction(bank::unfenced);
-    assertThat(output).doesNotContain("inside a transaction");
-    inPlainTransaction(bank::unfenced);
-    inPlainTransaction(bank::unfenced);
-    assertThat(output).containsOnlyOnce("Bank.unfenced is called inside a transaction");
-  }
-
-  private void inPlainTransaction(Runnable work) {
-    context.getBean(TransactionTemplate.class).executeWithoutResult(status -> work.run());
-  }
-
   private static Statistics statistics() {
     return context.getBean(EntityManagerFactory.class).unwrap(SessionFactory.class).getStatistics();
   }
@@ -536,26 +431,5 @@ final class FencedJpaIT {
     card.id = 7;
     card.account = account();
     return card;
-  }
-
-  private Account account() {
-    return accounts.findById(1L).orElseThrow();
-  }
-
-  private @Nullable Integer balance() {
-    return database.queryForObject("SELECT balance FROM account", Integer.class);
-  }
-
-  /** Runs a controller within the interceptor that Spring Boot adds to Spring MVC. */
-  private static void inRequest(Runnable controller) {
-    OpenEntityManagerInViewInterceptor view = new OpenEntityManagerInViewInterceptor();
-    view.setEntityManagerFactory(context.getBean(EntityManagerFactory.class));
-    ServletWebRequest request = new ServletWebRequest(new MockHttpServletRequest());
-    view.preHandle(request);
-    try {
-      controller.run();
-    } finally {
-      view.afterCompletion(request, null);
-    }
   }
 }

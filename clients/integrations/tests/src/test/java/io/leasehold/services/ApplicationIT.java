@@ -95,7 +95,7 @@ final class ApplicationIT {
         client().tryHold("reports", Duration.ZERO, Duration.ofSeconds(10)).orElseThrow()) {
       assertThat(hold.isHeld()).isTrue();
       int runs = jobs().runs();
-      jobs().runIfFree();
+      assertThatThrownBy(jobs()::runIfFree).isInstanceOf(LockBusyException.class);
       assertThat(jobs().runs()).isEqualTo(runs);
       assertThatThrownBy(() -> jobs().answerIfFree()).isInstanceOf(LockBusyException.class);
     }

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import reactor.core.publisher.Mono;
 
 /** Tests when the client is created, and from which settings. */
 @Timeout(60)
@@ -73,30 +72,11 @@ final class ConfigurationIT {
         .run(context -> assertThat(context).hasSingleBean(LeaseClient.class));
   }
 
-  /** Has a locked method. */
-  public static class Cleaner {
-    @Locked("lazy")
-    public Mono<String> later() {
-      return Mono.just("unlocked");
-    }
-  }
-
-  @Test
-  void aReactiveMethodIsRefusedInsteadOfRunningUnlocked() {
-    application
-        .withPropertyValues("leasehold.endpoints=" + cluster.connectString())
-        .withBean(Cleaner.class)
-        .run(
-            context ->
-                assertThatThrownBy(context.getBean(Cleaner.class)::later)
-                    .hasMessageContaining("@Locked does not support"));
-  }
-
   @Test
   void locksOutliveTheBeansThatUseThem() {
     application
         .withPropertyValues("leasehold.endpoints=" + cluster.connectString())
-        .withBean("cleaner", Cleaner.class)
+        .withBean("backup", Backup.class)
         .run(
             context ->
                 assertThat(
@@ -104,7 +84,7 @@ final class ConfigurationIT {
                             .getSourceApplicationContext()
                             .getBeanFactory()
                             .getDependentBeans("leaseLocks"))
-                    .contains("cleaner"));
+                    .contains("backup"));
   }
 
   /** Has a partitioned method. */

@@ -27,7 +27,6 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,8 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -172,31 +169,38 @@ final class ProtectedWorkIT {
   }
 
   @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  void anInheritedJobIsReportedAndANamedOneKeepsItsRuns(CapturedOutput output) {
+  void anInheritedJobIsRefusedAndANamedOneKeepsItsRuns() {
     AtomicInteger runs = new AtomicInteger();
-    ApplicationContextRunner heir =
-        empty.withPropertyValues("leasehold.locks.prefix=heirs-").withBean("heir", Heir.class);
+    ApplicationContextRunner prefixed = empty.withPropertyValues("leasehold.locks.prefix=heirs-");
+    ApplicationContextRunner heir = prefixed.withBean("heir", Heir.class);
     heir.withBean("work", Work.class)
         .withPropertyValues("job=own")
         .run(
             context ->
-                context
-                    .getBeansOfType(Work.class)
-                    .values()
-                    .forEach(bean -> bean.another(runs::incrementAndGet)));
+                assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining("heir.once and work.once are both the job Work.once"));
+    prefixed
+        .withBean(Work.class)
+        .run(context -> context.getBean(Work.class).another(runs::incrementAndGet));
+    heir.withPropertyValues("job=own")
+        .run(context -> context.getBean(Heir.class).another(runs::incrementAndGet));
     assertThat(runs).hasValue(2);
     heir.withPropertyValues("job=Work.another")
         .run(context -> context.getBean(Heir.class).another(runs::incrementAndGet));
     assertThat(runs).as("a moved method under its former name").hasValue(2);
-    assertThat(output.getOut())
-        .contains("heir.once and work.once are both the job Work.once")
-        .containsOnlyOnce("are both the job");
   }
 
   @Test
   void fencingNeedsNoJpa() throws Exception {
-    WithoutJpa.run(cluster.connectString());
+    WithoutLibraries.run(
+        "hibernate|jpa|persistence|spring-orm|spring-data", "Fence", cluster.connectString());
+  }
+
+  @Test
+  void lockingNeedsNeitherJdbcNorTransactions() throws Exception {
+    WithoutLibraries.run("spring-(orm|jdbc)", "Veto", cluster.connectString());
+    WithoutLibraries.run("spring-(orm|jdbc|tx)|react|rxjava", "Method", cluster.connectString());
   }
 
   @Test

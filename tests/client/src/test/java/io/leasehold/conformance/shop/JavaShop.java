@@ -32,7 +32,7 @@ public final class JavaShop {
     Steps.note("ready");
   }
 
-  static DataSource pool() {
+  static HikariDataSource pool() {
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl("jdbc:" + System.getenv("DATABASE_URL"));
     pool.setMaximumPoolSize(2);

@@ -121,9 +121,9 @@ public final class Acquisition implements OpenSessions.Open {
       problem = String.valueOf(cause.getMessage());
     }
     String detail = problem.isEmpty() ? "" : "; " + problem;
-    return isBusy
-        ? new NotAcquiredException(
-            "lock " + lock.queue().name() + " was not free within the wait" + detail)
+    // A waiter that has lost its member cannot know whether the lock is still taken.
+    return isBusy && problem.isEmpty()
+        ? new NotAcquiredException("lock " + lock.queue().name() + " was not free within the wait")
         : new UnavailableException(
             "no member answered the request for lock " + lock.queue().name() + " in time" + detail,
             cause);
