@@ -55,7 +55,6 @@ final class LockedTransactionsIT extends BankCases {
   private final LeaseLocks locks = context.getBean(LeaseLocks.class);
   private final LeaseClient client = context.getBean(LeaseClient.class);
   private final DataSource source = context.getBean(DataSource.class);
-  private final Runnable deposit = () -> account().deposit(1);
 
   /** Runs what it is given. */
   @AutoConfigurationPackage
@@ -100,6 +99,10 @@ final class LockedTransactionsIT extends BankCases {
   @BeforeAll
   static void start() throws Exception {
     startWith(Bank.class);
+  }
+
+  private void deposit() {
+    account().deposit(1);
   }
 
   /** Runs work under the lock "accounts", in one of the ways that an application has. */
@@ -149,7 +152,7 @@ final class LockedTransactionsIT extends BankCases {
   @ParameterizedTest
   @MethodSource("ways")
   void aNewLockInsideAWritingTransactionIsRefused(String way) {
-    assertThatThrownBy(() -> inPlainTransaction(() -> underLock(way, deposit)))
+    assertThatThrownBy(() -> inPlainTransaction(() -> underLock(way, this::deposit)))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContainingAll(REFUSAL, "guardsDatabase");
     assertThat(balance()).isZero();
@@ -163,16 +166,16 @@ final class LockedTransactionsIT extends BankCases {
         hold -> {
           inPlainTransaction(
               () ->
-                  assertThatThrownBy(() -> hold.once("may", same -> deposit.run()))
+                  assertThatThrownBy(() -> hold.once("may", same -> deposit()))
                       .hasMessageContaining(REFUSAL));
-          assertThat(hold.once("may", same -> inPlainTransaction(deposit))).isEmpty();
+          assertThat(hold.once("may", same -> inPlainTransaction(this::deposit))).isEmpty();
         });
     assertThat(balance()).isOne();
   }
 
   @Test
   void reentryPermitsLeadersAndReadOnlyTransactionsAreAllowed() {
-    bank.inTransaction(() -> bank.inTransaction(deposit));
+    bank.inTransaction(() -> bank.inTransaction(this::deposit));
     TransactionTemplate readOnly =
         new TransactionTemplate(context.getBean(JpaTransactionManager.class));
     readOnly.setReadOnly(true);
@@ -198,13 +201,13 @@ final class LockedTransactionsIT extends BankCases {
     LockOptions elsewhere = LockOptions.defaults().guardsDatabase(false);
     inPlainTransaction(
         () -> {
-          deposit.run();
-          bank.mail(deposit);
-          execute(() -> locks.withLock("file", elsewhere, hold -> deposit.run()));
+          deposit();
+          bank.mail(this::deposit);
+          execute(() -> locks.withLock("file", elsewhere, hold -> deposit()));
           execute(
               () ->
                   client.withLock(
-                      "file", elsewhere, hold -> hold.once("upload", same -> deposit.run())));
+                      "file", elsewhere, hold -> hold.once("upload", same -> deposit())));
         });
     assertThat(balance()).isEqualTo(4);
   }
@@ -216,7 +219,7 @@ final class LockedTransactionsIT extends BankCases {
           new LockConfiguration(Instant.now(), "job", Duration.ofMinutes(1), Duration.ZERO);
       inPlainTransaction(
           () -> {
-            execute(() -> registry.executeLocked("group", deposit::run));
+            execute(() -> registry.executeLocked("group", this::deposit));
             new LeaseLockProvider(client).lock(job).orElseThrow().unlock();
           });
     }
@@ -227,7 +230,7 @@ final class LockedTransactionsIT extends BankCases {
   void aMethodWithANewTransactionMayBeCalledInsideAnother() {
     inPlainTransaction(
         () -> {
-          bank.inNewTransaction(deposit);
+          bank.inNewTransaction(this::deposit);
           assertThat(balance()).as("committed under the lock").isOne();
         });
   }
@@ -235,7 +238,8 @@ final class LockedTransactionsIT extends BankCases {
   @ParameterizedTest
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
   void aCallbackAfterTheCommitCommitsUnderItsLock(boolean isFenced, boolean isAfterCompletion) {
-    Runnable call = isFenced ? () -> bank.fenced(deposit) : () -> bank.inTransaction(deposit);
+    Runnable call =
+        isFenced ? () -> bank.fenced(this::deposit) : () -> bank.inTransaction(this::deposit);
     TransactionSynchronization callback =
         new TransactionSynchronization() {
           @Override
@@ -256,7 +260,7 @@ final class LockedTransactionsIT extends BankCases {
         () ->
             inPlainTransaction(
                 () -> {
-                  deposit.run();
+                  deposit();
                   TransactionSynchronizationManager.registerSynchronization(callback);
                 }));
     assertThat(balance()).isEqualTo(2);
@@ -270,7 +274,7 @@ final class LockedTransactionsIT extends BankCases {
         () -> {
           assertThat(account().balance()).isZero();
           database.execute("UPDATE account SET balance = 10");
-          underLock(way, () -> inPlainTransaction(deposit));
+          underLock(way, () -> inPlainTransaction(this::deposit));
         });
     assertThat(balance()).isEqualTo(11);
   }
@@ -295,11 +299,11 @@ final class LockedTransactionsIT extends BankCases {
   void aChangeFromBeforeTheLockIsRefusedOnlyByATransactionUnderIt() {
     inRequest(
         () -> {
-          deposit.run();
+          deposit();
           bank.locked(() -> {});
           inPlainTransaction(() -> {});
-          deposit.run();
-          assertThatThrownBy(() -> bank.inTransaction(deposit))
+          deposit();
+          assertThatThrownBy(() -> bank.inTransaction(this::deposit))
               .hasMessageContaining("changed before the lock");
         });
     assertThat(balance()).isOne();
@@ -317,7 +321,7 @@ final class LockedTransactionsIT extends BankCases {
                   method.getName().equals("getDelegate") ? proxy : method.invoke(real, arguments));
       TransactionSynchronizationManager.bindResource(
           factory, new EntityManagerHolder((EntityManager) foreign));
-      assertThatThrownBy(() -> bank.inTransaction(deposit))
+      assertThatThrownBy(() -> bank.inTransaction(this::deposit))
           .hasMessageContaining("spring.jpa.open-in-view=false");
     } finally {
       TransactionSynchronizationManager.unbindResource(factory);
@@ -330,7 +334,7 @@ final class LockedTransactionsIT extends BankCases {
   void aFormerHolderDoesNotCommitOverItsSuccessor(String way) {
     Runnable overtaken =
         () -> {
-          deposit.run();
+          deposit();
           CompletableFuture.runAsync(
                   () -> {
                     assertThat(client.breakLock("accounts")).isTrue();
@@ -351,7 +355,7 @@ final class LockedTransactionsIT extends BankCases {
     bank.locked(
         () -> {
           locks.hold("accounts").close();
-          inPlainTransaction(deposit);
+          inPlainTransaction(this::deposit);
         });
     assertThat(balance()).isOne();
   }
@@ -401,12 +405,12 @@ final class LockedTransactionsIT extends BankCases {
     Executable transfer =
         () ->
             locks.withLocks(
-                List.of("from", "to"), holds -> transactions.run(holds, status -> deposit.run()));
+                List.of("from", "to"), holds -> transactions.run(holds, status -> deposit()));
     bank.transfer(() -> execute(transfer));
     execute(transfer);
     database.update(
         "UPDATE leasehold_fence SET token = token + 1000000 WHERE name = '" + lock + "'");
-    assertThatThrownBy(() -> bank.transfer(deposit)).hasMessageContaining("for lock " + lock);
+    assertThatThrownBy(() -> bank.transfer(this::deposit)).hasMessageContaining("for lock " + lock);
     assertThatThrownBy(transfer::execute).hasMessageContaining("for lock " + lock);
     database.update("DELETE FROM leasehold_fence");
     assertThat(balance()).isEqualTo(2);
