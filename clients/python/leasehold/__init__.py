@@ -9,7 +9,7 @@ from ._fence import Fence
 from ._leases import State
 from ._locks import HandOver
 from ._metrics import LockEvent
-from ._runs import RecordedRun
+from ._run_records import RecordedRun
 from ._schedules import run_name
 from ._stacks import TransactionAdapter
 from ._transactions import Transaction

@@ -1,13 +1,24 @@
-"""Tracks whether work may go on under a lease, and writes keys on that work's behalf."""
+"""Tracks whether work may go on under a lease, and writes keys on that work's behalf.
+
+Guarded work is a with block, a decorated call, a term or a run. A risk of enclosing work counts as the work's own.
+
+    the lease                       require() outside work   require() in work   commit, record, end of the block
+    ------------------------------  -----------------------  ------------------  --------------------------------
+    alive since the work began      passes                   passes              succeed
+    at risk                         fails                    fails               fail
+    alive again after a risk        passes                   fails               fail
+    lost                            fails                    fails               fail
+
+A request to stop, such as a close, also fails require(). It fails a run only if the run may have learned of it.
+"""
 
 import asyncio
 from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Awaitable, Callable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from ._attempts import SILENCE_SECONDS
-from ._cluster import encode
+from ._cluster import encode, to_bytes
 from ._errors import LockLost
 from ._http import Json
 from ._leases import Lease, State
@@ -33,6 +44,8 @@ class BaseClaim(ABC):
         self.scopes: list[Scope] = []
         # The work within which it was taken.
         self.enclosing: list[Scope] = []
+        # All locks of its group, if it has one.
+        self.group: Sequence[BaseClaim] = ()
         # The runs that its stop can reach: its own, and those of holds within its work.
         self.reachable_runs: set[NamedRun] = set()
         self.is_released = False
@@ -46,7 +59,7 @@ class BaseClaim(ABC):
         self.is_abandoned = False
         # Why the work was asked to stop, although the lease goes on.
         self.stop_request = ""
-        # Completes when the work must first stop: see is_safe.
+        # Completes when the work must stop: see is_safe.
         self.risk: Result[None] = Result()
         # Notifies the group of locks that it belongs to.
         self.on_stop: Callable[[], object] = lambda: None
@@ -54,7 +67,7 @@ class BaseClaim(ABC):
         self._lease: Lease | None = None
         self._is_request_reported = False
         self._has_warned_of_refusal = False
-        self._marks: list[int] = []
+        self._risk_at_release: Stop | None = None
         self._release: asyncio.Task[None] | None = None
 
     @property
@@ -89,18 +102,42 @@ class BaseClaim(ABC):
         return not self._stop()
 
     def own_stop(self) -> Stop | None:
-        if self.has_risk_since(self.mark()):
-            is_final = self.state == "lost" or bool(self._marks or self.stop_request)
-            return Stop(self, str(self.risk_error()), is_final)
+        if self.has_risk_since(self.mark_of_work()):
+            return Stop(self, str(self.risk_error()), is_risk=True)
         return Stop(self, self.stop_request) if self.stop_request else None
 
+    def _stops(self) -> Iterator[Stop]:
+        if own := self.own_stop():
+            yield own
+        yield from self._inherited_stops()
+        if lost := self._lost_in_group():
+            yield Stop(lost, str(lost.risk_error()), is_risk=True)
+
     def _stop(self) -> Stop | None:
-        return self.own_stop() or self._inherited_stop()
+        return next(self._stops(), None)
+
+    def _inherited_stops(self) -> Iterator[Stop]:
+        # Inner work must stop even after the stopped outer work has ended. A hold without work stays usable.
+        return filter(None, (scope.stop or (scope.stop_at_close if self.scopes else None) for scope in self.enclosing))
 
     def _inherited_stop(self) -> Stop | None:
-        # Inner work must stop even after the stopped outer work has ended. A hold without work stays usable.
-        inherited = (scope.stop or (scope.stop_at_close if self.scopes else None) for scope in self.enclosing)
-        return next(filter(None, inherited), None)
+        return next(self._inherited_stops(), None)
+
+    def _lost_in_group(self) -> "BaseClaim | None":
+        return next((it for it in self.group if it.state == "lost" and not it.is_released), None)
+
+    def risk_of_work(self) -> Stop | None:
+        """Return the risk or loss that fails its work."""
+        return next((stop for stop in self._stops() if stop.is_risk), None)
+
+    def add_work(self, scope: Scope) -> None:
+        self.scopes.append(scope)
+        if self.risk.done() and self.is_safe:
+            self._forget_passed_risk()
+
+    def _forget_passed_risk(self) -> None:
+        """Keep a risk that has passed before the work from ending that work's waits."""
+        self.risk = Result()
 
     def stop_reason(self) -> str:
         stop = self._stop()
@@ -142,25 +179,25 @@ class BaseClaim(ABC):
             run.reported_stop = run.reported_stop or reason
 
     @property
-    def has_failed_work(self) -> bool:
-        """Whether the end of a block raises LockLost: after a loss, or a close for which it may have ended early."""
-        return not self.is_released and (self.state == "lost" or (self.is_abandoned and self._is_request_reported))
+    def has_reported_close(self) -> bool:
+        """Whether its work may have ended early for a close that does not wait for it."""
+        return self.is_abandoned and self._is_request_reported and not self.is_released
+
+    def failure_of_block(self) -> LockLost | None:
+        """Return the error with which a with block ends, whatever the block has done."""
+        if risk := self._risk_at_release if self.is_released else self.risk_of_work():
+            return self.report(risk.reason)
+        return self.report() if self.has_reported_close else None
 
     def mark(self) -> int:
         return self._lease.risks if self._lease else 0
 
-    def has_risk_since(self, mark: int) -> bool:
-        """Return whether it was at risk or lost since a mark, or within the current run or term."""
-        return self.state != "alive" or self.mark() > min([mark, *self._marks])
+    def mark_of_work(self) -> int:
+        """Return the mark at which its current work began. Work that shares a hold also shares its risks."""
+        return min((scope.mark for scope in list(self.scopes)), default=self.mark())
 
-    @contextmanager
-    def remembering_risks(self) -> Iterator[None]:
-        """Keep the claim unsafe after a risk, even if renewals succeed again."""
-        self._marks.append(mark := self.mark())
-        try:
-            yield
-        finally:
-            self._marks.remove(mark)
+    def has_risk_since(self, mark: int) -> bool:
+        return self.state != "alive" or self.mark() > mark
 
     def risk_error(self) -> LockLost:
         if self.state == "alive":
@@ -191,9 +228,15 @@ class BaseClaim(ABC):
     def _wake(self, stop: Stop) -> None:
         self.risk.finish(lambda: None)
 
+    def begin_release(self) -> None:
+        """Stop guarding work. A release inside a block does not undo that block's earlier risk."""
+        if self.scopes and not self.is_released:
+            self._risk_at_release = self.risk_of_work()
+        self.is_released = True
+
     async def release(self) -> None:
         """End the lease. Wait for that only briefly; it goes on in the background."""
-        self.is_released = True
+        self.begin_release()
         for scope in self.enclosing:
             scope.listeners.discard(self._wake)
         self.enclosing = []
@@ -223,7 +266,8 @@ class WritingClaim(BaseClaim):
                 stored = (await self._cluster.call("/v3/kv/range", {**target, "keys_only": True})).get("kvs", [{}])[0]
                 # This comparison keeps a delayed attempt from overwriting a later put.
                 unchanged = {**target, "target": "MOD", "mod_revision": stored.get("mod_revision", "0")}
-                if await self._put_if(unchanged, {**target, "value": encode(value.encode())}):
+                self._require_group()
+                if await self._put_if(unchanged, {**target, "value": encode(to_bytes(value))}):
                     return
 
         async with self._putting:
@@ -231,6 +275,10 @@ class WritingClaim(BaseClaim):
 
     def _check_key(self, key: str) -> None:
         """Fail for a key that this claim must not write."""
+
+    def _require_group(self) -> None:
+        if lost := self._lost_in_group():
+            raise self.report(str(lost.risk_error()))
 
     async def _until_lost(self, work: Callable[[], Awaitable[None]]) -> None:
         lease = self._lease

@@ -112,7 +112,7 @@ class Cluster:
             await asyncio.sleep(1)
 
     def key(self, name: str) -> bytes:
-        return (self.settings.namespace + name).encode()
+        return to_bytes(self.settings.namespace + name)
 
     async def in_time(self, work: Awaitable[T]) -> T:
         """Await work that retries without end, for the client's timeout at most."""
@@ -303,15 +303,25 @@ async def _next(messages: AsyncIterator[Json]) -> Json:
     return message
 
 
+def to_text(data: bytes) -> str:
+    """Decode UTF-8. Each other byte becomes a lone surrogate, from which ``to_bytes`` restores it."""
+    return data.decode(errors="surrogateescape")
+
+
+def to_bytes(text: str) -> bytes:
+    return text.encode(errors="surrogateescape")
+
+
 def encode(data: bytes) -> str:
     return base64.b64encode(data).decode()
 
 
 def decode(text: str) -> str:
-    return base64.b64decode(text).decode(errors="replace")
+    return to_text(base64.b64decode(text))
 
 
 def under(prefix: bytes) -> Json:
-    """Return the range of the keys under a prefix in UTF-8, which has no byte 255."""
-    end = prefix[:-1] + bytes([prefix[-1] + 1]) if prefix else b"\0"
+    """Return the range of the keys under a prefix."""
+    stem = prefix.rstrip(b"\xff")
+    end = stem[:-1] + bytes([stem[-1] + 1]) if stem else b"\0"
     return {"key": encode(prefix or b"\0"), "range_end": encode(end)}

@@ -125,7 +125,7 @@ class Core:
         return self.submit(work, lambda: None, is_end=True)
 
     def release(self, claim: BaseClaim) -> Result[None]:
-        claim.is_released = True
+        claim.begin_release()
         return self._end(claim.release)
 
     @contextmanager

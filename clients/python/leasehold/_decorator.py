@@ -13,7 +13,7 @@ from ._errors import Error
 from ._holds import BaseHold, acquire, acquire_async
 from ._locks import Claim
 from ._names import NameTemplate
-from ._settings import Duration, millis, whole_seconds
+from ._settings import Duration, millis, ttl_seconds
 from ._work import LAZY, await_finished, require_finished
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -67,7 +67,7 @@ class BaseClient:
         """
         if not isinstance(name, str):
             raise TypeError('the decorator needs the name of a lock: @client.locked("name")')
-        whole_seconds(ttl)
+        ttl_seconds(ttl)
         if max_hold is not None:
             millis(max_hold)
 

@@ -9,6 +9,7 @@ from contextlib import contextmanager, suppress
 from typing import NoReturn
 
 from ._claims import BaseClaim
+from ._cluster import to_text
 from ._core import Core
 from ._errors import Error, LockLost, Refused, StaleSnapshot
 from ._locks import Claim
@@ -65,7 +66,7 @@ class FenceSteps:
         self._locks = locks
         self._query = query
         self._is_blocking = is_blocking
-        self.idle = min(whole_seconds(locks[0].ttl if idle is None else idle), _IDLE_SECONDS_MAX)
+        self.idle = min(whole_seconds(locks[0].ttl if idle is None else idle, "idle"), _IDLE_SECONDS_MAX)
         self._transaction_id = ""
         if any(len(lock.exclusive_name()) > _NAME_BYTES_MAX for lock in locks):
             raise ValueError(f"the fence needs a name of at most {_NAME_BYTES_MAX} bytes")
@@ -101,7 +102,7 @@ class FenceSteps:
         # Frees the rows before the cluster is asked.
         with suppress(Exception):
             await self._query(_ABORT if self.product == "PostgreSQL" else "ROLLBACK")
-        name = lock.exclusive_name().decode()
+        name = to_text(lock.exclusive_name())
         found = f"the database has token {stored} for lock {name}, and this hold has {lock.token}"
         if await self._is_confirmed(lock):
             raise Refused(
@@ -213,6 +214,8 @@ class FenceSteps:
     def require_no_risk(self, cause: Exception | None = None) -> None:
         if self._claim.has_risk_since(self._mark):
             raise self._claim.report(str(self._claim.risk_error())) from cause
+        if risk := self._claim.risk_of_work():
+            raise self._claim.report(risk.reason) from cause
         require_committable(self._claim)
 
 

@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Iterable
 
 from ._claims import BaseClaim
+from ._cluster import to_bytes
 from ._errors import Error, LockLost, NotAcquired
 from ._leases import CLOSED, State
 from ._locks import Claim, Locks, wait_seconds
@@ -27,7 +28,7 @@ def _in_lock_order(names: Iterable[str]) -> list[str]:
         raise TypeError(f"the name of each lock must be text: {given!r}")
     if len(unique := set(given)) > _LOCKS_MAX:
         raise ValueError(f"locks takes at most {_LOCKS_MAX} names, but got {len(unique)}")
-    return sorted(unique, key=str.encode)
+    return sorted(unique, key=to_bytes)
 
 
 class GroupClaim(BaseClaim):
@@ -60,8 +61,8 @@ class GroupClaim(BaseClaim):
         return self._least_safe.state
 
     @property
-    def has_failed_work(self) -> bool:
-        return super().has_failed_work or any(part.has_failed_work for part in self.parts)
+    def has_reported_close(self) -> bool:
+        return super().has_reported_close or any(part.has_reported_close for part in self.parts)
 
     def own_stop(self) -> Stop | None:
         # A close reaches the group and its parts one after the other.
@@ -92,6 +93,7 @@ class GroupClaim(BaseClaim):
             raise
         self.locks.claims.add(self)
         for part in self.parts:
+            part.group = self.parts
             part.on_stop = self._notify_soon
             part.begin_hold(meter)
 

@@ -47,7 +47,7 @@ class Guard:
         if claim.is_released:
             scope.close()
             raise LockLost(f"{claim.subject} is lost: it was released")
-        if self._claim.state != "alive" or claim.is_abandoned:
+        if claim.has_risk_since(scope.mark) or claim.is_abandoned:
             loss = claim.report()
             self._end_work(scope)
             raise loss
@@ -92,7 +92,7 @@ class BlockingGuard(Guard):
         return self
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        loss = self._claim.report() if not kind and self._claim.has_failed_work else None
+        loss = None if kind else self._claim.failure_of_block()
         if release := self._end_work(self._ending_scope()):
             release.wait(END_SECONDS)
         if loss:
@@ -116,7 +116,7 @@ class AsyncGuard(Guard):
     async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
         scope = cast("TaskScope", self._ending_scope())
         is_own_cancellation = scope.uncancel()
-        loss = self._claim.report() if scope.cancellations or self._claim.has_failed_work else None
+        loss = self._claim.failure_of_block() or (self._claim.report() if scope.cancellations else None)
         release = self._end_work(scope)
         if release and (kind is not GeneratorExit or scope.owner == caller()):
             await release

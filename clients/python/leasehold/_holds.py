@@ -11,7 +11,8 @@ from ._fence import Fence
 from ._groups import GroupClaim
 from ._guards import AsyncWriter, BlockingWriter, Guard, Writer
 from ._locks import Claim, HandOver
-from ._runs import NamedRun, RecordedRun, current_run
+from ._run_records import RecordedRun
+from ._runs import NamedRun, current_run
 from ._scopes import unless_stopped, unless_stopped_async
 from ._settings import Duration, seconds_of
 from ._shield import finish_despite_stops
@@ -99,17 +100,20 @@ class BaseHold(FencingGuard, Writer):
         """
         return Fence(self._core, self._claim, connection, idle)
 
-    def run_once(self, run: str, work: Callable[[], object]) -> RecordedRun | None:
+    def run_once(self, run: str, work: Callable[[], object], *, keep: Duration | None = None) -> RecordedRun | None:
         """Call ``work()`` unless the named run is already recorded as done, and record the run when it returns.
 
         Return None if the work ran, or the earlier run's record if it was skipped. If the lock was at risk during the
         work, or the work has learned that it must stop, raise LockLost and record nothing. The work can also run again
         if the process dies just before the run is recorded.
 
+        A name of your own is recorded for ever, or for the time ``keep``. Of the names that ``leasehold.run_name`` has
+        computed in this process, the latest 64 of each period are recorded, and an older one raises Refused.
+
         Inside a transaction, raise RuntimeError, unless the lock was taken with ``guards_database=False``.
         """
         refuse_in_transaction(self._claim, "run")
-        with NamedRun(self._core.cluster, self._claim, run).in_progress() as named:
+        with NamedRun(self._core.cluster, self._claim, run, keep).in_progress() as named:
             if earlier := self._core.submit(named.earlier).get():
                 return earlier
             self.require()
@@ -119,10 +123,12 @@ class BaseHold(FencingGuard, Writer):
                 self._core.submit(named.record).get()
         return None
 
-    async def run_once_async(self, run: str, work: Callable[[], Awaitable[object]]) -> RecordedRun | None:
+    async def run_once_async(
+        self, run: str, work: Callable[[], Awaitable[object]], *, keep: Duration | None = None
+    ) -> RecordedRun | None:
         """Await ``work()`` unless the named run is already recorded as done; see :meth:`run_once`."""
         await refuse_in_transaction_async(self._claim, "run")
-        with NamedRun(self._core.cluster, self._claim, run).in_progress() as named:
+        with NamedRun(self._core.cluster, self._claim, run, keep).in_progress() as named:
             if earlier := await self._core.submit(named.earlier):
                 return earlier
             self.require()
@@ -140,7 +146,7 @@ class Hold(BaseHold, BlockingWriter):
     """Represents a held lock, which is released at the end of its ``with`` block.
 
     If several blocks share the hold, the last block to end releases it. Each block raises LockLost at its end if the
-    lock was lost. A block is never interrupted, so call :meth:`require` before each step.
+    lock was at risk during it. A block is never interrupted, so call :meth:`require` before each step.
     """
 
     def wait_for_hand_over(self, timeout: Duration | None = None) -> HandOver | None:

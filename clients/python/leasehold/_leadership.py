@@ -186,16 +186,16 @@ class BaseLeadership(ABC):
 
     async def _serve(self, claim: Claim) -> bool:
         """Run the work of one term. Return whether it was asked to stop."""
-        with claim.remembering_risks():
-            if not self._is_open or not claim.is_safe or claim.risk.done():
-                return True
-            _term.set(claim)
-            warning = self._core.submit(lambda: _warn_about_slow_stop(claim))
-            try:
-                failure = await self._work_once(claim)
-            finally:
-                warning.cancel()
-            was_stopped = self._is_closed or (not claim.is_safe and not claim.is_released)
+        mark = claim.mark()
+        if not self._is_open or not claim.is_safe or claim.risk.done():
+            return True
+        _term.set(claim)
+        warning = self._core.submit(lambda: _warn_about_slow_stop(claim))
+        try:
+            failure = await self._work_once(claim)
+        finally:
+            warning.cancel()
+        was_stopped = self._is_closed or (not claim.is_released and (claim.has_risk_since(mark) or not claim.is_safe))
         if not was_stopped:
             how = "failed" if failure else "returned"
             log.warning("the work for %s has %s; resigning, to campaign again", claim.name, how, exc_info=failure)

@@ -130,14 +130,17 @@ class Leases:
     async def grant(self, lease: Lease, incarnation: str = "") -> None:
         """Grant a lease that belongs to no lock, and begin to renew it."""
         lease.start()
+        lease.granted(await self.grant_unrenewed(lease.id, lease.ttl), incarnation)
+
+    async def grant_unrenewed(self, lease_id: int, ttl: int) -> int:
+        """Grant a lease unless it exists, and return its TTL."""
         try:
-            granted = await self._cluster.call("/v3/lease/grant", {"ID": str(lease.id), "TTL": lease.ttl})
-            lease.granted(int(granted["TTL"]), incarnation)
+            return int((await self._cluster.call("/v3/lease/grant", {"ID": str(lease_id), "TTL": ttl}))["TTL"])
         except Refused as e:
             # An earlier attempt has granted it.
             if "lease already exists" not in str(e):
                 raise
-            lease.granted(lease.ttl, incarnation)
+            return ttl
 
     def group(self, ttl: int) -> _Group:
         group = next((group for group in self._groups if group.takes(ttl)), None)

@@ -12,7 +12,7 @@ from typing import Literal
 from ._attempts import LEADER_SILENCE_SECONDS, SILENCE_SECONDS
 from ._batches import Batches
 from ._claims import BaseClaim, WritingClaim
-from ._cluster import NO_STREAM, Cluster, Origin, encode
+from ._cluster import NO_STREAM, Cluster, Origin, encode, to_bytes
 from ._errors import Error, NotAcquired, Refused, Unavailable
 from ._http import Json, Member
 from ._leader_search import LeaderSearch
@@ -273,7 +273,7 @@ class Claim(WritingClaim):
         self._request = {
             "mode": mode,
             "ttl": ttl_seconds(ttl),
-            "value": encode(value.encode()),
+            "value": encode(to_bytes(value)),
             "permits": str(permits),
         }
         self._permits = permits
@@ -334,7 +334,7 @@ class Claim(WritingClaim):
         advice = f"use a key such as {self.name}.data/last"
         if key.startswith(f"{self.name}/"):
             raise ValueError(f"the key {key} would stay in the queue of lock {self.name} for ever; {advice}")
-        if key == f"{self.name}.once/runs":
+        if f"{key}/".startswith(f"{self.name}.once/runs/"):
             raise ValueError(f"the key {key} records the runs of lock {self.name}; {advice}")
 
     async def _put_if(self, condition: Json, put: Json) -> bool:
@@ -454,8 +454,16 @@ class Claim(WritingClaim):
 
     def _wake(self, stop: Stop) -> None:
         super()._wake(stop)
-        if stop.is_final:
+        may_recover = stop.claim is self and self.state == "at_risk" and not self.scopes and not self.stop_request
+        if not may_recover:
             self.notice.finish(lambda: None)
+
+    def _forget_passed_risk(self) -> None:
+        super()._forget_passed_risk()
+        if self.notice.done():
+            self.notice = Result()
+            if self.hand_over:
+                self.notice.finish(lambda: None)
 
     async def _leave(self) -> None:
         if self._entry:

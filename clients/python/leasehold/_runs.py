@@ -1,38 +1,35 @@
-"""Checks and records the runs of a job under its lock; docs/reference/lock-protocol.md has the format."""
+"""Skips a run of a job that is done, and records a run that has ended undisturbed."""
 
 import asyncio
 import os
 import re
 import socket
-from collections.abc import Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from contextlib import closing, contextmanager
-from dataclasses import dataclass
 from datetime import datetime, timezone
+from functools import partial
 
 from ._claims import BaseClaim
-from ._cluster import Cluster, decode, encode
+from ._cluster import Cluster, to_text
 from ._errors import LockLost, Refused, Unavailable
+from ._http import Json
 from ._locks import Claim
 from ._members import log
+from ._run_records import Record, RecordedRun
+from ._schedules import schedule_of
 from ._scopes import Scope, caller, open_scopes
+from ._settings import Duration, whole_seconds
 from ._tasks import clock
 
-_RUNS_MAX = 64
 _RETRY_SECONDS = 0.25
+_DENIED = "permission denied"
 _CONTROL = re.compile(r"[\x00-\x1f\x7f]")
-_TIME = "%Y-%m-%dT%H:%M:%SZ"
 
+# The longest TTL that the cluster grants.
+_KEEP_SECONDS_MAX = 9_000_000_000
 
-@dataclass(frozen=True)
-class RecordedRun:
-    """Describes a completed run of a job: its name, when it was recorded, and which process ran it."""
-
-    name: str
-    time: datetime
-    by: str
-
-    def __str__(self) -> str:
-        return f"run {self.name} was done by {self.by} at {self.time:{_TIME}}"
+# Returns the operations of a transaction on the record.
+_Change = Callable[[Record], Awaitable[list[Json]]]
 
 
 def current_run(claim: Claim) -> str | None:
@@ -50,21 +47,17 @@ def require_committable(claim: BaseClaim) -> None:
         raise claim.report()
 
 
-def _parse(line: str) -> RecordedRun:
-    try:
-        name, time, by, *_ = line.split("\t")
-        return RecordedRun(name, datetime.fromisoformat(time.replace("Z", "+00:00")), by)
-    except ValueError:
-        raise Refused("its value is no list of runs") from None
-
-
 class NamedRun:
-    def __init__(self, cluster: Cluster, claim: Claim, name: str) -> None:
+    def __init__(self, cluster: Cluster, claim: Claim, name: str, keep: Duration | None) -> None:
         if not 0 < len(name) <= 200 or _CONTROL.search(name):
             raise ValueError("the name of a run needs 1 to 200 characters, and no control character")
         self._cluster = cluster
         self._claim = claim
         self.name = name
+        self._keep = None if keep is None else whole_seconds(keep, "keep")
+        if self._keep and self._keep > _KEEP_SECONDS_MAX:
+            raise ValueError(f"keep must be at most {_KEEP_SECONDS_MAX} seconds; without it, a run is kept for ever")
+        self._scheduled = None if self._keep else schedule_of(name)
         self._key = claim.exclusive_name() + b".once/runs"
         # The reason of a stop that the work has learned of.
         self.reported_stop = ""
@@ -80,7 +73,7 @@ class NamedRun:
         try:
             for claim in claims:
                 claim.reachable_runs.add(self)
-            with self._claim.remembering_risks(), closing(Scope(self._claim, self)):
+            with closing(Scope(self._claim, self)):
                 yield self
         finally:
             del self._claim.runs[self.name]
@@ -88,8 +81,8 @@ class NamedRun:
                 claim.reachable_runs.discard(self)
 
     def _interruption(self) -> str:
-        if self._claim.has_risk_since(self._claim.mark()):
-            return str(self._claim.risk_error())
+        if risk := self._claim.risk_of_work():
+            return risk.reason
         is_cancelled = self._cancellations() > self._earlier_cancellations
         return self.reported_stop or ("its task was cancelled" if is_cancelled else "")
 
@@ -108,52 +101,59 @@ class NamedRun:
             raise
 
     async def earlier(self) -> RecordedRun | None:
-        """Return the run if it is on record. Otherwise prove that it can be recorded, by a write without a change."""
-        earlier = await self._add_unless_recorded([])
-        if not earlier and self._claim.risk.done() and self._claim.is_safe:
-            raise LockLost(f"lock {self._claim.name} was at risk, which tells its work to stop; take it again")
-        return earlier
+        """Return the run if it is on record. Otherwise prove that it can be recorded."""
+        return await self._change_unless_done(self._prove)
+
+    async def _prove(self, record: Record) -> list[Json]:
+        if self._scheduled:
+            record.refuse_if_pruned(self._scheduled)
+        return record.prove_writable(uses_list=not self._keep)
 
     async def record(self) -> None:
         runner = self._cluster.settings.name or f"process {os.getpid()}"
         by = _CONTROL.sub(" ", f"{runner} on {socket.gethostname()}")
-        line = f"{self.name}\t{datetime.now(timezone.utc):{_TIME}}\t{by}"
-        if await self._add_despite_refusals(line) not in (None, _parse(line)):
+        run = RecordedRun(self.name, datetime.now(timezone.utc).replace(microsecond=0), by)
+        add = partial(self._add, run, self._claim.locks.leases.new_id())
+        if await self._change_despite_refusals(add) not in (None, run):
             raise self._lost()
 
-    async def _add_despite_refusals(self, line: str) -> RecordedRun | None:
+    async def _add(self, run: RecordedRun, lease_id: int, record: Record) -> list[Json]:
+        if not self._keep:
+            return record.add(run, self._scheduled)
+        await self._claim.locks.leases.grant_unrenewed(lease_id, self._keep)
+        return record.add_on_lease(run, lease_id)
+
+    async def _change_despite_refusals(self, change: _Change) -> RecordedRun | None:
         end = clock() + self._claim.ttl
         while True:
             try:
-                return await self._add_unless_recorded([line])
+                return await self._change_unless_done(change)
             except Refused as e:
                 if self._claim.state == "lost" or clock() >= end:
                     raise Refused(f"run {self.name} has succeeded, but may run again: {e}") from None
             await asyncio.sleep(_RETRY_SECONDS)
 
-    async def _add_unless_recorded(self, lines: list[str]) -> RecordedRun | None:
+    async def _change_unless_done(self, change: _Change) -> RecordedRun | None:
         while True:
             try:
-                return await self._cluster.in_time(self._add(lines))
+                return await self._cluster.in_time(self._try_change(change))
             except Refused as e:
-                raise Refused(f"cannot keep the record {self._key.decode()}: {e}") from None
+                key = to_text(self._key)
+                advice = f"; the user must be allowed to read and write the prefix {key}" if _DENIED in str(e) else ""
+                raise Refused(f"cannot keep the record {key}: {e}{advice}") from None
             except Unavailable:
                 if self._claim.state == "lost":
                     raise self._claim.risk_error() from None
 
-    async def _add(self, lines: list[str]) -> RecordedRun | None:
-        key, is_held = {"key": encode(self._key)}, True
+    async def _try_change(self, change: _Change) -> RecordedRun | None:
+        is_held = True
         while True:
-            stored = (await self._cluster.call("/v3/kv/range", key)).get("kvs", [{}])[0]
-            runs = [line for line in decode(stored.get("value", "")).split("\n") if line]
-            if found := next((run for run in map(_parse, runs) if run.name == self.name), None):
+            record = await Record.read(self._cluster, self._key, self.name)
+            if found := record.find():
                 return found
             if not is_held:
                 raise self._lost()
-            # This comparison keeps a delayed attempt from overwriting a later record.
-            unchanged = {**key, "target": "MOD", "mod_revision": stored.get("mod_revision", "0")}
-            put = {**key, "value": encode("\n".join((lines + runs)[:_RUNS_MAX]).encode())}
-            if await self._claim.if_held([unchanged], [{"request_put": put}]):
+            if await self._claim.if_held(record.unchanged(), await change(record)):
                 return None
             is_held = await self._claim.if_held([], [])
 

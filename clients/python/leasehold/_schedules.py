@@ -7,6 +7,7 @@ import math
 import re
 from bisect import bisect_left
 from datetime import datetime, timedelta, timezone, tzinfo
+from typing import NamedTuple
 from zoneinfo import ZoneInfo, available_timezones
 
 _HOUR = 3600
@@ -21,6 +22,19 @@ _DAYS = {name: number for number, day in enumerate(_WEEKDAYS) for name in (day, 
 _PERIOD = re.compile(r"(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?", re.ASCII)
 _START = re.compile(r"(?:([a-z]+)\s+)?([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?", re.ASCII)
 
+_REMEMBERED_MAX = 256
+
+
+class Scheduled(NamedTuple):
+    """Describes a scheduled run: its job, and its scheduled instant."""
+
+    job: str
+    time: int
+
+
+# The period and the instant of the names that were computed last for the present time, the oldest first.
+_remembered: dict[str, tuple[int, int]] = {}
+
 
 def run_name(
     period: str, *, start: str | None = None, zone: str | tzinfo | None = None, now: datetime | None = None
@@ -31,15 +45,33 @@ def run_name(
     "23:30", or "Mon 03:00" for a week. ``zone`` is a time zone, such as "Europe/Berlin"; by default the system's.
     """
     period = str(period).strip().lower()
-    now = now or datetime.now(timezone.utc)
-    if period in _CALENDAR_NAMES and start is None and zone is None:
-        return now.astimezone(None if period == "day" else timezone.utc).strftime(_CALENDAR_NAMES[period])
     seconds = _parse_period(period)
     # A timer may fire slightly early.
-    instant = math.floor(now.timestamp() + min(_EARLY_SECONDS_MAX, seconds / 10))
-    scheduled = _latest(instant, seconds, _parse_start(start, seconds), _parse_zone(zone))
-    form = "%Y-%m-%dT%H:%M:%SZ" if scheduled % 60 else "%Y-%m-%dT%H:%MZ"
-    return datetime.fromtimestamp(scheduled, timezone.utc).strftime(form)
+    instant = math.floor((now or datetime.now(timezone.utc)).timestamp() + min(_EARLY_SECONDS_MAX, seconds / 10))
+    if period in _CALENDAR_NAMES and start is None and zone is None:
+        calendar = None if period == "day" else timezone.utc
+        scheduled = _latest(instant, seconds, 0, calendar)
+        name = datetime.fromtimestamp(instant, calendar).strftime(_CALENDAR_NAMES[period])
+    else:
+        scheduled = _latest(instant, seconds, _parse_start(start, seconds), _parse_zone(zone))
+        form = "%Y-%m-%dT%H:%M:%SZ" if scheduled % 60 else "%Y-%m-%dT%H:%MZ"
+        name = datetime.fromtimestamp(scheduled, timezone.utc).strftime(form)
+    if now is None:
+        _remember(name, seconds, scheduled)
+    return name
+
+
+def _remember(name: str, period: int, instant: int) -> None:
+    # Two schedules can share a name. The record keeps the runs of the longer period for longer.
+    _remembered[name] = max((period, instant), _remembered.pop(name, (0, 0)))
+    for oldest in list(_remembered)[:-_REMEMBERED_MAX]:
+        _remembered.pop(oldest, None)
+
+
+def schedule_of(name: str) -> Scheduled | None:
+    """Return the schedule from which this process has computed a name, or None for a name of the user's own."""
+    found = _remembered.get(name)
+    return Scheduled(f"{found[0]}s", found[1]) if found else None
 
 
 def _seconds(hours: str | None, minutes: str | None, seconds: str | None) -> int:

@@ -24,11 +24,11 @@ _scopes: ContextVar[tuple[Scope, ...]] = ContextVar("leasehold.scopes", default=
 
 
 class Stop(NamedTuple):
-    """Describes why the work under a claim must stop. Only an overdue renewal outside a run or term is not final."""
+    """Describes why the work under a claim must stop: for a risk or loss, or on request."""
 
     claim: BaseClaim
     reason: str
-    is_final: bool = True
+    is_risk: bool = False
 
 
 def caller() -> object:
@@ -43,12 +43,14 @@ class Scope:
         self.claim = claim
         self.run = run
         self.owner = caller()
+        # Any risk of the claim after this mark stops the work for good.
+        self.mark: int = claim.mark_of_work()
         self.listeners: set[Callable[[Stop], object]] = set()
         self.stop_at_close: Stop | None = None
         self._process = os.getpid()
         self._is_closed = False
         _scopes.set((*(scope for scope in _scopes.get() if not scope._is_closed), self))
-        claim.scopes.append(self)
+        claim.add_work(self)
 
     @property
     def is_open(self) -> bool:

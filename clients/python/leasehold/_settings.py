@@ -24,15 +24,15 @@ def seconds_of(duration: Duration) -> float:
     return duration.total_seconds() if isinstance(duration, timedelta) else duration
 
 
-def whole_seconds(ttl: Duration) -> int:
-    if not 0 < (seconds := seconds_of(ttl)) < math.inf:
-        raise ValueError(f"ttl must be more than 0 seconds: {ttl}")
+def whole_seconds(duration: Duration, option: str) -> int:
+    if not 0 < (seconds := seconds_of(duration)) < math.inf:
+        raise ValueError(f"{option} must be more than 0 seconds: {duration}")
     return math.ceil(seconds)
 
 
 def ttl_seconds(ttl: Duration) -> int:
     """Return the TTL of a lease, and warn about a number that looks like milliseconds."""
-    seconds = whole_seconds(ttl)
+    seconds = whole_seconds(ttl, "ttl")
     if seconds % 1000 == 0 and not isinstance(ttl, timedelta):
         _warn_once_about_millis(seconds)
     return seconds

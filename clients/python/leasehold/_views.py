@@ -1,6 +1,7 @@
 """Reads keys, reads and asks holders, observes prefixes, and registers instances."""
 
 import asyncio
+import base64
 import re
 from collections.abc import Callable, Mapping
 from contextlib import aclosing, suppress
@@ -9,7 +10,7 @@ from datetime import datetime
 from typing import Generic, TypeVar
 
 from ._attempts import SILENCE_SECONDS
-from ._cluster import Cluster, decode, encode, under
+from ._cluster import Cluster, decode, encode, to_bytes, to_text, under
 from ._errors import Refused, Unavailable
 from ._http import Json
 from ._leases import Lease, Leases
@@ -48,7 +49,7 @@ class Leader:
 
 
 def _name(prefix: bytes, entry: Json) -> str:
-    return decode(entry["key"]).removeprefix(prefix.decode())
+    return to_text(base64.b64decode(entry["key"]).removeprefix(prefix))
 
 
 async def read_value(cluster: Cluster, key: str) -> str | None:
@@ -172,7 +173,7 @@ class Observer(Generic[T]):
                     await self._watch()
                 await members.pause()
             except Refused as e:
-                log.warning("the cluster refuses to show the keys under %s: %s", self._prefix.decode(), e)
+                log.warning("the cluster refuses to show the keys under %s: %s", to_text(self._prefix), e)
                 # Without a watch, only a read can update the view.
                 self._incarnation = ""
                 await asyncio.sleep(_QUIET_SECONDS)
@@ -220,7 +221,7 @@ class Registrar:
         self._cluster = cluster
         self._leases = leases
         self._key = {"key": encode(cluster.key(key))}
-        self._value = encode(value.encode())
+        self._value = encode(to_bytes(value))
         self._ttl = ttl_seconds(ttl)
         self._lease: Lease | None = None
         self._task: asyncio.Task[None] | None = None

@@ -3,7 +3,7 @@
 from contextlib import suppress
 from typing import NoReturn
 
-from ._cluster import Cluster, encode
+from ._cluster import Cluster, encode, to_bytes
 from ._errors import Error, OutcomeUnknown, Refused, Unavailable
 from ._http import Json
 
@@ -26,7 +26,7 @@ class Write:
 
     async def put(self, value: str) -> None:
         check_entry(self._key, value)
-        await self._run("/v3/kv/put", {"value": encode(value.encode())})
+        await self._run("/v3/kv/put", {"value": encode(to_bytes(value))})
 
     async def delete(self) -> bool:
         return bool((await self._run("/v3/kv/deleterange", {})).get("deleted"))

@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from unittest import mock
 
-from ._cluster import decode, under
+from ._cluster import decode, to_bytes, under
 from ._core import END_SECONDS, Core, running_cores
 from ._errors import Error, Unavailable
 from ._tasks import clock
@@ -81,7 +81,7 @@ class Sandbox:
         """
         own = self.client._cores.get()
         prefix = f"{self.namespace}{name}/"
-        request = {**under(prefix.encode()), "sort_target": "CREATE", "sort_order": "ASCEND"}
+        request = {**under(to_bytes(prefix)), "sort_target": "CREATE", "sort_order": "ASCEND"}
         for entry in own.call("/v3/kv/range", request).get().get("kvs", []):
             if decode(entry["key"]).removeprefix(prefix).rpartition("/")[0] in ("", "read", "write"):
                 own.call("/v3/lease/revoke", {"ID": entry["lease"]}).get()

@@ -73,7 +73,7 @@ class BlockingTest(unittest.TestCase):
             client.lock(self.name, wait=60).release()
 
     def test_no_run_starts_beside_itself_or_after_a_risk(self):
-        with self.client.lock(self.name, ttl=600) as hold:
+        with self.assertRaises(leasehold.LockLost), self.client.lock(self.name, ttl=600) as hold:
             self.assertRaisesRegex(
                 RuntimeError, "in progress", hold.run_once, "a", lambda: hold.run_once("a", self.fail)
             )

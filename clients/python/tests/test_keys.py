@@ -6,6 +6,7 @@ from unittest import mock
 import pytest
 
 import leasehold.aio
+from leasehold._cluster import encode
 
 
 def test_the_keys_of_a_lease_end_with_it(client):
@@ -60,7 +61,7 @@ def test_a_put_in_an_outage_ends_with_its_lock(client):
 
 def test_the_locks_own_keys_are_refused(client):
     with client.lock("job") as hold:
-        for key in ("job/last", "job/a/b", "job.once/runs"):
+        for key in ("job/last", "job/a/b", "job.once/runs", "job.once/runs/monday"):
             with pytest.raises(ValueError, match=r"job\.data/last"):
                 hold.put(key, "")
 
@@ -97,3 +98,17 @@ def test_a_kept_key_returns_until_it_is_closed(client, until):
         kept._core.call("/v3/lease/revoke", {"ID": str(kept._registrar._lease.id)}).get()
         until(lambda: client.get("worker") == "idle")
     assert client.get("worker") is None
+
+
+def test_bytes_that_are_not_utf_8_stay_distinct_and_are_written_back(client):
+    core = client._cores.get()
+    prefix = core.cluster.key("raw/")
+    with client.view("raw/") as view:
+        for byte in b"\xfe", b"\xff":
+            core.call("/v3/kv/put", {"key": encode(prefix + byte), "value": encode(byte)}).get()
+        client.put("raw/end", "")
+        assert len(next(it for it in view if "raw/end" in it)) == 3
+    for key, value in client.get_prefix("raw/").items():
+        client.put(key, value + "!")
+    assert core.call("/v3/kv/range", {"key": encode(prefix + b"\xff")}).get()["kvs"][0]["value"] == encode(b"\xff!")
+    assert client.get_prefix("raw/\udcff") == {"raw/\udcff": "\udcff!"}

@@ -17,7 +17,7 @@ def test_each_lock_reports_once_even_if_the_callback_fails(leasehold_sandbox, la
             client.locks(["a", "b"], wait=0.2)
         with pytest.raises(leasehold.LockLost), client.locks(["c", "d"]):
             leasehold_sandbox.lose("c")
-        with client.lock("e") as hold:
+        with pytest.raises(leasehold.LockLost), client.lock("e") as hold:
             late_renewal(hold)
         hold = client.lock("f")
     assert [f"{event.name} {event.outcome}" for event in events] == [

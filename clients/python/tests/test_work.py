@@ -9,12 +9,10 @@ import leasehold
 
 
 def test_require_keeps_failing_after_a_risk_within_a_run(client, late_renewal):
-    paid = []
-    with client.lock("job", ttl=60) as hold:
-        with pytest.raises(leasehold.LockLost):
-            hold.run_once("run", lambda: (late_renewal(hold), hold.require(), paid.append(100)))
-        assert hold.require()
-    assert not paid
+    paid, hold = [], client.lock("job", ttl=60)
+    with pytest.raises(leasehold.LockLost):
+        hold.run_once("run", lambda: (late_renewal(hold), hold.require(), paid.append(100)))
+    assert hold.require() and not paid
 
 
 def test_the_work_reads_the_name_of_its_run(client):
@@ -44,7 +42,8 @@ def test_sqlite_needs_the_setting_and_checks_the_hold(client, late_renewal, monk
         with client.lock("job") as hold, refused, hold.transaction(db):
             pytest.fail("the work ran")
         monkeypatch.setenv("LEASE_CLIENT_ALLOW_UNFENCED_DATABASES", "true")
-        with leasehold.connect() as lenient, lenient.lock("job", ttl=60) as hold:
+        with leasehold.connect() as lenient:
+            hold = lenient.lock("job", ttl=60)
             with hold.transaction(db) as tx:
                 tx.execute("INSERT INTO paid VALUES (1)")
             with pytest.raises(leasehold.LockLost), hold.transaction(db) as tx:

@@ -28,8 +28,10 @@ def database(server):
 
 @pytest.fixture
 def hold(client):
-    with client.lock("account", ttl=60) as hold:
-        yield hold
+    """A hold outside guarded work, so that it recovers from the risks of a test."""
+    hold = client.lock("account", ttl=60)
+    yield hold
+    hold.release()
 
 
 @pytest.fixture

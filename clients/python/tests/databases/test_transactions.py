@@ -161,17 +161,17 @@ def test_a_failure_after_a_risk_is_reported_as_the_loss(database, stack, hold, l
 @on(*stacks.ALL)
 def test_several_locks_share_one_transaction(database, stack, client, leasehold_sandbox, late_renewal):
     (db, connection), namespace = stack, leasehold_sandbox.namespace
-    with client.locks(["b", "a"], ttl=60) as holds:
+    with pytest.raises(leasehold.LockLost, match="was at risk"), client.locks(["b", "a"], ttl=60) as holds:
         deposit(holds, db)
         tokens = f"SELECT token FROM leasehold_fence WHERE name IN ('{namespace}a', '{namespace}b') ORDER BY name"
         assert run_sql(database.admin, tokens) == [(hold.token,) for hold in holds]
-        with pytest.raises(leasehold.LockLost, match="was at risk"):
-            deposit(holds, db, lambda _: late_renewal(holds["b"]))
         with pytest.raises(ValueError, match="enclosing"):
             deposit(holds, db, lambda _: deposit(holds["b"], db))
         run_sql(database.admin, f"UPDATE leasehold_fence SET token = token + 1 WHERE name = '{namespace}b'")
         with pytest.raises(leasehold.Refused, match=f"for lock {namespace}b"):
             deposit(holds, db)
+        run_sql(database.admin, f"UPDATE leasehold_fence SET token = token - 1 WHERE name = '{namespace}b'")
+        deposit(holds, db, lambda _: late_renewal(holds["b"]))
     assert (database.balance, run_sql(connection, database.idle_query)) == (1, database.default_idle)
     connection.rollback()
 
