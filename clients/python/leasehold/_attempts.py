@@ -55,7 +55,7 @@ class Attempts(Generic[T]):
                 done = [task for task in awaited if task.done()]
                 if not done and not change.done():
                     if not latest.done():
-                        members.failed(member, f"no answer within {seconds:.1f} s")
+                        members.fell_silent(member, f"no answer within {seconds:.1f} s")
                     break
                 for task in done:
                     awaited.remove(task)

@@ -259,6 +259,7 @@ class WritingClaim(BaseClaim):
         """Write a key, after all earlier puts. Retry through outages until the lease is lost."""
         check_entry(key, value)
         self._check_key(key)
+        self._cluster.refuse_kept_key(key)
         target = {"key": encode(self._cluster.key(key))}
 
         async def write() -> None:

@@ -64,6 +64,8 @@ class Cluster:
         self._logins = Pool(settings, 1)
         self._connecting: asyncio.Task[Error | None] | None = None
         self.is_connected = False
+        # The open registrations of each key.
+        self.kept_keys: dict[bytes, set[object]] = {}
         self._token = ""
         # When to log in again; 0 if requests must wait for that.
         self._login_due = 0.0
@@ -113,6 +115,14 @@ class Cluster:
 
     def key(self, name: str) -> bytes:
         return to_bytes(self.settings.namespace + name)
+
+    def refuse_kept_key(self, key: str) -> None:
+        """Fail for a put that would detach a kept key from its lease, so that the key would outlast this process."""
+        if self.key(key) in self.kept_keys:
+            raise ValueError(
+                f"this client keeps the key {key}, and a put would detach it from its lease; "
+                "to change the value, close the kept key or registration, and keep the key again"
+            )
 
     async def in_time(self, work: Awaitable[T]) -> T:
         """Await work that retries without end, for the client's timeout at most."""

@@ -18,7 +18,7 @@ from ._locks import Locks
 from ._scopes import leave_scopes, open_scopes
 from ._settings import Duration, Options, Settings
 from ._tasks import clock, spawn
-from ._threads import Inbox, Loop, Result, is_last_thread, start_thread
+from ._threads import Inbox, Loop, Result, is_last_thread, require_background, start_thread
 from ._views import Observer, Registrar, service_prefix
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ T = TypeVar("T")
 # client's thread needs, such as that of a log handler.
 END_SECONDS = SILENCE_SECONDS + 1
 
-# How long a close waits for with blocks.
+# How long a close waits for with blocks, and the exit for callbacks.
 _BLOCKS_SECONDS = 1
 
 # A forked child also keeps its parent's cores here, because their finalizers would close the parent's connections.
@@ -83,6 +83,7 @@ class Core:
         self.cluster.close()
         loop.run_until_complete(loop.shutdown_asyncgens())
         loop.close()
+        self.locks.callbacks.close()
         _cores.discard(self)
 
     def submit(
@@ -152,6 +153,7 @@ class Core:
 
     def open(self, resource: Resource) -> Result[None]:
         """Open an observer or a registration. If this fails or is cancelled, it is ended."""
+        require_background("a view, registration or kept key")
         self.report_close()
 
         async def open_() -> None:
@@ -231,6 +233,8 @@ def _release_at_exit() -> None:
     if is_last_thread():
         for result in [core.release_all() for core in running_cores()]:
             result.wait(END_SECONDS)
+    for core in [it for it in list(_cores) if not it.is_inherited]:
+        core.locks.callbacks.drain().wait(_BLOCKS_SECONDS)
 
 
 class Cores:

@@ -42,6 +42,7 @@ class GroupClaim(BaseClaim):
         self.is_lock = True
         self.guards_database = guards_database
         self._ttl = ttl
+        self._report_event = locks.callbacks.in_callers_context()
         self._max_hold = max_hold
         self.parts = self._new_parts()
         # The parts whose own with block has outlasted the group's. That block releases them.
@@ -81,7 +82,7 @@ class GroupClaim(BaseClaim):
 
     async def acquire(self, wait: Duration | None) -> None:
         """Wait for all locks. If this fails or is cancelled, the caller must release."""
-        limit, meter = wait_seconds(wait), Meter(self._cluster.settings.on_lock)
+        limit, meter = wait_seconds(wait), Meter(self._report_event)
         try:
             with meter.waiting(self._names):
                 while not await self._take_all(limit, meter.begun):

@@ -32,15 +32,20 @@ class Response:
         self.headers: dict[str, str] = {}
 
     async def begin(self) -> None:
+        # A proxy may send interim responses, such as 100 Continue, which have no body.
+        while self.status < 200:
+            await self._read_head()
+        if self.headers.get("content-length") == "0":
+            raise ValueError(f"HTTP status {self.status} without a body")
+
+    async def _read_head(self) -> None:
         first = await self._line()
         if not first.startswith("HTTP/1."):
             raise ValueError("the port does not speak plain HTTP; does it need https://?")
-        self.status = int(first[9:12])
+        self.status, self.headers = int(first[9:12]), {}
         while line := await self._line():
             name, _, value = line.partition(":")
             self.headers[name.lower()] = value.strip()
-        if self.headers.get("content-length") == "0":
-            raise ValueError(f"HTTP status {self.status} without a body")
 
     async def _line(self) -> str:
         line = await self._reader.readline()
@@ -95,7 +100,9 @@ class Connection:
     async def open(cls, member: Member, settings: Settings) -> "Connection":
         tls = settings.tls()
         host, port = member.endpoint
-        streams = await asyncio.open_connection(member.address, port, ssl=tls, server_hostname=host if tls else None)
+        # Certificates name a host without the dot that ends an absolute name.
+        name = host.removesuffix(".") if tls else None
+        streams = await asyncio.open_connection(member.address, port, ssl=tls, server_hostname=name)
         return cls(member, *streams)
 
     async def post(self, path: str, headers: Mapping[str, str], *requests: Json) -> Response:

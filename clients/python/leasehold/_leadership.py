@@ -24,7 +24,7 @@ from ._members import log
 from ._scopes import Scope, TaskScope, leave_scopes
 from ._settings import Duration, seconds_of
 from ._tasks import clock, run_blocking, spawn, within
-from ._threads import Result
+from ._threads import Result, require_background
 from ._work import await_finished, require_finished
 
 if TYPE_CHECKING:
@@ -34,6 +34,9 @@ _BACKOFF_SECONDS_MIN, _BACKOFF_SECONDS_MAX = 1, 10
 
 # Even after its timeout, a close waits this long to release the locks and leases that no work uses.
 _RELEASE_SECONDS_MIN = 0.25
+
+# The longest wait of a close for callbacks, so that a callback that hangs cannot keep the process from exiting.
+_DRAIN_SECONDS = 10
 
 # Waits for a result with a timeout in seconds. Threads block in it, and tasks await it.
 Wait = Callable[[Result[None], float], Awaitable[None]]
@@ -78,6 +81,7 @@ class BaseLeadership(ABC):
     def __init__(self, core: Core, new_claim: Callable[[], Claim], work: object) -> None:
         if not callable(work) or inspect.isgeneratorfunction(work) or inspect.isasyncgenfunction(work):
             raise TypeError("the work must be a function that takes the hold, and no generator")
+        require_background("lead")
         core.require_open()
         self._core = core
         self._new_claim = new_claim
@@ -238,6 +242,7 @@ async def close_client(cores: Cores, timeout: Duration | None, wait: Wait) -> No
         closed = core.close()
     if not own:
         await wait(closed, min(END_SECONDS, max(deadline - clock(), _RELEASE_SECONDS_MIN)))
+        await wait(core.locks.callbacks.drain(), min(_DRAIN_SECONDS, max(deadline - clock(), _RELEASE_SECONDS_MIN)))
 
 
 def _close_django_connections() -> None:

@@ -11,6 +11,7 @@ from typing import Literal
 
 from ._attempts import LEADER_SILENCE_SECONDS, SILENCE_SECONDS
 from ._batches import Batches
+from ._callbacks import Callbacks
 from ._claims import BaseClaim, WritingClaim
 from ._cluster import NO_STREAM, Cluster, Origin, encode, to_bytes
 from ._errors import Error, NotAcquired, Refused, Unavailable
@@ -111,7 +112,7 @@ class _Stream:
                             entry.told(response["status"], origin.incarnation)
                     if "responses" not in message and (not locks.claims or origin.member not in members.all):
                         return
-            members.failed(origin.member, "its stream is silent")
+            members.fell_silent(origin.member, "its stream is silent")
         except (Refused, Unavailable) as error:
             if leader:
                 # The usual member may still serve the stream.
@@ -277,6 +278,8 @@ class Claim(WritingClaim):
             "permits": str(permits),
         }
         self._permits = permits
+        self._report_event = locks.callbacks.in_callers_context()
+        self._is_nested_read = False
         self._entry: _Entry | None = None
         self._max_hold = math.inf
 
@@ -298,8 +301,16 @@ class Claim(WritingClaim):
         return super().own_stop() or (Stop(self, self.hand_over_reason) if is_asked else None)
 
     def refuse_deadlock(self, wait: Duration | None) -> None:
-        """Fail if the calling thread or task would wait without a limit for the end of its own work."""
-        if wait is not None and seconds_of(wait) != math.inf:
+        """Fail if the calling thread or task would wait without a limit for the end of its own work.
+
+        A read lock within a read lock of its name fails later, if it has to wait. The writer that it would wait for
+        waits for the enclosing work.
+        """
+        self._is_nested_read = self._request["mode"] == "READ" and any(
+            isinstance(it := scope.claim, Claim) and it._request["mode"] == "READ" and self._has_name_of(it)
+            for scope in open_scopes()
+        )
+        if wait_seconds(wait) != math.inf:
             return
         owner = caller()
         own = {scope.claim for scope in open_scopes() if scope.owner == owner}
@@ -311,10 +322,12 @@ class Claim(WritingClaim):
             )
 
     def _waits_for(self, other: "Claim") -> bool:
+        return self._has_name_of(other) and _compete(self._request["mode"], other._request["mode"])
+
+    def _has_name_of(self, other: "Claim") -> bool:
         return (
             self._cluster.key(self.name) == other._cluster.key(other.name)
             and set(self._cluster.settings.endpoints) == set(other._cluster.settings.endpoints)
-            and _compete(self._request["mode"], other._request["mode"])
             and other.state != "lost"
         )
 
@@ -356,9 +369,17 @@ class Claim(WritingClaim):
 
     async def acquire(self, wait: Duration | None) -> None:
         """Wait for the lock. If this fails or is cancelled, the caller must release."""
-        limit, meter = wait_seconds(wait), Meter(self._cluster.settings.on_lock)
-        with meter.waiting([self.name]):
-            await self.wait_until_held(limit, meter.begun)
+        limit, meter = wait_seconds(wait), Meter(self._report_event)
+        try:
+            with meter.waiting([self.name]):
+                await self.wait_until_held(0 if self._is_nested_read else limit, meter.begun)
+        except NotAcquired:
+            if not self._is_nested_read:
+                raise
+            raise RuntimeError(
+                f"lock {self.name} is not reentrant, and this work already holds it for reading while a writer waits, "
+                "so it would wait for itself; pass the hold on instead"
+            ) from None
         self.begin_hold(meter)
 
     async def wait_until_held(self, limit: float, begun: float) -> None:
@@ -477,6 +498,7 @@ class Locks:
     def __init__(self, cluster: Cluster, leases: Leases) -> None:
         self.cluster = cluster
         self.leases = leases
+        self.callbacks = Callbacks(cluster.settings.on_lock)
         self.batches = Batches(cluster, self._stream_member)
         self.claims: set[BaseClaim] = set()
         self.released = Signal()

@@ -2,6 +2,7 @@
 
 import asyncio
 import logging
+import math
 import random
 from collections.abc import Callable
 
@@ -15,6 +16,10 @@ from ._tasks import Signal, clock, spawn
 # For this long, errors name a problem. Behind a load balancer, an answer to another request does not disprove it.
 _PROBLEM_SECONDS = 10
 _SILENT = "no answer"
+_NO_LEADER = "no leader"
+
+# For this long after its silence, a member is skipped while the others have no leader.
+_SKIP_SECONDS = 5
 
 # Outlasts an election, during which a healthy cluster shows no leader either.
 _LEADERLESS_SECONDS = 2
@@ -45,6 +50,7 @@ class Members:
         self._addresses = Addresses(self._update_configured, self.note)
         self._next_change: asyncio.Future[None] | None = None
         self._index = 0
+        self._skipped_until: dict[Member, float] = {}
         self._failures = 0
         self._failing_since = 0.0
         self._problems: dict[tuple[str, bool], tuple[str, float]] = {}
@@ -100,6 +106,20 @@ class Members:
         """Return whether a member is in use as the leader, while another member gets the other requests."""
         return member is not None and member == self.leader and member != self.current
 
+    def fell_silent(self, member: Member, problem: str) -> None:
+        now = clock()
+        self._skipped_until = {it: end for it, end in self._skipped_until.items() if end > now}
+        self._skipped_until[member] = now + _SKIP_SECONDS
+        self.failed(member, problem)
+
+    def _skip_silent(self) -> None:
+        """Pass over members that were just silent. One of them may be the leader that the others are replacing."""
+        steps = (step for step in range(len(self.all)) if not self._is_skipped(self._index + step))
+        self._index += next(steps, 0)
+
+    def _is_skipped(self, index: int) -> bool:
+        return self._skipped_until.get(self.all[index % len(self.all)], -math.inf) > clock()
+
     def failed(self, member: Member, problem: str) -> None:
         """Use the next member, and look up all names. After a round of failures, look for another incarnation."""
         self.note(member, problem)
@@ -114,6 +134,8 @@ class Members:
             # Its address may be another cluster's by the time it answers again.
             self.spares.remove(member)
             self._index -= 1
+        if _NO_LEADER in problem:
+            self._skip_silent()
         if not self.is_failing:
             self._failing_since = clock()
         self._failures += 1

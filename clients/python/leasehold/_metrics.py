@@ -1,6 +1,5 @@
 """Measures how long locks are awaited and held, for the callback ``on_lock``."""
 
-import logging
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -30,8 +29,8 @@ class LockEvent:
 class Meter:
     """Measures one call, which may take several locks. It runs on the client's thread."""
 
-    def __init__(self, on_lock: Callable[[LockEvent], object] | None) -> None:
-        self._on_lock = on_lock
+    def __init__(self, report: Callable[[LockEvent], None]) -> None:
+        self._report = report
         self.begun = clock()
         self._waited = 0.0
 
@@ -47,11 +46,3 @@ class Meter:
 
     def hold_ended(self, name: str, outcome: Outcome) -> None:
         self._report(LockEvent(name, self._waited, clock() - self.begun - self._waited, outcome))
-
-    def _report(self, event: LockEvent) -> None:
-        try:
-            if self._on_lock:
-                self._on_lock(event)
-        except BaseException:
-            # Even SystemExit must not end the thread that renews the locks.
-            logging.getLogger("leasehold").warning("on_lock has failed for lock %s", event.name, exc_info=True)

@@ -23,6 +23,8 @@ _PERIOD = re.compile(r"(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?", re.ASCII)
 _START = re.compile(r"(?:([a-z]+)\s+)?([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?", re.ASCII)
 
 _REMEMBERED_MAX = 256
+# A name for a time further from the present is that of a backfill, which can return at any time.
+_PRESENT_SECONDS = 60
 
 
 class Scheduled(NamedTuple):
@@ -46,8 +48,10 @@ def run_name(
     """
     period = str(period).strip().lower()
     seconds = _parse_period(period)
+    present = datetime.now(timezone.utc).timestamp()
+    given = now.timestamp() if now else present
     # A timer may fire slightly early.
-    instant = math.floor((now or datetime.now(timezone.utc)).timestamp() + min(_EARLY_SECONDS_MAX, seconds / 10))
+    instant = math.floor(given + min(_EARLY_SECONDS_MAX, seconds / 10))
     if period in _CALENDAR_NAMES and start is None and zone is None:
         calendar = None if period == "day" else timezone.utc
         scheduled = _latest(instant, seconds, 0, calendar)
@@ -56,7 +60,7 @@ def run_name(
         scheduled = _latest(instant, seconds, _parse_start(start, seconds), _parse_zone(zone))
         form = "%Y-%m-%dT%H:%M:%SZ" if scheduled % 60 else "%Y-%m-%dT%H:%MZ"
         name = datetime.fromtimestamp(scheduled, timezone.utc).strftime(form)
-    if now is None:
+    if abs(given - present) <= _PRESENT_SECONDS:
         _remember(name, seconds, scheduled)
     return name
 

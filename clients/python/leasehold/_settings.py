@@ -1,14 +1,13 @@
 """Reads the settings of a client from its arguments and from the variables LEASE_CLIENT_*."""
 
-import functools
 import inspect
-import logging
 import math
 import os
 import re
 import ssl
 from collections.abc import Callable, Mapping, Sequence
 from datetime import timedelta
+from decimal import Decimal
 from typing import NamedTuple, TypedDict, cast
 
 from ._metrics import LockEvent
@@ -17,11 +16,18 @@ _ENDPOINT = re.compile(r"(?:(https?)://)?(?:\[([0-9a-f:.]+)\]|([\w.-]+))(?::([0-
 # Brackets around a whole list, as JSON and templates print them, unless the first opens an IPv6 address.
 _ARRAY = re.compile(r"\[(?![0-9a-f:.]*:[0-9a-f.]*:[0-9a-f.]*\])(.*)\]", re.IGNORECASE | re.DOTALL)
 
-Duration = float | timedelta
+_DURATION = re.compile(r"([0-9]+(?:\.[0-9]+)?)(ms|s|m|h)")
+_UNIT_MILLIS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000}
+
+Duration = float | timedelta | str
 
 
 def seconds_of(duration: Duration) -> float:
-    return duration.total_seconds() if isinstance(duration, timedelta) else duration
+    if not isinstance(duration, str):
+        return duration.total_seconds() if isinstance(duration, timedelta) else duration
+    if not (match := _DURATION.fullmatch(duration)):
+        raise ValueError(f'a duration in text needs a unit, as in "500ms", "30s", "20m" or "8h": {duration!r}')
+    return float(Decimal(match[1]) * _UNIT_MILLIS[match[2]] / 1000)
 
 
 def whole_seconds(duration: Duration, option: str) -> int:
@@ -31,21 +37,14 @@ def whole_seconds(duration: Duration, option: str) -> int:
 
 
 def ttl_seconds(ttl: Duration) -> int:
-    """Return the TTL of a lease, and warn about a number that looks like milliseconds."""
+    """Return the TTL of a lease that the client renews. Refuse a number that looks like milliseconds."""
     seconds = whole_seconds(ttl, "ttl")
-    if seconds % 1000 == 0 and not isinstance(ttl, timedelta):
-        _warn_once_about_millis(seconds)
+    if seconds % 1000 == 0 and not isinstance(ttl, timedelta | str):
+        raise ValueError(
+            f"ttl {ttl} is in seconds, so the lease would outlast a dead client by {seconds // 60} minutes; "
+            f'pass "{seconds}ms" or "{seconds}s"'
+        )
     return seconds
-
-
-@functools.lru_cache
-def _warn_once_about_millis(ttl: int) -> None:
-    logging.getLogger("leasehold").warning(
-        "ttl %d is in seconds, so the lease outlasts a dead client by %d minutes. If you meant milliseconds, pass %d",
-        ttl,
-        ttl // 60,
-        ttl // 1000,
-    )
 
 
 def millis(duration: Duration) -> int:
@@ -60,8 +59,8 @@ class Options(TypedDict, total=False):
     Each string or path defaults to an environment variable: ``user`` to LEASE_CLIENT_USER, and so on. ``timeout`` is
     the request timeout in seconds, 10 by default.
 
-    ``on_lock`` receives a LockEvent when a hold ends or a wait for a lock fails. It runs on the thread that renews the
-    locks, so it must not block or call the client. Its exceptions are logged.
+    ``on_lock`` receives a LockEvent when a hold ends or a wait for a lock fails. It runs on a thread of its own, in a
+    copy of the context in which the lock was requested. Its exceptions are logged.
     """
 
     name: str
@@ -88,7 +87,7 @@ class Endpoint(NamedTuple):
 
 def _is_true(name: str, value: object) -> bool:
     if (text := str(value or "").strip().lower()) not in ("true", "false", ""):
-        raise ValueError(f"{name} and LEASE_CLIENT_{name.upper()} must be true or false: {value!r}")
+        raise ValueError(f"{name} must be true or false: {value!r}")
     return text == "true"
 
 
@@ -102,10 +101,10 @@ class Settings:
         self.name = " ".join(filter(None, text("name").splitlines()))
         self.namespace, self.user, self.password = map(text, ("namespace", "user", "password"))
         self._files = [text(name).strip() for name in ("cacert", "cert", "key")]
-        self.discovers_members = options.get("discover_members", True)
-        self.prefers_leader = options.get("prefer_leader", True)
+        self.discovers_members = _is_true("discover_members", options.get("discover_members", True))
+        self.prefers_leader = _is_true("prefer_leader", options.get("prefer_leader", True))
         unfenced = options.get("allow_unfenced_databases", os.getenv("LEASE_CLIENT_ALLOW_UNFENCED_DATABASES"))
-        self.allows_unfenced = _is_true("allow_unfenced_databases", unfenced)
+        self.allows_unfenced = _is_true("allow_unfenced_databases or LEASE_CLIENT_ALLOW_UNFENCED_DATABASES", unfenced)
         self.timeout = seconds_of(options.get("timeout", 10.0))
         if not self.timeout > 0:
             raise ValueError(f"timeout must be more than 0 seconds: {self.timeout}")

@@ -46,6 +46,12 @@ def start_thread(name: str, run: Callable[[], None]) -> None:
         _OwnThread(target=run, name=name, daemon=True).start()
 
 
+def require_background(subject: str) -> None:
+    """Fail under uWSGI without threads, which keeps the GIL between requests."""
+    if not getattr(sys.modules.get("uwsgi"), "has_threads", True):
+        raise RuntimeError(f"{subject} needs a thread that runs between requests; start uWSGI with --enable-threads")
+
+
 def is_last_thread() -> bool:
     """Return whether the program has no other thread, and no child of multiprocessing."""
     processes = sys.modules.get("multiprocessing")

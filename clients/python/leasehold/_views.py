@@ -198,7 +198,7 @@ class Observer(Generic[T]):
                         self._quiet_seconds = _QUIET_SECONDS
                         return
         if not has_caught_up:
-            self._cluster.members.failed(origin.member, "its watch is silent")
+            self._cluster.members.fell_silent(origin.member, "its watch is silent")
             self._quiet_seconds = min(2 * self._quiet_seconds, _CATCH_UP_SECONDS_MAX)
 
     def _apply(self, events: list[Json]) -> None:
@@ -220,13 +220,15 @@ class Registrar:
         check_entry(key, value)
         self._cluster = cluster
         self._leases = leases
-        self._key = {"key": encode(cluster.key(key))}
+        self._name = cluster.key(key)
+        self._key = {"key": encode(self._name)}
         self._value = encode(to_bytes(value))
         self._ttl = ttl_seconds(ttl)
         self._lease: Lease | None = None
         self._task: asyncio.Task[None] | None = None
 
     async def open(self) -> None:
+        self._cluster.kept_keys.setdefault(self._name, set()).add(self)
         await self._cluster.in_time(self._ensure())
         self._task = spawn(self._keep())
 
@@ -256,6 +258,9 @@ class Registrar:
     async def close(self) -> None:
         if self._task:
             self._task.cancel()
+        keepers = self._cluster.kept_keys.pop(self._name, set()) - {self}
+        if keepers:
+            self._cluster.kept_keys[self._name] = keepers
         lease, self._lease = self._lease, None
         if lease:
             lease.end("it was closed")

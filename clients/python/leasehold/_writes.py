@@ -26,6 +26,7 @@ class Write:
 
     async def put(self, value: str) -> None:
         check_entry(self._key, value)
+        self._cluster.refuse_kept_key(self._key)
         await self._run("/v3/kv/put", {"value": encode(to_bytes(value))})
 
     async def delete(self) -> bool:

@@ -151,7 +151,7 @@ class View(BaseView[T], _Closing):
 class Client(_Closing, BaseClient):
     """Provides locks, elections, leases and service discovery. One client serves all tasks of a process.
 
-    Durations are seconds or ``timedelta`` objects. See :meth:`lock` for ``ttl``, ``wait`` and ``max_hold``.
+    Durations are seconds, ``timedelta`` objects, or text such as "500ms". See :meth:`lock` for the options.
     """
 
     def lock(
@@ -163,7 +163,7 @@ class Client(_Closing, BaseClient):
         max_hold: Duration | None = None,
         guards_database: bool = True,
     ) -> Opening[Hold]:
-        """Wait for a lock, which is fair and not reentrant. Durations are seconds or ``timedelta`` objects.
+        """Wait for a lock, which is fair and not reentrant.
 
         Use the result in ``async with``. When the lock is at risk, the task is cancelled and the block raises LockLost.
         With a plain ``await``, you must check and release the hold yourself.
@@ -222,7 +222,10 @@ class Client(_Closing, BaseClient):
         max_hold: Duration | None = None,
         guards_database: bool = True,
     ) -> Opening[Hold]:
-        """Acquire a read-write lock for reading, shared with other readers. Wait for all earlier writers."""
+        """Acquire a read-write lock for reading, shared with other readers. Wait for all earlier writers.
+
+        Inside work that holds a read lock of this name, raise RuntimeError instead of waiting.
+        """
         return self._hold(lambda locks: Claim(locks, "READ", name, ttl).with_options(max_hold, guards_database), wait)
 
     def write_lock(
@@ -389,8 +392,8 @@ class Client(_Closing, BaseClient):
     async def close(self, timeout: Duration | None = None) -> None:
         """Ask all work to stop, and end all locks, leases, leaderships, registrations and views.
 
-        Wait for the work of :meth:`lead`, and up to a second for other work. ``timeout`` limits these waits. Work that
-        still runs then keeps its lock until it ends, for up to 60 seconds.
+        Wait for the work of :meth:`lead`, up to a second for other work, and up to 10 seconds for ``on_lock``.
+        ``timeout`` limits these waits. Work that still runs then keeps its lock until it ends, for up to 60 seconds.
 
         A hold that you manage yourself outside such work is released at once, even if your code still uses it. In a
         shutdown handler, stop that code before you close the client.

@@ -18,6 +18,7 @@ TTL = 3
 GRACE_SECONDS = 8
 BRIEF_SECONDS = 0.05
 WATCHFUL_SECONDS = 4
+BLOCKED_SECONDS = 5
 
 
 def note(event: str) -> None:
@@ -38,6 +39,16 @@ def instruction(work: str) -> bytes:
         return b"b"
     note(f"trapped {work}")
     return os.read(0, 1)
+
+
+def block_if_trapped(_: leasehold.LockEvent) -> None:
+    """Block for longer than the TTL, which must not cost any lock."""
+    try:
+        os.remove("block-callback")
+    except FileNotFoundError:
+        return
+    note("trapped callback")
+    time.sleep(BLOCKED_SECONDS)
 
 
 def step(work: str, holds: dict[str, leasehold.Hold]) -> None:
@@ -129,7 +140,7 @@ settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.postgres
 
 stopping = threading.Event()
 # The member's own address would bypass an outage.
-with leasehold.connect(discover_members=False) as client:
+with leasehold.connect(discover_members=False, on_lock=block_if_trapped) as client:
     signal.signal(signal.SIGTERM, lambda *_: stop())
     leadership = client.lead("leader", lead, ttl=TTL)
     threading.Thread(target=schedule).start()

@@ -12,6 +12,7 @@ import tempfile
 import unittest
 import uuid
 from datetime import timedelta
+from functools import partial
 from pathlib import Path
 from unittest import mock
 
@@ -143,11 +144,16 @@ class BlockingTest(unittest.TestCase):
         self.assertRaisesRegex(TypeError, "generator", locked, lambda order: (yield))
         self.assertRaisesRegex(TypeError, "without the lock", locked(lambda order: later()), 7)
 
-    def test_a_ttl_that_looks_like_milliseconds_is_reported_once(self):
-        with self.assertLogs("leasehold") as logs:
-            for ttl in (3600, timedelta(seconds=5000), 30000, 30000):
-                self.client.lock(self.name, ttl=ttl).release()
-        self.assertEqual(re.findall(r"ttl (\d+) is in seconds", str(logs.output)), ["30000"])
+    def test_a_ttl_that_looks_like_milliseconds_is_refused_and_a_unit_is_accepted(self):
+        client, name = self.client, self.name
+        calls = [client.lock, client.locked, lambda it, ttl: client.lease(ttl), partial(client.keep_key, value="")]
+        for call in [*calls, partial(client.lead, work=self.fail)]:
+            self.assertRaisesRegex(ValueError, '"30000ms" or "30000s"', call, name, ttl=30000)
+            self.assertRaisesRegex(ValueError, "needs a unit", call, name, ttl="30")
+        given = {3600: 3600, timedelta(seconds=5000): 5000, "30000ms": 30, "1000s": 1000, "20m": 1200, "1.1h": 3960}
+        for ttl, seconds in given.items():
+            with client.lock(name, ttl=ttl, wait="30s") as hold:
+                self.assertEqual(hold._claim.ttl, seconds)
 
     def test_a_name_loses_its_line_ends(self):
         with leasehold.connect(name="web\n3\r\n") as client, client.lock(self.name):

@@ -112,3 +112,22 @@ def test_bytes_that_are_not_utf_8_stay_distinct_and_are_written_back(client):
         client.put(key, value + "!")
     assert core.call("/v3/kv/range", {"key": encode(prefix + b"\xff")}).get()["kvs"][0]["value"] == encode(b"\xff!")
     assert client.get_prefix("raw/\udcff") == {"raw/\udcff": "\udcff!"}
+
+
+def test_a_kept_key_takes_no_put_until_it_is_closed(client):
+    with client.lock("job") as hold, client.lease() as lease:
+        with client.keep_key("worker", "idle"):
+            client.keep_key("worker", "idle").close()
+            for writer in client, hold, lease:
+                with pytest.raises(ValueError, match="keeps the key worker"):
+                    writer.put("worker", "busy")
+        client.put("worker", "gone")
+    assert client.get("worker") == "gone"
+
+
+def test_uwsgi_without_threads_refuses_what_outlasts_a_request(client):
+    calls = [lambda: client.keep_key("key", ""), lambda: client.view(""), lambda: client.lead("job", pytest.fail)]
+    with mock.patch.dict("sys.modules", uwsgi=mock.Mock(has_threads=0)), client.lock("order"):
+        for call in calls:
+            with pytest.raises(RuntimeError, match="--enable-threads"):
+                call()

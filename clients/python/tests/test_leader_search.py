@@ -274,6 +274,16 @@ class LeaderSearchTest(unittest.IsolatedAsyncioTestCase):
         await self.client.get("key")
         self.assertEqual([member.seen["range"] for member in self.members], [1, 0, 1])
 
+    async def test_a_silent_member_is_skipped_while_the_others_have_no_leader(self):
+        def elect(call):
+            is_electing = self.second.seen["range"] + self.third.seen["range"] <= 4
+            return call == "range" and is_electing and {"error": "etcdserver: no leader", "code": 14}
+
+        await self.connect()
+        self.usual.rule, self.second.rule, self.third.rule = {"range": HANG}.get, elect, elect
+        await self.client.get("key")
+        self.assertEqual([member.seen["range"] for member in self.members], [1, 3, 2])
+
     async def test_a_holder_leaves_a_leader_whose_stream_is_silent(self):
         await self.connect()
         await self.await_move(self.third)

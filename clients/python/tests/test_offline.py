@@ -3,6 +3,10 @@
 import asyncio
 import json
 import random
+import shutil
+import ssl
+import subprocess
+import tempfile
 import unittest
 from unittest import mock
 
@@ -10,7 +14,7 @@ import leasehold
 import leasehold.testing
 from leasehold import _leases
 from leasehold._attempts import Attempts
-from leasehold._http import FAILURES, Response
+from leasehold._http import FAILURES, Connection, Member, Response
 from leasehold._settings import Settings
 
 
@@ -47,6 +51,30 @@ class ResponseTest(unittest.IsolatedAsyncioTestCase):
             except FAILURES:
                 continue
 
+    async def test_interim_responses_are_skipped(self):
+        interim = b"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nContent-Length: 0\r\n\r\n"
+        self.assertEqual(await parse(interim + b'HTTP/1.1 200 OK\r\n\r\n{"a": 1}'), [{"a": 1}])
+
+
+class TlsTest(unittest.IsolatedAsyncioTestCase):
+    @unittest.skipUnless(shutil.which("openssl"), "needs openssl")
+    async def test_the_certificate_matches_a_name_with_a_trailing_dot(self):
+        with tempfile.TemporaryDirectory() as home:
+            options = (
+                "-x509 -newkey rsa:2048 -nodes -subj /CN=n1 -addext subjectAltName=DNS:n1.test -keyout key -out cert"
+            )
+            await asyncio.to_thread(subprocess.run, ["openssl", "req", *options.split()], cwd=home, check=True)
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(f"{home}/cert", f"{home}/key")
+            server = await asyncio.start_server(lambda _, writer: writer.close(), "127.0.0.1", 0, ssl=context)
+            self.addCleanup(server.close)
+            port = server.sockets[0].getsockname()[1]
+            settings = Settings(f"n1.test.:{port},n2.test.:{port}", {"cacert": f"{home}/cert"})
+            right, wrong = (Member(it, "127.0.0.1") for it in settings.endpoints)
+            (await Connection.open(right, settings)).close()
+            with self.assertRaises(ssl.SSLCertVerificationError):
+                await Connection.open(wrong, settings)
+
 
 class SlowAnswersTest(unittest.IsolatedAsyncioTestCase):
     async def test_the_first_attempt_and_the_five_newest_stay_open(self):
@@ -82,6 +110,7 @@ class SettingsTest(unittest.TestCase):
             ("http://n1,https://n2", {}, "asks for TLS"),
             ("n1", {"cacert": __file__}, "cannot use the PEM files .*test_offline"),
             ("n1", {"key": __file__}, "needs its certificate"),
+            ("n1", {"discover_members": "no"}, "must be true or false"),
             ("n1", {"username": "me"}, "unknown option username"),
         ]:
             with self.subTest(text), self.assertRaisesRegex((ValueError, TypeError), text):

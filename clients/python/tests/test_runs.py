@@ -40,7 +40,7 @@ def lines(client):
 
 
 def test_no_name_of_the_users_own_is_forgotten_whatever_its_form(client, hold):
-    names = [leasehold.run_name("minute", now=START + timedelta(minutes=it)) for it in range(70)]
+    names = [leasehold.run_name("minute", now=START - timedelta(days=400, minutes=it)) for it in range(70)]
     assert all(has_run(hold, name) for name in names)
     assert not any(has_run(hold, name) for name in names)
     assert [(it[0], it[3:]) for it in lines(client)] == [(name, ["kept"]) for name in names[:5:-1]]

@@ -265,3 +265,17 @@ def test_a_coroutine_in_place_of_blocking_work_is_named(client, until, caplog):
 def test_a_write_lock_does_not_wait_for_the_plain_lock_of_its_name(client):
     with client.lock("x"), client.write_lock("x"), pytest.raises(RuntimeError, match="itself"):
         client.read_lock("x")
+
+
+@pytest.mark.parametrize("wait", [None, 0, 600])
+def test_a_nested_read_lock_fails_instead_of_waiting_for_a_writer(client, until, wait):
+    def read():
+        with client.read_lock("x"):
+            client.read_lock("x", wait=wait).release()
+            writer = in_thread(lambda: client.write_lock("x").release())
+            until(lambda: client.get_prefix("x/write/"))
+            with pytest.raises(RuntimeError, match=r"not reentrant.*itself"):
+                client.read_lock("x", wait=wait)
+        writer.result(30)
+
+    in_thread(read).result(30)

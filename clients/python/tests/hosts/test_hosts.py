@@ -327,3 +327,15 @@ def test_the_example_records_locks_in_prometheus(run):
     output = run("import lock_metrics")
     assert 'lock_wait_seconds_count{lock="orders",outcome="not_acquired"} 1' in output
     assert 'lock_held_seconds_count{lock="orders",outcome="released"} 1' in output
+
+
+@pytest.mark.parametrize("patch", PATCHES)
+def test_the_exit_waits_for_the_last_callback(patch, run):
+    script = f"""
+        {patch}
+        import time, leasehold
+        client = leasehold.connect(timeout=30, on_lock=lambda it: (time.sleep(0.1), print(it.name, it.outcome)))
+        client.lock("first").release()
+        client.lock("last").release()
+    """
+    assert run(script).endswith("first released\nlast released\n")
