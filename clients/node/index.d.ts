@@ -100,6 +100,17 @@ export interface FenceOptions {
   idle?: number | undefined;
 }
 
+/** A number of seconds, or a string with a unit, such as "500ms", "30s", "20m", "8h" or "7d". */
+export type Duration = number | `${number}${"ms" | "s" | "m" | "h" | "d"}`;
+
+export interface RunOptions {
+  /**
+   * How long the run stays on record. By default, a name of your own stays for ever, and a name from {@link runName}
+   * stays for the next 64 runs of its schedule.
+   */
+  keep?: Duration | undefined;
+}
+
 export interface HandOverOptions {
   reason?: string | undefined;
   /** The waiter that is to be next: its name, its value, or its lease ID in hexadecimal. */
@@ -287,7 +298,7 @@ export interface Hold extends AsyncDisposable {
   /**
    * Writes a key, such as a checkpoint, only if the cluster confirms that the lock is still held. Otherwise throws
    * LockLost. The key remains after the release. The call retries through outages, and rejects keys that start with the
-   * lock's name and a slash.
+   * lock's name and a slash, and the keys of its runs.
    */
   put(key: string, value: string): Promise<void>;
   /**
@@ -314,7 +325,7 @@ export interface Hold extends AsyncDisposable {
    * If the process dies after the job's last step but before the run is recorded, the job can run again. Begin a
    * transaction inside the job: within the work of {@link Hold.transaction}, this call is refused.
    */
-  runOnce(run: string, work: Work<unknown>): Promise<RecordedRun | null>;
+  runOnce(run: string, ...rest: OptionsAndWork<RunOptions, Hold, unknown>): Promise<RecordedRun | null>;
   release(): Promise<void>;
 }
 
@@ -388,7 +399,7 @@ export interface ScheduleOptions {
 
 /**
  * Names a run by its latest scheduled time, in UTC. Without `from` and `zone`, a day is named by the local date.
- * Call it before you wait for the lock.
+ * Call it before you wait for the lock, in the process that calls {@link Hold.runOnce}: only then are old runs pruned.
  */
 export function runName(period: Period, options?: ScheduleOptions): string;
 

@@ -1,8 +1,9 @@
 // Waits for a lock, and holds it.
 "use strict";
-const { checkName, optionsAndWork } = require("./arguments.js");
+const { checkName, checkOptions, optionsAndWork } = require("./arguments.js");
 const { SILENCE_SECONDS } = require("./attempts.js");
 const { executorOf } = require("./drivers.js");
+const { wholeSeconds } = require("./durations.js");
 const { HandOver, LockLost, NotAcquired, Refused, warn } = require("./errors.js");
 const { Fence } = require("./fence.js");
 const { Guard } = require("./guard.js");
@@ -236,7 +237,7 @@ class Hold {
   async put(key, value) {
     checkName(key, "a key");
     const { name } = this;
-    if (key.startsWith(`${name}/`) || key === `${name}.once/runs`) {
+    if (key.startsWith(`${name}/`) || `${key}/`.startsWith(`${name}.once/runs/`)) {
       throw new TypeError(
         `key ${key} belongs to the queue or the runs of lock ${name}; use one such as ${name}.data/last`,
       );
@@ -272,8 +273,11 @@ class Hold {
   }
 
   /** @type {Api["runOnce"]} */
-  async runOnce(run, work) {
-    const named = new NamedRun(this.#queues.cluster, this.#entry, this.guard, run);
+  async runOnce(run, ...rest) {
+    const [options, work] = optionsAndWork(rest);
+    checkOptions(options, ["keep"]);
+    const keep = options.keep === undefined ? undefined : wholeSeconds(options.keep, "keep");
+    const named = new NamedRun(this.#queues.cluster, this.#entry, this.guard, run, keep);
     if (this.guardsDatabase && isInTransaction()) {
       throw new TypeError(
         `run ${run} cannot start inside a transaction, because it would be recorded before the commit. ` +

@@ -1,53 +1,46 @@
-// Checks and records the runs of a job under its lock; docs/reference/lock-protocol.md has the format.
+// Runs a job once under its lock.
 "use strict";
 const { checkInterpolation } = require("./arguments.js");
-const { decode, encode, expectUnavailable } = require("./cluster.js");
+const { expectUnavailable } = require("./cluster.js");
 const { LockLost, Refused, textOf, warn } = require("./errors.js");
-const { os } = require("./node.js");
 const { runToEnd } = require("./results.js");
+const { RunRecord } = require("./run-record.js");
 const { openScopes } = require("./scopes.js");
 const { clock, keepProcess, sleep } = require("./time.js");
 
-const RUNS_MAX = 64;
-const RETRY_SECONDS = 0.25;
+/** @typedef {import("./run-record.js").Line} Line */
 
-/** @param {string} line */
-function parse(line) {
-  const [name = "", time = "", by] = line.split("\t");
-  if (by === undefined || Number.isNaN(Date.parse(time))) throw new Refused("its value is no list of runs");
-  return { name, time: new Date(time), by };
-}
+const RETRY_SECONDS = 0.25;
 
 class NamedRun {
   /** @type {Error | undefined} a stop that the work has learned of */
   reportedStop;
-  #cluster;
   #entry;
   #guard;
-  #key;
+  #record;
 
   /**
    * @param {import("./cluster.js").Cluster} cluster
    * @param {import("./queue.js").Entry} entry
    * @param {import("./guard.js").Guard} guard
    * @param {string} name
+   * @param {number | undefined} keep in seconds
    */
-  constructor(cluster, entry, guard, name) {
+  constructor(cluster, entry, guard, name, keep) {
     if (typeof name !== "string" || !/^\P{Cc}{1,200}$/u.test(name)) {
       throw new TypeError("the name of a run needs 1 to 200 characters, and no control character");
     }
     checkInterpolation(name);
-    this.#cluster = cluster;
     this.#entry = entry;
     this.#guard = guard;
     this.name = name;
-    this.#key = `${entry.exclusiveName()}.once/runs`;
+    this.#record = new RunRecord(cluster, entry.exclusiveName(), name, keep);
   }
 
-  /** Returns the run if it is on record. Otherwise proves that it can be recorded, by a write without a change. */
+  /** Returns the run if it is on record. Otherwise proves that it can be recorded. */
   async earlier() {
-    const found = await this.#addUnlessRecorded([]);
-    return found ? parse(found) : null;
+    const done = await this.#writeUnlessDone((lines) => this.#record.proof(lines));
+    return done ? { name: done.name, time: done.time, by: done.by } : null;
   }
 
   /**
@@ -61,7 +54,7 @@ class NamedRun {
       await this.#guard.asRun(this, async () => {
         await runToEnd(work);
         this.requireRecordable();
-        await this.#record().finally(keepProcess());
+        await this.#addToRecord().finally(keepProcess());
       });
     } catch (error) {
       const reason = textOf(this.reportedStop ?? error);
@@ -78,17 +71,13 @@ class NamedRun {
     if (this.reportedStop) throw this.reportedStop;
   }
 
-  async #record() {
-    const by = `${this.#cluster.settings.name || `process ${process.pid}`} on ${os.hostname()}`;
-    const line = `${this.name}\t${new Date().toISOString().slice(0, 19)}Z\t${by.replace(/\p{Cc}/gu, " ")}`;
-    if (((await this.#addDespiteRefusals(line)) ?? line) !== line) throw this.#lost();
-  }
-
-  /** @param {string} line */
-  async #addDespiteRefusals(line) {
+  async #addToRecord() {
+    const line = this.#record.newLine();
     for (const end = clock() + this.#entry.lease.ttl; ; await sleep(RETRY_SECONDS)) {
       try {
-        return await this.#addUnlessRecorded([line]);
+        const done = await this.#writeUnlessDone((lines) => this.#record.addition(line, lines));
+        if (done && done.text !== line.text) throw this.#lost();
+        return;
       } catch (error) {
         if (!(error instanceof Refused)) throw error;
         if (this.#entry.lease.state() === "lost" || clock() >= end)
@@ -97,23 +86,21 @@ class NamedRun {
     }
   }
 
-  /** @param {string[]} lines */
-  async #addUnlessRecorded(lines) {
-    const key = encode(this.#key);
+  /**
+   * Returns the line of the run if it is done, and otherwise writes while the lock is held.
+   * @param {(lines: Line[]) => object[] | Promise<object[]>} writesFor
+   */
+  async #writeUnlessDone(writesFor) {
     for (let isHeld = true; ;) {
       try {
-        const stored = (await this.#cluster.call("/v3/kv/range", { key })).kvs?.[0];
-        const runs = decode(stored?.value).split("\n").filter(Boolean);
-        const found = runs.find((line) => parse(line).name === this.name);
-        if (found) return found;
+        const { lines, done, unchanged } = await this.#record.read();
+        if (done) return done;
         if (!isHeld) throw this.#lost();
-        // This comparison keeps a delayed attempt from overwriting a later record.
-        const unchanged = { key, target: "MOD", mod_revision: stored?.mod_revision ?? "0" };
-        const value = encode([...lines, ...runs].slice(0, RUNS_MAX).join("\n"));
-        if (await this.#entry.ifHeld([unchanged], [{ request_put: { key, value } }])) return null;
+        if (await this.#entry.ifHeld(unchanged, await writesFor(lines))) return null;
         isHeld = await this.#entry.ifHeld([], []);
       } catch (error) {
-        if (error instanceof Refused) throw new Refused(`cannot keep the record ${this.#key}: ${error.message}`);
+        if (error instanceof Refused)
+          throw new Refused(`cannot keep the record under the prefix ${this.#record.listKey}: ${error.message}`);
         expectUnavailable(error);
         if (this.#entry.lease.state() === "lost") throw this.#lost();
       }

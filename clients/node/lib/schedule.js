@@ -3,12 +3,18 @@
 const { checkOptions } = require("./arguments.js");
 
 /** @typedef {(instant: number) => number} Zone returns the offset from UTC */
+/** @typedef {{period: number, time: number}} Scheduled */
 
 const [MINUTE, HOUR, DAY, WEEK] = [60, 3600, 86_400, 604_800];
 const PERIODS = new Map(Object.entries({ minute: MINUTE, hour: HOUR, day: DAY, week: WEEK }));
 const DAYS = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 const FIRST_MONDAY = 4 * DAY;
 const EARLY_TIMER_SECONDS_MAX = 5;
+
+const REMEMBERED_MAX = 256;
+
+/** @type {Map<string, Scheduled>} the names that were computed for the present time, the oldest first */
+const remembered = new Map();
 
 const secondsOf = (hours = "0", minutes = "0", seconds = "0") => +hours * HOUR + +minutes * MINUTE + +seconds;
 
@@ -22,17 +28,42 @@ const format = (instant) => new Date(instant * 1000).toISOString().replace(/(:00
 function runName(period, options = {}) {
   checkOptions(options, ["from", "zone", "now"]);
   const { from, now = new Date() } = options;
-  const time = now?.getTime?.() / 1000;
-  if (Number.isNaN(time)) throw new TypeError(`now must be a valid Date: ${now}`);
+  if (Number.isNaN(Number(now?.getTime?.()))) throw new TypeError(`now must be a valid Date: ${now}`);
   const word = String(period).toLowerCase();
   const [length, zone] = [parsePeriod(word), parseZone(options.zone)];
-  if (from === undefined && options.zone === undefined) {
-    const second = Math.floor(time);
-    if (word === "minute" || word === "hour") return format(second - modulo(second, length));
-    if (word === "day") return format(second + zone(second)).slice(0, 10);
-  }
-  const latest = Math.floor(time + Math.min(EARLY_TIMER_SECONDS_MAX, length / 10));
-  return format(scheduledBy(latest, length, parseStart(from, length), zone));
+  const start = parseStart(from, length);
+  const isPlain = from === undefined && options.zone === undefined;
+  /** @param {Date} date */
+  const timeAt = (date) => {
+    const latest = Math.floor(date.getTime() / 1000 + Math.min(EARLY_TIMER_SECONDS_MAX, length / 10));
+    return scheduledBy(latest, length, start, isPlain && word === "hour" ? () => 0 : zone);
+  };
+  const time = timeAt(now);
+  const name = isPlain && word === "day" ? format(time + zone(time)).slice(0, 10) : format(time);
+  if (!options.now || time === timeAt(new Date())) remember(name, { period: length, time });
+  return name;
+}
+
+/**
+ * @param {string} name
+ * @param {Scheduled} scheduled
+ */
+function remember(name, scheduled) {
+  const former = remembered.get(name);
+  remembered.delete(name);
+  // If two schedules give one name, the longer period keeps its line for longer.
+  remembered.set(name, former && former.period > scheduled.period ? former : scheduled);
+  const [oldest = name] = remembered.keys();
+  if (remembered.size > REMEMBERED_MAX) remembered.delete(oldest);
+}
+
+/**
+ * Returns the job and the time of a run, if its name is known to come from a schedule.
+ * @param {string} name
+ */
+function scheduleOf(name) {
+  const scheduled = remembered.get(name);
+  return scheduled && { job: `${scheduled.period}s`, time: scheduled.time };
 }
 
 /** @param {string} text */
@@ -113,4 +144,4 @@ function instantOf(local, zone) {
   return high;
 }
 
-module.exports = { runName };
+module.exports = { runName, scheduleOf };

@@ -63,7 +63,7 @@ withClient("a hold writes lasting keys in order, but none in its queue", async (
   const [hold, key] = [await client.lock(name), `${name}.data/last`];
   assert.equal(await client.get(key), null);
   await Promise.all(["1", "2", "3", "4", "fünf"].map((value) => hold.put(key, value)));
-  for (const own of [`${name}/last`, `${name}/a/b`, `${name}.once/runs`]) {
+  for (const own of [`${name}/last`, `${name}/a/b`, `${name}.once/runs`, `${name}.once/runs/a`]) {
     await assert.rejects(hold.put(own, ""), { name: "TypeError", message: new RegExp(key) });
   }
   await assert.rejects(hold.put(key, 6), /must be a string/);

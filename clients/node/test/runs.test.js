@@ -1,0 +1,83 @@
+// Tests which runs the record keeps, and for how long.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { runName } from "../lib/index.js";
+import { ttl, until, withSandbox } from "./support.js";
+
+const LIST = "job.once/runs";
+const numbers = (count) => Array.from({ length: count }, (_, i) => i);
+const linesOf = async (client) => (await client.get(LIST)).split("\n").map((line) => line.split("\t"));
+const perform = async (hold, ...run) => assert.equal(await hold.runOnce(...run, () => {}), null);
+
+/** Computes the name of a run while the wall clock shows a time. */
+function nameAt(t, time, ...schedule) {
+  t.mock.timers.enable({ apis: ["Date"], now: new Date(time).getTime() });
+  try {
+    return runName(...schedule);
+  } finally {
+    t.mock.timers.reset();
+  }
+}
+
+withSandbox("70 customers are billed once, until the list is deleted", async ({ client }) => {
+  const hold = await client.lock("job", { ttl });
+  for (const i of numbers(70)) await perform(hold, `customer-${i}`);
+  for (const i of numbers(70)) assert.equal((await hold.runOnce(`customer-${i}`, assert.fail)).name, `customer-${i}`);
+  assert.equal((await linesOf(client)).length, 64);
+  assert.match(await client.get(`${LIST}/customer-0`), /^customer-0\t[-\dT:]+Z\t[^\t]+\tkept$/);
+  await client.delete(LIST);
+  for (const i of [0, 69]) await perform(hold, `customer-${i}`);
+});
+
+withSandbox("a job each minute is pruned, and leaves the daily job on record", async ({ client }, t) => {
+  const hold = await client.lock("job", { ttl });
+  const daily = nameAt(t, "2020-01-01T03:00Z", "day", { zone: "UTC" });
+  const minutes = numbers(70).map((i) => nameAt(t, Date.UTC(2020, 0, 1, 3, i), "minute"));
+  for (const run of [daily, ...minutes]) await perform(hold, run);
+  assert.ok(await hold.runOnce(daily, assert.fail));
+  const lines = await linesOf(client);
+  assert.deepEqual([lines.length, ...lines.at(-1).slice(3)], [65, "86400s", "1577836800"]);
+  assert.equal((await client.getPrefix(`${LIST}/`)).size, 0);
+  await assert.rejects(hold.runOnce(minutes[0], assert.fail), /^Refused.*older than the 64/);
+});
+
+withSandbox("only a name for the present time counts as scheduled", async ({ client }, t) => {
+  const hold = await client.lock("job");
+  await perform(hold, runName("hour", { now: new Date("2019-01-01T00:00Z") }));
+  await perform(hold, "2019-01-02T00:00Z");
+  await perform(hold, nameAt(t, "2019-01-03T00:00:09Z", "hour", { now: new Date("2019-01-03T00:00Z") }));
+  assert.deepEqual(
+    (await linesOf(client)).map((fields) => fields[3]),
+    ["3600s", "kept", "kept"],
+  );
+});
+
+withSandbox("a run with a time to keep is forgotten after that time", async ({ client }) => {
+  const hold = await client.lock("job", { ttl });
+  await perform(hold, "day", { keep: "24h" });
+  await perform(hold, "brief", { keep: 1 });
+  await until(async () => !(await client.get(`${LIST}/brief`)));
+  await perform(hold, "brief", { keep: 1 });
+  assert.equal((await hold.runOnce("day", assert.fail)).name, "day");
+  assert.equal(await client.get(LIST), null);
+  for (const keep of [0, "24", "1 day", null, Infinity]) {
+    await assert.rejects(hold.runOnce("other", { keep }, assert.fail), /keep must be/);
+  }
+});
+
+withSandbox("a line of release 0.6 gets its own key when it drops out", async ({ client }) => {
+  const lines = numbers(64).map((i) => `old-${i}\t2026-01-01T00:00:00Z\tanother`);
+  await client.put(LIST, lines.join("\n"));
+  const hold = await client.lock("job");
+  await perform(hold, "new");
+  assert.equal((await linesOf(client)).length, 64);
+  const expected = { name: "old-63", time: new Date("2026-01-01"), by: "another" };
+  assert.deepEqual(await hold.runOnce("old-63", assert.fail), expected);
+});
+
+test("the plain names allow an early timer", () => {
+  process.env.TZ = "UTC";
+  const names = (now) => ["minute", "hour", "day"].map((period) => runName(period, { now: new Date(now) }));
+  assert.deepEqual(names("2027-01-01T23:59:54.9Z"), ["2027-01-01T23:59Z", "2027-01-01T23:00Z", "2027-01-01"]);
+  assert.deepEqual(names("2027-01-01T23:59:55Z"), ["2027-01-02T00:00Z", "2027-01-02T00:00Z", "2027-01-02"]);
+});
