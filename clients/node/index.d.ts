@@ -142,8 +142,8 @@ export interface Client extends AsyncDisposable {
    * Waits for a lock, runs the work, and releases the lock. The lock is fair and not reentrant. The work must stop when
    * {@link Hold.signal} aborts: pass the signal on, or call {@link Hold.require} before each step.
    *
-   * Rejects with NotAcquired if the lock is still taken after `wait` seconds, and with LockLost if the lock was lost
-   * before the work ended. Rejects with a TypeError inside {@link Hold.transaction}, and if the work returns a
+   * Rejects with NotAcquired if the lock is still taken after `wait` seconds, and with LockLost if the lock was at
+   * risk during the work. Rejects with a TypeError inside {@link Hold.transaction}, and if the work returns a
    * generator or an observable, which would run after the release. The promises in a returned array are awaited.
    */
   withLock<T>(name: string, work: Work<T>): Promise<T>;
@@ -192,7 +192,10 @@ export interface Client extends AsyncDisposable {
   lock(name: string, options?: LockOptions): Promise<Hold>;
   /** Acquires a lock if it is free now, or returns null. Use {@link Hold.run} to do the work and release the lock. */
   tryLock(name: string, options?: HoldOptions): Promise<Hold | null>;
-  /** Acquires a read-write lock for reading, shared with other readers. Waits for all earlier writers. */
+  /**
+   * Acquires a read-write lock for reading, shared with other readers. Waits for all earlier writers. Within work that
+   * holds the same read lock, rejects with NotAcquired instead of waiting.
+   */
   readLock(name: string, options?: LockOptions): Promise<Hold>;
   /** Acquires a read-write lock for writing. Waits for all earlier readers and writers. */
   writeLock(name: string, options?: LockOptions): Promise<Hold>;
@@ -256,7 +259,7 @@ export interface Lease extends AsyncDisposable {
   put(key: string, value: string): Promise<void>;
   /**
    * Runs the work and then releases the lease, unless another `run` or `await using` block still uses it. Throws
-   * LockLost if the lease was lost before the work ended.
+   * LockLost if the lease was at risk during the work.
    */
   run<T>(work: (lease: Lease) => T | Promise<T>): Promise<T>;
   /** Revokes the lease, which deletes its keys. */
@@ -288,11 +291,14 @@ export interface Hold extends AsyncDisposable {
   readonly handOver: AbortSignal;
   /** The name of the run within {@link runOnce}; otherwise null. */
   readonly runName: string | null;
-  /** Returns the fencing token, or throws LockLost if the work must stop. Call it before each step. */
+  /**
+   * Returns the fencing token, or throws LockLost if the work must stop. Call it before each step. After a risk, it
+   * keeps failing for the rest of the work, even if the lock recovers.
+   */
   require(): bigint;
   /**
    * Runs the work and then releases the lock, unless another `run` or `await using` block still uses it. Throws
-   * LockLost if the lock was lost before the work ended.
+   * LockLost if the lock was at risk during the work.
    */
   run<T>(work: Work<T>): Promise<T>;
   /**

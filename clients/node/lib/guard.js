@@ -2,26 +2,38 @@
 "use strict";
 const { SILENCE_SECONDS } = require("./attempts.js");
 const { LockLost, warn, withoutAbortError } = require("./errors.js");
+const { RELEASED } = require("./leases.js");
 const { runToEnd } = require("./results.js");
 const { openScopes, reportStops, Scope } = require("./scopes.js");
 const { StopSignal } = require("./signals.js");
-const { afterInput, keepProcess, within } = require("./time.js");
+const { keepProcess, within } = require("./time.js");
 
 /**
  * @typedef {object} Subject
  * @property {() => string} title names it in errors
  * @property {() => (import("./queue.js").Request & {cluster: string})[]} [locks]
  * @property {() => import("./leases.js").Lease} lease
+ * @property {() => number} [risks] of all its leases, if it has several
  * @property {() => Promise<void>} leave ends it in the cluster
  * @property {() => void} [changed] runs at each check, and may call `stop`
  */
 
-/** Delivers each stop to the work under a lease, and releases the lease after the last work. */
+/**
+ * Delivers each stop to the work under a lease, and releases the lease after the last work. Guarded work is a function
+ * under the lease, a term, a run or an `await using` block. The first row that applies counts:
+ *
+ * | state                                              | `require()` | the end of guarded work             |
+ * |----------------------------------------------------|-------------|-------------------------------------|
+ * | at risk or lost, or was at risk during the work    | fails       | fails                               |
+ * | the same for the lease of enclosing work           | fails       | fails                               |
+ * | released by the work                               | fails       | returns                             |
+ * | the client is closed, and the work has learnt that | fails       | fails, except within a term         |
+ * | asked to stop, as a leader is for a hand-over      | fails       | returns                             |
+ * | alive, also after a risk outside guarded work      | passes      | returns                             |
+ */
 class Guard {
   /** How many functions and blocks it guards. The last of them releases it. */
   uses = 0;
-  /** Grows whenever a check finds the lease at risk. */
-  risks = 0;
   /** @type {Set<Scope>} the work that it guards, except for `await using` blocks */
   scopes = new Set();
   /** The work within which it was taken. */
@@ -32,11 +44,11 @@ class Guard {
   isTerm = false;
   /** Whether its client was closed under work that the close does not wait for. */
   isAbandoned = false;
-  stopped = new StopSignal((reason) => this.report(reason));
-  askedToHandOver = new StopSignal((reason) => this.report(reason));
+  stopped = this.#newSignal();
+  askedToHandOver = this.#newSignal();
   allowExit = keepProcess();
-  #openRuns = 0;
-  #risksBeforeRuns = 0;
+  #openWork = 0;
+  #risksBeforeWork = 0;
   #subject;
   /** @type {Error | undefined} */
   #stopRequest;
@@ -52,6 +64,10 @@ class Guard {
   constructor(subject) {
     this.#subject = subject;
     for (const scope of this.enclosing) scope.listeners.add(this.#inherit);
+  }
+
+  #newSignal() {
+    return new StopSignal((reason) => this.report(reason));
   }
 
   get title() {
@@ -76,6 +92,11 @@ class Guard {
     return this.#subject.lease().state();
   }
 
+  /** Grows at the end of each time at risk. */
+  get risks() {
+    return this.#subject.risks?.() ?? this.#subject.lease().risks;
+  }
+
   /** Returns the state for the program, to which a close appears as a loss, except in the hold of `lead`. */
   reportState() {
     const state = this.#isClientClosed && !this.isTerm ? "lost" : this.state;
@@ -96,18 +117,13 @@ class Guard {
 
   /** Checks the lease at each change, until it is lost. */
   async monitor() {
-    for (; this.state !== "lost"; await this.#subject.lease().wait()) {
-      // The answer to a renewal may have arrived while the event loop was blocked.
-      if (this.state === "at_risk") await afterInput();
-      this.#check();
-    }
+    for (; this.state !== "lost"; await this.#subject.lease().wait()) this.#check();
     this.#check();
     if (!this.isReleased) this.allowExit();
   }
 
   /** Delivers its own stop, if it has one. */
   #check() {
-    if (this.state !== "alive") this.risks++;
     this.#subject.changed?.();
     this.#deliver();
   }
@@ -122,7 +138,21 @@ class Guard {
 
   /** @returns {Error | undefined} */
   ownStop() {
-    return this.riskSince(this.risks) ?? this.#stopRequest;
+    return this.ownRisk() ?? this.#stopRequest;
+  }
+
+  /** @param {number} [mark] a former value of `risks`, from which risks count even outside guarded work */
+  ownRisk(mark = Infinity) {
+    return this.state === "alive" ? this.#pastRisk(mark) : this.loss();
+  }
+
+  #pastRisk(mark = Infinity) {
+    if (this.risks <= Math.min(mark, this.#openWork ? this.#risksBeforeWork : Infinity)) return undefined;
+    return new LockLost(`${this.title} was at risk during this work, which must stop`);
+  }
+
+  #inheritedRisk() {
+    return this.enclosing.map((scope) => scope.risk ?? (this.uses ? scope.riskAtClose : undefined)).find(Boolean);
   }
 
   /** Returns why the work must stop, if it must: because of this guard, or an enclosing one. */
@@ -192,42 +222,42 @@ class Guard {
     if (stop) throw this.report(stop);
   }
 
-  /** @param {number} mark a former value of `risks` */
-  riskSince(mark) {
-    if (this.state !== "alive") return this.loss();
-    const wasAtRisk = this.risks > mark || (this.#openRuns && this.risks > this.#risksBeforeRuns);
-    return wasAtRisk ? new LockLost(`${this.title} was at risk during this work, which must stop`) : undefined;
-  }
-
   /**
-   * Throws after a risk since the mark, or within the current run. A request to stop does not count.
-   * @param {number} mark a former value of `risks`
+   * Throws after a risk since the mark, or during guarded work. A request to stop does not count.
+   * @param {number} [mark] a former value of `risks`
    * @param {ErrorOptions} [options]
    */
-  requireNoRiskSince(mark, options) {
+  requireNoRisk(mark, options) {
     this.#check();
-    const risk = this.riskSince(mark);
+    const risk = this.ownRisk(mark) ?? this.#inheritedRisk();
     if (risk) throw this.report(new LockLost(risk.message, options));
   }
 
-  /** Returns the error for the end of a block: after a loss, or a close for which it may have ended early. */
+  /** Returns the error for the end of guarded work, by the table above. */
   #failureOfWork() {
-    const hasFailed = this.state === "lost" || (this.isAbandoned && this.#isRequestReported);
-    return hasFailed && !this.isReleased ? this.ownStop() : undefined;
+    if (this.isReleased && this.#subject.lease().loss === RELEASED) return this.#pastRisk();
+    const close = this.isAbandoned && this.#isRequestReported ? this.#stopRequest : undefined;
+    return this.ownRisk() ?? this.#inheritedRisk() ?? close;
+  }
+
+  #beginWork() {
+    // The signal of a hold that has recovered is still aborted, and would end the new work early.
+    if (!this.#openWork && this.stopped.reason && !this.currentStop()) this.stopped = this.#newSignal();
+    if (!this.#openWork++) this.#risksBeforeWork = this.risks;
   }
 
   /**
-   * Runs work within which `require` keeps failing after a risk.
+   * Runs guarded work that releases nothing.
    * @template T
    * @param {object} owner the run or the leadership
    * @param {() => T | PromiseLike<T>} work
    */
   async asRun(owner, work) {
-    if (!this.#openRuns++) this.#risksBeforeRuns = this.risks;
+    this.#beginWork();
     try {
       return await new Scope(owner, this).run(work);
     } finally {
-      this.#openRuns--;
+      this.#openWork--;
     }
   }
 
@@ -238,6 +268,7 @@ class Guard {
    */
   async use(work) {
     this.uses++;
+    this.#beginWork();
     try {
       this.require();
       const result = await new Scope(this, this).run(() => runToEnd(work));
@@ -247,6 +278,7 @@ class Guard {
     } catch (error) {
       throw withoutAbortError(error);
     } finally {
+      this.#openWork--;
       if (!--this.uses) await this.release();
     }
   }
@@ -273,8 +305,10 @@ class Guard {
   /** Begins an `await using` block, and returns the function that ends it. */
   beginBlock() {
     this.uses++;
+    this.#beginWork();
     return async () => {
       const failure = this.#failureOfWork();
+      this.#openWork--;
       if (!--this.uses) await this.release();
       if (failure) throw this.report(failure);
     };

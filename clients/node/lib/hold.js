@@ -24,22 +24,28 @@ const ANSWER_SECONDS_MIN = 1;
 // In a burst of acquires, each adds this to the time that a first answer may take.
 const BURST_SECONDS_EACH = 0.01;
 
+// A put compares at most this many other locks of its group, since members allow 128 comparisons by default.
+const COMPARED_LOCKS_MAX = 100;
+
 /** @implements {Api} */
 class Hold {
   /** @type {Set<string>} */
   #runs = new Set();
   #queues;
   #request;
+  /** @type {Entry} */
   #entry;
   /** @type {Writer | undefined} */
   #writer;
   /** @type {Meter | undefined} set while the lock is held */
   #meter;
-  #wasAtRisk = false;
+  #risksBeforeHold = 0;
   /** Whether the lock guards data in a database, so that its runs must enclose their transactions. */
   guardsDatabase = true;
   /** Notifies the group of locks that it belongs to. */
   onRisk = () => {};
+  /** @type {() => Hold[]} the locks that must all be held for a put */
+  group = () => [];
 
   /**
    * @param {import("./queue.js").Queues} queues
@@ -51,7 +57,6 @@ class Hold {
     this.name = name;
     this.#queues = queues;
     this.#request = request;
-    this.#entry = new Entry(queues, request);
     const lock = { ...request, cluster: queues.cluster.members.incarnation };
     this.guard = new Guard({
       title: () => `lock ${name}`,
@@ -67,6 +72,26 @@ class Hold {
         this.#announceHandOver();
       },
     });
+    this.#entry = this.#newEntry();
+  }
+
+  #newEntry() {
+    // A nested reader must not wait: a writer ahead of it would wait for the enclosing work.
+    return new Entry(this.#queues, this.#isWithinOwnRead() ? { ...this.#request, wait_millis: 0 } : this.#request);
+  }
+
+  #isWithinOwnRead() {
+    return this.#request.mode === "READ" && this.#heldByEnclosingWork().some(({ mode }) => mode === "READ");
+  }
+
+  /** Returns the locks of this name. Work that is not awaited inherits its scopes, so only open ones count. */
+  #heldByEnclosingWork() {
+    const held = this.guard.enclosing.flatMap(({ guard, isOpen }) =>
+      isOpen && guard && !guard.isReleased ? guard.locks : [],
+    );
+    return [...new Set(held)].filter(
+      (it) => it.name === this.#request.name && it.cluster === this.guard.locks[0]?.cluster,
+    );
   }
 
   get entry() {
@@ -115,7 +140,13 @@ class Hold {
         signal?.throwIfAborted();
         if (this.guard.isReleased || this.guard.isAbandoned) throw new Refused(CLOSED);
         if (entry.refusal) throw entry.refusal;
-        if (entry.state === "NOT_ACQUIRED" || (remaining <= 0 && entry.state === "QUEUED")) {
+        if (entry.state === "NOT_ACQUIRED" && this.#isWithinOwnRead()) {
+          throw new NotAcquired(
+            `read lock ${this.name} would wait for itself: this work already holds it, and a writer waits in between. ` +
+              "Use the hold that the work has",
+          );
+        }
+        if ((entry.state === "NOT_ACQUIRED" && !wait) || (remaining <= 0 && entry.state === "QUEUED")) {
           const problems = cluster.members.problems();
           // The lock may have become free during an outage.
           if (problems && entry.state === "QUEUED" && !entry.isInContact) cluster.giveUp();
@@ -125,7 +156,7 @@ class Hold {
         if (this.guard.state === "lost") {
           void entry.leave();
           answerDue = Math.max(begun + wait, asked + this.#answerSeconds(wait));
-          this.#entry = new Entry(this.#queues, this.#request);
+          this.#entry = this.#newEntry();
         } else {
           await entry.lease.wait(remaining > 0 ? remaining : Infinity);
         }
@@ -147,17 +178,17 @@ class Hold {
    */
   beginHold(meter, maxHold) {
     this.#meter = meter;
+    this.#risksBeforeHold = this.guard.risks;
     this.#entry.lease.limit(maxHold);
     void this.guard.monitor();
   }
 
   #observeState() {
     const { state } = this.guard;
-    if (!this.#meter || state === "alive") return;
-    if (state === "at_risk") {
-      this.#wasAtRisk = true;
-    } else {
-      const wasSafe = [RELEASED, CLOSED].includes(this.#entry.lease.loss) && !this.#wasAtRisk;
+    const wasAtRisk = this.guard.risks > this.#risksBeforeHold;
+    if (!this.#meter || (state === "alive" && !wasAtRisk)) return;
+    if (state === "lost") {
+      const wasSafe = [RELEASED, CLOSED].includes(this.#entry.lease.loss) && !wasAtRisk;
       this.#meter.holdEnded(this.name, wasSafe ? "released" : "lost");
       this.#meter = undefined;
     }
@@ -176,10 +207,8 @@ class Hold {
 
   /** Only warns, because the enclosing work need not await this call. */
   #warnOfDeadlock() {
-    const { name, mode, permits } = this.#request;
-    const held = new Set(this.guard.enclosing.flatMap(({ guard }) => (guard && !guard.isReleased ? guard.locks : [])));
-    const blockers = [...held]
-      .filter((it) => it.name === name && it.cluster === this.guard.locks[0]?.cluster)
+    const { mode, permits } = this.#request;
+    const blockers = this.#heldByEnclosingWork()
       // Readers and writers have a queue of their own.
       .filter((it) => ["READ", "WRITE"].includes(it.mode) === ["READ", "WRITE"].includes(mode))
       .filter((it) => it.mode !== "READ" || mode !== "READ");
@@ -242,13 +271,22 @@ class Hold {
         `key ${key} belongs to the queue or the runs of lock ${name}; use one such as ${name}.data/last`,
       );
     }
-    this.#writer ??= new Writer(this.#queues.cluster, this.guard, async (condition, put) => {
-      if (await this.#entry.ifHeld([condition], [{ request_put: put }])) return true;
-      if (!(await this.#entry.ifHeld([], []))) this.guard.lose("its key is gone");
-      return false;
-    });
+    this.#writer ??= new Writer(this.#queues.cluster, this.guard, this.#putIf, () =>
+      this.group().map((it) => it.guard),
+    );
     await this.#writer.put(key, value);
   }
+
+  /** @type {import("./keys.js").PutIf} */
+  #putIf = async (condition, put) => {
+    const others = this.group()
+      .filter((it) => it !== this)
+      .slice(0, COMPARED_LOCKS_MAX);
+    if (await this.#entry.ifHeld([condition, ...others.map((it) => it.entry.presence)], [{ request_put: put }]))
+      return true;
+    for (const { entry, guard } of [this, ...others]) if (!(await entry.ifHeld([], []))) guard.lose("its key is gone");
+    return false;
+  };
 
   /** @type {Api["fence"]} */
   async fence(connection, options = {}) {

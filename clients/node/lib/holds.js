@@ -4,7 +4,7 @@ const { checkInterpolation, checkName, optionsAndWork } = require("./arguments.j
 const { NotAcquired, Refused } = require("./errors.js");
 const { Fence } = require("./fence.js");
 const { Guard } = require("./guard.js");
-const { CLOSED, Lease } = require("./leases.js");
+const { CLOSED, Lease, RELEASED } = require("./leases.js");
 const { Meter } = require("./metrics.js");
 const { scopeOf } = require("./scopes.js");
 const { clock } = require("./time.js");
@@ -66,6 +66,7 @@ class Holds {
       title: () => this.#unsafePart?.guard.title ?? this.#title,
       locks: () => this.#parts.flatMap((part) => part.guard.locks),
       lease: () => (this.#unsafePart ?? this.#parts[0])?.entry.lease ?? beforeFirstLock,
+      risks: () => this.#parts.reduce((sum, part) => sum + part.guard.risks, 0),
       leave: () => this.#releaseParts().finally(ended),
     });
     // Each lock keeps the process alive by itself.
@@ -75,6 +76,11 @@ class Holds {
   get #unsafePart() {
     const unsafe = this.#parts.filter((part) => part.guard.state !== "alive");
     return unsafe.find((part) => part.guard.state === "lost") ?? unsafe[0];
+  }
+
+  /** Work with one hold may outlast the group, and then needs none of the locks that were released. */
+  get #requiredParts() {
+    return this.guard.isReleased ? this.#parts.filter((part) => part.entry.lease.loss !== RELEASED) : this.#parts;
   }
 
   /**
@@ -97,6 +103,7 @@ class Holds {
     }
     for (const part of this.#parts) {
       part.onRisk = () => this.#deliverStop();
+      part.group = () => this.#requiredParts;
       part.beginHold(meter, maxHold);
     }
   }

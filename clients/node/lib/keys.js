@@ -4,7 +4,7 @@ const { checkEntry } = require("./arguments.js");
 const { encode, expectUnavailable } = require("./cluster.js");
 const { Refused, Unavailable } = require("./errors.js");
 const { Guard } = require("./guard.js");
-const { Lease } = require("./leases.js");
+const { Lease, RELEASED } = require("./leases.js");
 const { clock, Slots } = require("./time.js");
 
 /**
@@ -19,17 +19,20 @@ class Writer {
   #cluster;
   #guard;
   #putIf;
+  #others;
   #turns = new Slots(1);
 
   /**
    * @param {Cluster} cluster
    * @param {Guard} guard
    * @param {PutIf} putIf
+   * @param {() => Guard[]} others further guards whose loss forbids a write
    */
-  constructor(cluster, guard, putIf) {
+  constructor(cluster, guard, putIf, others = () => []) {
     this.#cluster = cluster;
     this.#guard = guard;
     this.#putIf = putIf;
+    this.#others = others;
   }
 
   /**
@@ -47,18 +50,19 @@ class Writer {
    * @param {string} value
    */
   async #write(key, value) {
-    const isLost = () => this.#guard.state === "lost";
-    while (!isLost()) {
+    const findLost = () => [this.#guard, ...this.#others()].find((guard) => guard.state === "lost");
+    for (;;) {
+      const lost = findLost();
+      if (lost) throw this.#guard.report(lost.loss());
       try {
         const stored = (await this.#cluster.call("/v3/kv/range", { key, keys_only: true })).kvs?.[0];
         // This comparison keeps a delayed attempt from overwriting a later put.
         const unchanged = { key, target: "MOD", mod_revision: stored?.mod_revision ?? "0" };
-        if (!isLost() && (await this.#putIf(unchanged, { key, value }))) return;
+        if (!findLost() && (await this.#putIf(unchanged, { key, value }))) return;
       } catch (error) {
-        if (!isLost()) expectUnavailable(error);
+        if (!findLost()) expectUnavailable(error);
       }
     }
-    throw this.#guard.report(this.#guard.loss());
   }
 }
 
@@ -112,7 +116,7 @@ class PlainLease {
   };
 
   async #revoke() {
-    this.#lease.end("it was released");
+    this.#lease.end(RELEASED);
     this.#queues.rememberEnded(this.id);
     await this.#queues.revoke([this.id]);
   }

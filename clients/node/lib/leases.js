@@ -50,6 +50,8 @@ class Lease {
   /** If it is set, only renewals in this incarnation count. */
   incarnation = "";
   loss = "";
+  /** How many times at risk have ended, by a renewal or with the lease. */
+  risks = 0;
   changed = new Signal();
   /** @type {Group | undefined} */
   #group;
@@ -102,10 +104,13 @@ class Lease {
    */
   state() {
     const now = clock();
-    const age = now - this.#sent;
     if (now >= this.#maxHoldEnd && !this.loss) this.end("it was held for longer than maxHold");
-    if (age >= this.#lifetime && !this.loss) this.end("its lease was not renewed in time");
-    return this.loss ? "lost" : age >= (this.ttl * 2) / 3 ? "at_risk" : "alive";
+    if (now - this.#sent >= this.#lifetime && !this.loss) this.end("its lease was not renewed in time");
+    return this.loss ? "lost" : this.#isOverdue(now) ? "at_risk" : "alive";
+  }
+
+  #isOverdue(now = clock()) {
+    return now - this.#sent >= (this.ttl * 2) / 3;
   }
 
   /** Waits for a notification, or until the state changes with time. */
@@ -136,6 +141,7 @@ class Lease {
    */
   renewed(sent, incarnation) {
     if (this.state() === "lost" || (this.incarnation && this.incarnation !== incarnation)) return;
+    if (this.#isOverdue()) this.risks++;
     this.#sent = Math.max(this.#sent, sent);
     this.changed.notify();
   }
@@ -145,6 +151,7 @@ class Lease {
    * @param {string} loss
    */
   end(loss) {
+    if (!this.loss && this.#isOverdue()) this.risks++;
     this.loss ||= loss;
     running.delete(this.id);
     this.#group?.leases.delete(this);

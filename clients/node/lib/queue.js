@@ -287,13 +287,18 @@ class Entry {
     return name;
   }
 
+  /** The condition of a transaction that its key still exists. */
+  get presence() {
+    return { key: this.#key, target: "CREATE", create_revision: `${this.token}` };
+  }
+
   /**
    * Runs a transaction that may be repeated. Returns whether the lock was held and the conditions were met.
    * @param {object[]} conditions
    * @param {object[]} success
    */
   async ifHeld(conditions, success) {
-    const compare = [{ key: this.#key, target: "CREATE", create_revision: `${this.token}` }, ...conditions];
+    const compare = [this.presence, ...conditions];
     return (await this.#queues.cluster.call("/v3/kv/txn", { compare, success })).succeeded ?? false;
   }
 

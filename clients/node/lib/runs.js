@@ -67,7 +67,7 @@ class NamedRun {
 
   /** Throws if the work may have been interrupted. Such a run must neither commit nor be recorded as done. */
   requireRecordable() {
-    this.#guard.requireNoRiskSince(this.#guard.risks);
+    this.#guard.requireNoRisk();
     if (this.reportedStop) throw this.reportedStop;
   }
 

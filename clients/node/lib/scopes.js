@@ -15,6 +15,8 @@ class Scope {
   listeners = new Set();
   /** @type {Error | undefined} */
   stopAtClose;
+  /** @type {Error | undefined} */
+  riskAtClose;
 
   /**
    * @param {object} owner
@@ -30,6 +32,11 @@ class Scope {
     return this.isOpen && !this.guard?.isReleased ? this.guard?.ownStop() : undefined;
   }
 
+  /** @returns {Error | undefined} the stop, unless that is only a request */
+  get risk() {
+    return this.isOpen && !this.guard?.isReleased ? this.guard?.ownRisk() : undefined;
+  }
+
   /**
    * @template T
    * @param {() => T | PromiseLike<T>} work
@@ -40,7 +47,7 @@ class Scope {
     try {
       return await storage.run([this, ...openScopes()], work);
     } finally {
-      this.stopAtClose = this.stop;
+      [this.stopAtClose, this.riskAtClose] = [this.stop, this.risk];
       this.isOpen = false;
       this.guard?.scopes.delete(this);
     }

@@ -168,7 +168,7 @@ class Transaction {
 
   /** @param {ErrorOptions} [options] */
   #requireNoRisk(options) {
-    this.#guard.requireNoRiskSince(this.#risksAtStart, options);
+    this.#guard.requireNoRisk(this.#risksAtStart, options);
   }
 }
 

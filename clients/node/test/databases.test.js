@@ -218,6 +218,12 @@ function testDatabase({ protocol, hostname, port, pathname, searchParams }) {
     assert.equal(await it.payments(), 0);
   });
 
+  withStack("pool", "no hold of a group commits after a loss", async ({ client, db, name, pay, payments }) => {
+    const work = ([first, second]) => second.transaction(db, (tx) => pay(tx).then(() => first.guard.lose("a fault")));
+    await assert.rejects(client.withLocks([`${name}-a`, `${name}-b`], work), /^LockLost.*a fault/);
+    assert.equal(await payments(), 0);
+  });
+
   withStack("pool", "a run that was at risk begins no transaction", async ({ hold, transaction, pay, payments }) => {
     await assert.rejects(
       hold.runOnce("january", () => passThroughRisk(hold).then(() => transaction(pay))),

@@ -20,11 +20,6 @@ withClient("a run that was at risk pays nothing, so its repetition pays once", a
   assert.equal(paid, 100);
 });
 
-withClient("outside a run, require recovers after a risk", async (client, name) => {
-  const work = (hold) => passThroughRisk(hold).then(() => hold.require());
-  assert.ok((await client.withLock(name, { ttl }, work)) > 0n);
-});
-
 withClient("options may be left out, and mistakes take no lock", async (client, name) => {
   assert.equal(await client.withLock(name, (hold) => hold.name), name);
   await assert.rejects(client.withLock(name, assert.fail, { ttl }), /last argument must be the work/);
@@ -76,7 +71,7 @@ withClient("the keys of a lease end with it, and a view shows them without the n
   const inner = await connect(undefined, { namespace: `${name}:` });
   t.after(inner.close);
   const [view, lease] = [await inner.view("é"), await inner.lease(ttl)];
-  await lease.run(async () => {
+  const work = async () => {
     await lease.put("ê", "outside");
     await lease.put("é/1", "");
     await until(() => view.current.size);
@@ -84,7 +79,8 @@ withClient("the keys of a lease end with it, and a view shows them without the n
     assert.equal(await inner.get("é/1"), "");
     assert.equal((await client.view("")).current.get(`${name}:ê`), "outside");
     await passThroughRisk(lease);
-  });
+  };
+  await assert.rejects(lease.run(work), LockLost);
   await until(() => !view.current.size);
   assert.throws(() => lease.require(), LockLost);
   await assert.rejects(lease.put("é/1", ""), LockLost);

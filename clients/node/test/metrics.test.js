@@ -15,7 +15,7 @@ for (const [kind, fail] of Object.entries({ throws: assert.fail, rejects: async 
       client.withLocks(["c", "d"], () => lose("c")),
       LockLost,
     );
-    await client.withLock("e", { ttl }, passThroughRisk);
+    await assert.rejects(client.withLock("e", { ttl }, passThroughRisk), LockLost);
     await client.lock("f");
     await client.close();
     assert.deepEqual(

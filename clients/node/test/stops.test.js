@@ -6,7 +6,7 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { connect, LockLost, NotAcquired } from "../lib/index.js";
-import { passThroughRisk, skipSeconds, ttl, until, warningsOf, withClient } from "./support.js";
+import { skipSeconds, ttl, until, warningsOf, withClient } from "./support.js";
 
 const isRecorded = async (client, name) => Boolean(await client.get(`${name}.once/runs`));
 
@@ -42,11 +42,10 @@ for (const [kind, wait] of Object.entries(waits)) {
   });
 }
 
-withClient("an inner loss, an outer release and a past risk stop nothing", async (client, name) => {
+withClient("an inner loss and an outer release stop nothing", async (client, name) => {
   await client.withLock(name, { ttl }, async (hold) => {
     const loseOrder = () => client.withLock(`${name}-1`, { maxHold: 0.1 }, (order) => once(order.signal, "abort"));
     assert.equal(await hold.runOnce("run", () => assert.rejects(loseOrder, LockLost)), null);
-    await passThroughRisk(hold);
     await client.withLock(`${name}-2`, async (next) => {
       await hold.release();
       assert.ok(!next.signal.aborted);
