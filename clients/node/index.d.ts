@@ -53,8 +53,10 @@ export interface LeaseOptions {
   /**
    * How many seconds the lock or registration outlives a process that dies; 10 by default. The TTL does not limit your
    * work, because the client keeps renewing the lease. To limit how long a lock is held, use `maxHold`.
+   *
+   * A multiple of 1,000 looks like milliseconds, and is refused without a unit.
    */
-  ttl?: number | undefined;
+  ttl?: Duration | undefined;
 }
 
 export interface HoldOptions extends LeaseOptions {
@@ -165,15 +167,16 @@ export interface Client extends AsyncDisposable {
    * the work ends by itself, the candidate logs a warning, resigns, and campaigns again after 1 to 10 seconds.
    */
   lead(name: string, ...rest: OptionsAndWork<LeadOptions, Hold, unknown>): Leadership;
-  /** Takes a lease, and renews it until it is released. The TTL is in seconds; 10 by default. */
-  lease(ttl?: number): Promise<Lease>;
+  /** Takes a lease, and renews it until it is released. See {@link LeaseOptions.ttl}. */
+  lease(ttl?: Duration): Promise<Lease>;
   /** Returns the value of a key, or null if the key does not exist. */
   get(key: string): Promise<string | null>;
   /** Reads the keys that start with a prefix once. The result maps each full key to its value, in key order. */
   getPrefix(prefix: string): Promise<Map<string, string>>;
   /**
    * Writes a key that stays until it is deleted. No lock protects this write, unlike {@link Hold.put}. Rejects with
-   * OutcomeUnknown if the write was sent but not confirmed. After Unavailable, it has had no effect.
+   * OutcomeUnknown if the write was sent but not confirmed. After Unavailable, it has had no effect. Refuses a key
+   * that this client keeps, as all puts do.
    */
   put(key: string, value: string): Promise<void>;
   /** Deletes a key, and returns whether it existed. The errors are those of {@link Client.put}. */

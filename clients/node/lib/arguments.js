@@ -1,5 +1,6 @@
 // Checks what callers pass.
 "use strict";
+const { bytesOf } = require("./bytes.js");
 const { warn } = require("./errors.js");
 const { refuseDeferred } = require("./results.js");
 
@@ -12,14 +13,39 @@ const NO_VALUE = /(?<![\p{L}\p{N}])undefined(?![\p{L}\p{N}])|\[object \w+\]/u;
  * @param {readonly string[]} known
  */
 function checkOptions(options, known) {
-  if (typeof options !== "object") throw new TypeError(`expected an object with the options ${known.join(", ")}`);
+  if (Object.prototype.toString.call(options) !== "[object Object]")
+    throw new TypeError(`expected an object with the options ${known.join(", ")}`);
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown) throw new TypeError(`unknown option ${unknown}; there are ${known.join(", ")}`);
+}
+
+/**
+ * Throws for arguments that a call would otherwise ignore. Allows the index and the array that `keys.map(call)` passes.
+ * @param {string} call
+ * @param {unknown[]} surplus
+ */
+function refuseSurplus(call, surplus) {
+  const isFromMap = surplus.length === 2 && typeof surplus[0] === "number" && Array.isArray(surplus[1]);
+  if (isFromMap || surplus.every((it) => it === undefined)) return;
+  throw new TypeError(`${call} takes no further arguments or options`);
+}
+
+/** @param {unknown} value */
+const isLiteral = (value) => Boolean(value) && Object(value).constructor?.name === "Object";
+
+/**
+ * Throws for the options of a call that has none. Programs pass such calls as callbacks, so other values are ignored.
+ * @param {string} call
+ * @param {unknown} argument
+ */
+function refuseOptions(call, argument) {
+  if (isLiteral(argument) && Object.keys(Object(argument)).length) throw new TypeError(`${call} takes no options`);
 }
 
 /** @param {string} name */
 function checkName(name, what = "a name") {
   if (typeof name !== "string" || !name) throw new TypeError(`${what} must be a string that is not empty`);
+  bytesOf(name);
 }
 
 /**
@@ -49,6 +75,7 @@ function checkEntry(key, value) {
  * @returns {[Partial<Options>, Work]}
  */
 function optionsAndWork(rest) {
+  refuseSurplus("the call", rest.slice(2));
   const [options = {}, work] = rest.length === 1 ? [undefined, rest[0]] : rest;
   if (typeof work !== "function") throw new TypeError("the last argument must be the work, as a function");
   refuseDeferred(work);
@@ -56,7 +83,7 @@ function optionsAndWork(rest) {
 }
 
 /**
- * Returns the timeout of a close. Programs pass `close` as a callback, so other arguments than numbers are ignored.
+ * Returns the timeout of a close. Programs pass `close` as a callback, so events and the like are ignored.
  * @param {unknown} options
  */
 function timeoutOf(options) {
@@ -66,10 +93,20 @@ function timeoutOf(options) {
     if (options !== Number(process.exitCode ?? 0)) throw new TypeError(advice);
     warn(advice);
   }
+  if (isLiteral(options)) checkOptions(Object(options), ["timeout"]);
   const { timeout = Infinity } = Object(options);
   if (typeof timeout !== "number" || !(timeout >= 0))
     throw new RangeError(`timeout must be 0 or more seconds: ${timeout}`);
   return timeout;
 }
 
-module.exports = { timeoutOf, checkOptions, checkName, checkInterpolation, checkEntry, optionsAndWork };
+module.exports = {
+  timeoutOf,
+  checkOptions,
+  checkName,
+  checkInterpolation,
+  checkEntry,
+  optionsAndWork,
+  refuseOptions,
+  refuseSurplus,
+};

@@ -36,22 +36,6 @@ const TRANSIENT = [1, 4, 10, 13, 14];
 const TRY_AGAIN = /too many requests|user-requests allows/;
 const LOG_IN = /invalid auth token|user name is empty|rights are checked from now on/;
 
-/** @param {string} text */
-const encode = (text) => Buffer.from(text).toString("base64");
-const decode = (base64 = "") => Buffer.from(base64, "base64").toString();
-
-/**
- * Returns the range of the keys under a prefix.
- * @param {string} prefix
- */
-function under(prefix) {
-  if (!prefix) return { key: encode("\0"), range_end: encode("\0") };
-  // UTF-8 has no byte 0xff, so the last byte cannot overflow.
-  const end = Buffer.from(prefix);
-  end.writeUInt8(end.readUInt8(end.length - 1) + 1, end.length - 1);
-  return { key: encode(prefix), range_end: end.toString("base64") };
-}
-
 /**
  * Ends a catch clause that only expects another attempt to be needed.
  * @param {unknown} error
@@ -63,6 +47,8 @@ function expectUnavailable(error) {
 class Cluster {
   /** A call takes one of the slots first. */
   slots = new Slots(CALLS_MAX);
+  /** @type {Map<string, number>} how many open registrations each key has, with its namespace */
+  keptKeys = new Map();
   #logins;
   #streams;
   /** @type {Headers} */
@@ -353,4 +339,4 @@ class Cluster {
   }
 }
 
-module.exports = { NO_STREAM, encode, decode, under, expectUnavailable, Cluster };
+module.exports = { NO_STREAM, expectUnavailable, Cluster };

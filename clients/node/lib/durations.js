@@ -25,4 +25,24 @@ function parse(text) {
   return (Number(number) * (UNIT_MILLIS.get(unit) ?? NaN)) / 1000;
 }
 
-module.exports = { wholeSeconds };
+/**
+ * Returns the TTL of a lease that the client renews. Refuses a number that looks like milliseconds.
+ * @param {number | string} ttl
+ */
+function ttlSeconds(ttl = 10) {
+  const seconds = wholeSeconds(ttl, "ttl");
+  if (typeof ttl === "string" || ttl % 1000 !== 0) return seconds;
+  throw new RangeError(
+    `ttl ${ttl} is in seconds, so the lease would outlast a dead client by ${Math.floor(ttl / 60)} minutes. ` +
+      `Name the unit: "${ttl}ms" or "${ttl}s"`,
+  );
+}
+
+/** @param {number | undefined} seconds */
+function millis(seconds) {
+  if (seconds === undefined) return 0;
+  if (!Number.isFinite(seconds) || seconds <= 0) throw new RangeError(`expected seconds above 0: ${seconds}`);
+  return Math.ceil(seconds * 1000);
+}
+
+module.exports = { millis, ttlSeconds, wholeSeconds };

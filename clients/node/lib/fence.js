@@ -1,9 +1,10 @@
 // Raises the tokens of locks in the table leasehold_fence.
 "use strict";
 const { checkOptions } = require("./arguments.js");
+const { bytesOf } = require("./bytes.js");
 const { detectDialect } = require("./dialects.js");
+const { millis } = require("./durations.js");
 const { LockLost, Refused, warn } = require("./errors.js");
-const { millis } = require("./leases.js");
 const { timeout } = require("./time.js");
 
 /**
@@ -29,7 +30,7 @@ class Fence {
     this.#entries = entries;
     this.idle = Math.min(Math.ceil(millis(options.idle ?? entries[0]?.lease.ttl) / 1000), IDLE_SECONDS_MAX);
     this.#allowsUnfenced = settings.allowsUnfenced;
-    if (entries.some((entry) => Buffer.byteLength(entry.exclusiveName()) > NAME_BYTES_MAX))
+    if (entries.some((entry) => bytesOf(entry.exclusiveName()).length > NAME_BYTES_MAX))
       throw new RangeError(`the fence needs a name of at most ${NAME_BYTES_MAX} bytes`);
   }
 
@@ -52,7 +53,7 @@ class Fence {
   async #lockRow(dialect, entry) {
     const { token, lease } = entry;
     const lock = entry.exclusiveName();
-    const name = dialect.literal(Buffer.from(lock).toString("hex"));
+    const name = dialect.literal(bytesOf(lock).toString("hex"));
     const cancelWarning = timeout(2 * lease.ttl, () =>
       warn(
         `the fence of lock ${lock} has waited for ${2 * lease.ttl} s. A former holder may be paused within ` +

@@ -1,6 +1,6 @@
 // Waits for a lock, and holds it.
 "use strict";
-const { checkName, checkOptions, optionsAndWork } = require("./arguments.js");
+const { checkName, checkOptions, optionsAndWork, refuseOptions, refuseSurplus } = require("./arguments.js");
 const { SILENCE_SECONDS } = require("./attempts.js");
 const { executorOf } = require("./drivers.js");
 const { wholeSeconds } = require("./durations.js");
@@ -256,14 +256,17 @@ class Hold {
   /**
    * @template T
    * @param {import("../index.js").Work<T>} work
+   * @param {unknown[]} surplus
    * @returns {Promise<T>}
    */
-  run(work) {
+  async run(work, ...surplus) {
+    refuseSurplus("run", surplus);
     return this.guard.use(() => work(this));
   }
 
   /** @type {Api["put"]} */
-  async put(key, value) {
+  async put(key, value, ...surplus) {
+    refuseSurplus("put", surplus);
     checkName(key, "a key");
     const { name } = this;
     if (key.startsWith(`${name}/`) || `${key}/`.startsWith(`${name}.once/runs/`)) {
@@ -289,7 +292,8 @@ class Hold {
   };
 
   /** @type {Api["fence"]} */
-  async fence(connection, options = {}) {
+  async fence(connection, options = {}, ...surplus) {
+    refuseSurplus("fence", surplus);
     const fence = new Fence([this.#entry], this.#queues.cluster.settings, options);
     this.require();
     const dialect = await fence.dialectOf(executorOf(connection));
@@ -338,7 +342,9 @@ class Hold {
     }
   }
 
-  release() {
+  /** @param {unknown} [ignored] */
+  async release(ignored) {
+    refuseOptions("release", ignored);
     return this.guard.release();
   }
 

@@ -29,10 +29,10 @@ function inLockOrder(names) {
   if (!unique.length) throw new RangeError("withLocks needs at least one name");
   if (unique.length > LOCKS_MAX) throw new RangeError(`withLocks takes at most ${LOCKS_MAX} names`);
   for (const name of unique) {
-    checkName(name);
-    checkInterpolation(name);
     // Two such names can have the same bytes, and the call would then wait for itself.
     if (/\p{Surrogate}/u.test(name)) throw new TypeError(`a name is not valid Unicode: ${JSON.stringify(name)}`);
+    checkName(name);
+    checkInterpolation(name);
   }
   return unique.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
 }

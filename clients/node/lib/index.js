@@ -6,9 +6,12 @@ const {
   checkName,
   checkOptions,
   optionsAndWork,
+  refuseSurplus,
   timeoutOf,
 } = require("./arguments.js");
-const { Cluster, decode, encode } = require("./cluster.js");
+const { decode, encode } = require("./bytes.js");
+const { Cluster } = require("./cluster.js");
+const { millis, ttlSeconds } = require("./durations.js");
 const {
   HandOver,
   LeaseholdError,
@@ -23,7 +26,7 @@ const { Hold } = require("./hold.js");
 const { Holds, inLockOrder } = require("./holds.js");
 const { PlainLease } = require("./keys.js");
 const { Leadership } = require("./leadership.js");
-const { CLOSED, Lease, Leases, millis, wholeSeconds } = require("./leases.js");
+const { CLOSED, Lease, Leases } = require("./leases.js");
 const { os } = require("./node.js");
 const { Queues } = require("./queue.js");
 const { runName } = require("./schedule.js");
@@ -51,7 +54,8 @@ const GRACE_SECONDS = 60;
 const GRACE_CHECK_SECONDS = 0.1;
 
 /** @type {typeof import("../index.js").connect} */
-async function connect(endpoints, options = {}) {
+async function connect(endpoints, options = {}, ...surplus) {
+  refuseSurplus("connect", surplus);
   requireRealTimers();
   const cluster = new Cluster(new Settings(endpoints, options));
   try {
@@ -70,6 +74,7 @@ async function connect(endpoints, options = {}) {
  * @param {number} [priorityAfter]
  */
 function candidateFields(value, priority = 0, priorityAfter) {
+  if (typeof value !== "string") throw new TypeError("the value of a candidate must be a string");
   if (!Number.isInteger(priority) || priority < 0) throw new RangeError(`priority must be 0 or more: ${priority}`);
   return { value: encode(value), priority, priority_after_millis: millis(priorityAfter) };
 }
@@ -86,7 +91,7 @@ function lockOptions(options) {
   if (typeof maxHold !== "number" || !(maxHold > 0))
     throw new RangeError(`maxHold must be more than 0 seconds: ${maxHold}`);
   signal?.throwIfAborted();
-  return { ttl: wholeSeconds(ttl), wait, maxHold, signal, guardsDatabase };
+  return { ttl: ttlSeconds(ttl), wait, maxHold, signal, guardsDatabase };
 }
 
 /** @param {string} name of a lock that guards a database */
@@ -167,7 +172,7 @@ class Client {
     const { value = this.#cluster.settings.name || `process ${process.pid} on ${os.hostname()}` } = options;
     checkName(value, "the value of a candidate");
     const fields = candidateFields(value, options.priority, options.priorityAfter);
-    const request = { ...this.#request("CANDIDATE", name, options.ttl, Infinity), ...fields };
+    const request = { ...this.#request("CANDIDATE", name, ttlSeconds(options.ttl), Infinity), ...fields };
     const newHold = () => this.#newHold(name, request);
     const leadership = new Leadership(this.#cluster.members, { name, ttl: request.ttl, newHold, work });
     this.#leaderships.add(leadership);
@@ -176,18 +181,20 @@ class Client {
   };
 
   /** @type {Api["lease"]} */
-  lease = async (ttl) => {
+  lease = async (ttl, ...surplus) => {
+    refuseSurplus("lease", surplus);
     warnIfStopped("the lease");
     this.#requireOpen();
     /** @type {PlainLease} */
-    const lease = new PlainLease(this.#queues, wholeSeconds(ttl), () => this.#forget(lease.guard));
+    const lease = new PlainLease(this.#queues, ttlSeconds(ttl), () => this.#forget(lease.guard));
     this.#guards.add(lease.guard);
     await this.#take(lease.guard, () => lease.grant());
     return lease;
   };
 
   /** @type {Api["get"]} */
-  get = async (key) => {
+  get = async (key, ...surplus) => {
+    refuseSurplus("get", surplus);
     checkName(key, "a key");
     this.#requireOpenOrWorking();
     const request = { key: encode(this.#cluster.settings.namespace + key) };
@@ -196,27 +203,31 @@ class Client {
   };
 
   /** @type {Api["getPrefix"]} */
-  getPrefix = async (prefix) => {
+  getPrefix = async (prefix, ...surplus) => {
+    refuseSurplus("getPrefix", surplus);
     if (typeof prefix !== "string") throw new TypeError("a prefix must be a string");
     return valuesOf(await this.#entriesUnder(prefix), prefix);
   };
 
   /** @type {Api["put"]} */
-  put = async (key, value) => {
+  put = async (key, value, ...surplus) => {
+    refuseSurplus("put", surplus);
     checkEntry(key, value);
     this.#requireOpenOrWorking();
     await new Write(this.#cluster, key).put(value);
   };
 
   /** @type {Api["delete"]} */
-  delete = async (key) => {
+  delete = async (key, ...surplus) => {
+    refuseSurplus("delete", surplus);
     checkName(key, "a key");
     this.#requireOpenOrWorking();
     return new Write(this.#cluster, key).delete();
   };
 
   /** @type {Api["view"]} */
-  view = async (prefix) => {
+  view = async (prefix, ...surplus) => {
+    refuseSurplus("view", surplus);
     this.#requireOpen();
     if (typeof prefix !== "string") throw new TypeError("a prefix must be a string");
     const { namespace } = this.#cluster.settings;
@@ -224,10 +235,14 @@ class Client {
   };
 
   /** @type {Api["lock"]} */
-  lock = (name, options) => this.#hold("EXCLUSIVE", name, options);
+  lock = async (name, options, ...surplus) => {
+    refuseSurplus("lock", surplus);
+    return this.#hold("EXCLUSIVE", name, options);
+  };
 
   /** @type {Api["tryLock"]} */
-  tryLock = async (name, options = {}) => {
+  tryLock = async (name, options = {}, ...surplus) => {
+    refuseSurplus("tryLock", surplus);
     checkOptions(options, ["ttl", "maxHold", "guardsDatabase"]);
     return this.lock(name, { ...options, wait: 0 }).catch((error) => {
       if (error instanceof NotAcquired) return null;
@@ -236,26 +251,35 @@ class Client {
   };
 
   /** @type {Api["readLock"]} */
-  readLock = (name, options) => this.#hold("READ", name, options);
+  readLock = async (name, options, ...surplus) => {
+    refuseSurplus("readLock", surplus);
+    return this.#hold("READ", name, options);
+  };
 
   /** @type {Api["writeLock"]} */
-  writeLock = (name, options) => this.#hold("WRITE", name, options);
+  writeLock = async (name, options, ...surplus) => {
+    refuseSurplus("writeLock", surplus);
+    return this.#hold("WRITE", name, options);
+  };
 
   /** @type {Api["semaphore"]} */
-  semaphore = async (name, permits, options) => {
+  semaphore = async (name, permits, options, ...surplus) => {
+    refuseSurplus("semaphore", surplus);
     if (!Number.isInteger(permits) || permits < 1) throw new RangeError(`permits must be 1 or more: ${permits}`);
     return this.#hold("PERMIT", name, options, { permits });
   };
 
   /** @type {Api["campaign"]} */
-  campaign = async (name, value, options = {}) => {
+  campaign = async (name, value, options = {}, ...surplus) => {
+    refuseSurplus("campaign", surplus);
     checkOptions(options, ["ttl", "wait", "maxHold", "signal", "guardsDatabase", "priority", "priorityAfter"]);
     const { priority, priorityAfter, ...rest } = options;
     return this.#hold("CANDIDATE", name, rest, candidateFields(value, priority, priorityAfter));
   };
 
   /** @type {Api["handOver"]} */
-  handOver = async (name, options = {}) => {
+  handOver = async (name, options = {}, ...surplus) => {
+    refuseSurplus("handOver", surplus);
     checkOptions(options, ["reason", "to", "within", "token"]);
     const { reason, to, within } = options;
     const request = { name: encode(this.#key(name)), reason, to, within_millis: millis(within) };
@@ -267,33 +291,42 @@ class Client {
   };
 
   /** @type {Api["holder"]} */
-  holder = async (name) => findHolder(this.#cluster, `${this.#key(name)}/`);
+  holder = async (name, ...surplus) => {
+    refuseSurplus("holder", surplus);
+    return findHolder(this.#cluster, `${this.#key(name)}/`);
+  };
 
   /** @type {Api["observe"]} */
-  observe = async (name) => this.#open(new View(this.#cluster, `${this.#key(name)}/`, leaderOf));
+  observe = async (name, ...surplus) => {
+    refuseSurplus("observe", surplus);
+    return this.#open(new View(this.#cluster, `${this.#key(name)}/`, leaderOf));
+  };
 
   /** @type {Api["discover"]} */
-  discover = async (service) => this.#open(new View(this.#cluster, this.#key(servicePrefix(service)), valuesOf));
+  discover = async (service, ...surplus) => {
+    refuseSurplus("discover", surplus);
+    return this.#open(new View(this.#cluster, this.#key(servicePrefix(service)), valuesOf));
+  };
 
   /** @type {Api["register"]} */
-  register = async (service, instance, value, options) => {
+  register = async (service, instance, value, options, ...surplus) => {
+    refuseSurplus("register", surplus);
     if (typeof instance !== "string" || !instance) throw new TypeError("an instance needs a name");
-    return this.#keep(servicePrefix(service) + instance, value, options);
+    return this.keepKey(servicePrefix(service) + instance, value, options);
   };
 
   /** @type {Api["instances"]} */
-  instances = async (service) => valuesOf(await this.#entriesUnder(servicePrefix(service)));
-
-  /** @type {Api["keepKey"]} */
-  keepKey = async (key, value, options) => {
-    checkEntry(key, value);
-    return this.#keep(key, value, options);
+  instances = async (service, ...surplus) => {
+    refuseSurplus("instances", surplus);
+    return valuesOf(await this.#entriesUnder(servicePrefix(service)));
   };
 
   /** @type {Api["keepKey"]} */
-  #keep = (key, value, options = {}) => {
+  keepKey = async (key, value, options = {}, ...surplus) => {
+    refuseSurplus("keepKey", surplus);
+    checkEntry(key, value);
     checkOptions(options, ["ttl"]);
-    const ttl = wholeSeconds(options.ttl);
+    const ttl = ttlSeconds(options.ttl);
     const newLease = () => new Lease(ttl).start(this.#queues.leases);
     return this.#open(new Registration(this.#cluster, newLease, this.#key(key), value));
   };
@@ -407,7 +440,7 @@ class Client {
   /**
    * @param {import("./queue.js").Mode} mode
    * @param {string} name
-   * @param {number | undefined} ttl
+   * @param {number} ttl
    * @param {number} wait
    */
   #request(mode, name, ttl, wait) {
@@ -415,7 +448,7 @@ class Client {
     checkInterpolation(name);
     const holder = this.#cluster.settings.name;
     const value = encode(holder && `${new Date().toISOString()} ${holder}`);
-    return { mode, name: key, ttl: wholeSeconds(ttl), wait_millis: wait ? -1 : 0, value, permits: 0 };
+    return { mode, name: key, ttl, wait_millis: wait ? -1 : 0, value, permits: 0 };
   }
 
   /**

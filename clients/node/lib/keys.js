@@ -1,11 +1,13 @@
 // Writes keys under a lock or a plain lease.
 "use strict";
-const { checkEntry } = require("./arguments.js");
-const { encode, expectUnavailable } = require("./cluster.js");
+const { checkEntry, refuseOptions, refuseSurplus } = require("./arguments.js");
+const { encode } = require("./bytes.js");
+const { expectUnavailable } = require("./cluster.js");
 const { Refused, Unavailable } = require("./errors.js");
 const { Guard } = require("./guard.js");
 const { Lease, RELEASED } = require("./leases.js");
 const { clock, Slots } = require("./time.js");
+const { refuseKeptKey } = require("./writes.js");
 
 /**
  * @typedef {import("./cluster.js").Cluster} Cluster
@@ -41,6 +43,7 @@ class Writer {
    */
   async put(key, value) {
     checkEntry(key, value);
+    refuseKeptKey(this.#cluster, key);
     const write = () => this.#write(encode(this.#cluster.settings.namespace + key), encode(value));
     await this.#turns.run(() => this.#guard.unlessLost(write()));
   }
@@ -138,20 +141,25 @@ class PlainLease {
   }
 
   /** @type {Api["put"]} */
-  put(key, value) {
-    return this.#writer.put(key, value);
+  async put(key, value, ...surplus) {
+    refuseSurplus("put", surplus);
+    await this.#writer.put(key, value);
   }
 
   /**
    * @template T
    * @param {(lease: Api) => T | Promise<T>} work
+   * @param {unknown[]} surplus
    * @returns {Promise<T>}
    */
-  run(work) {
+  async run(work, ...surplus) {
+    refuseSurplus("run", surplus);
     return this.guard.use(() => work(this));
   }
 
-  release() {
+  /** @param {unknown} [ignored] */
+  async release(ignored) {
+    refuseOptions("release", ignored);
     return this.guard.release();
   }
 

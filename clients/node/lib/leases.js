@@ -22,27 +22,6 @@ const running = new Map();
 /** Returns a positive number of 63 bits. */
 const randomId = () => (crypto.randomBytes(8).readBigUInt64BE() >> 1n) | 1n;
 
-/** @type {Set<number>} */
-const reportedTtls = new Set();
-
-/** Returns the TTL of a lease, and warns once about a number that looks like milliseconds. */
-function wholeSeconds(ttl = 10) {
-  if (!Number.isFinite(ttl) || ttl <= 0) throw new RangeError(`ttl must be a number of seconds above 0: ${ttl}`);
-  if (ttl % 1000 === 0 && !reportedTtls.has(ttl)) {
-    reportedTtls.add(ttl);
-    const effect = `the lease outlasts a dead client by ${Math.floor(ttl / 60)} minutes`;
-    warn(`ttl ${ttl} is in seconds, so ${effect}. If you meant milliseconds, pass ${ttl / 1000}`);
-  }
-  return Math.ceil(ttl);
-}
-
-/** @param {number | undefined} seconds */
-function millis(seconds) {
-  if (seconds === undefined) return 0;
-  if (!Number.isFinite(seconds) || seconds <= 0) throw new RangeError(`expected seconds above 0: ${seconds}`);
-  return Math.ceil(seconds * 1000);
-}
-
 /** Tracks one lease with a new ID. */
 class Lease {
   id = randomId();
@@ -256,4 +235,4 @@ class Leases {
   }
 }
 
-module.exports = { CLOSED, RELEASED, running, randomId, wholeSeconds, millis, Lease, Leases };
+module.exports = { CLOSED, RELEASED, running, randomId, Lease, Leases };

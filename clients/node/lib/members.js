@@ -19,6 +19,10 @@ const SILENT = "no answer";
 // Outlasts an election, during which a healthy cluster shows no leader either.
 const LEADERLESS_SECONDS = 2;
 
+// During an election, a member that was silent this recently is skipped: it is likely the former leader.
+const SKIP_SECONDS = 5;
+const [SILENCE, NO_LEADER] = [/^no answer|is silent$/, /no leader/];
+
 // The client warns of an outage after each member has failed this often, or after failures for this long.
 const [OUTAGE_ROUNDS, OUTAGE_SECONDS] = [4, 5];
 
@@ -55,7 +59,11 @@ class Members {
   #problems = new Map();
   /** @type {Map<string, Promise<unknown>>} */
   #seeking = new Map();
+  /** @type {Map<string, number>} when each member has last failed by silence */
+  #silentAt = new Map();
   #index = 0;
+  /** When a member has last answered that it has no leader. */
+  #leaderlessAt = -Infinity;
   #failures = 0;
   #failingSince = 0;
   #hasWarned = false;
@@ -141,6 +149,9 @@ class Members {
    */
   failed(member, problem) {
     this.note(member, problem);
+    if (SILENCE.test(problem)) this.#silentAt.set(member.text, clock());
+    else this.#silentAt.delete(member.text);
+    if (NO_LEADER.test(problem)) this.#leaderlessAt = clock();
     this.#addresses.refresh(this.#settings.endpoints);
     if (this.isOnlyForLocks(member)) this.#tryLast(member);
     this.leaveLeader(member);
@@ -149,6 +160,7 @@ class Members {
     // A spare's address may be another cluster's by the time it answers again.
     this.spares = this.spares.filter(({ text }) => text !== member.text);
     this.#index = position < this.configured.length ? position + 1 : position;
+    if (clock() - this.#leaderlessAt < LEADERLESS_SECONDS) this.#skipSilent();
     this.lostOne.notify();
     if (!this.isFailing) this.#failingSince = clock();
     if (++this.#failures >= this.configured.length) this.#seekSpares();
@@ -162,6 +174,16 @@ class Members {
       this.#hasWarned = true;
       warn(`no member serves requests: ${this.problems()}`);
     }
+  }
+
+  /** Moves on to the next member that was not just silent, if there is one. */
+  #skipSilent() {
+    const { all } = this;
+    const position = this.#index % all.length;
+    const skipped = [...all.slice(position), ...all.slice(0, position)].findIndex(
+      ({ text }) => (this.#silentAt.get(text) ?? -Infinity) < clock() - SKIP_SECONDS,
+    );
+    this.#index += Math.max(0, skipped);
   }
 
   /**

@@ -2,7 +2,8 @@
 "use strict";
 const { LEADER_SILENCE_SECONDS, SILENCE_SECONDS } = require("./attempts.js");
 const { Batches } = require("./batches.js");
-const { encode, NO_STREAM } = require("./cluster.js");
+const { encode } = require("./bytes.js");
+const { NO_STREAM } = require("./cluster.js");
 const { Refused, textOf, Unavailable, warn } = require("./errors.js");
 const { LeaderSearch } = require("./leader-search.js");
 const { Lease, randomId, RELEASED } = require("./leases.js");

@@ -1,6 +1,6 @@
 // Reads and writes the record of a run; "The record of runs" in docs/reference/lock-protocol.md has the format.
 "use strict";
-const { decode, encode } = require("./cluster.js");
+const { decode, encode } = require("./bytes.js");
 const { Refused } = require("./errors.js");
 const { Lease } = require("./leases.js");
 const { os } = require("./node.js");

@@ -1,6 +1,6 @@
 // Names a run by its scheduled time. Times are seconds since 1970; a local time is counted as if its zone were UTC.
 "use strict";
-const { checkOptions } = require("./arguments.js");
+const { checkOptions, refuseSurplus } = require("./arguments.js");
 
 /** @typedef {(instant: number) => number} Zone returns the offset from UTC */
 /** @typedef {{period: number, time: number}} Scheduled */
@@ -25,7 +25,8 @@ const modulo = (number, divisor) => ((number % divisor) + divisor) % divisor;
 const format = (instant) => new Date(instant * 1000).toISOString().replace(/(:00)?\.000Z$/, "Z");
 
 /** @type {typeof import("../index.js").runName} */
-function runName(period, options = {}) {
+function runName(period, options = {}, ...surplus) {
+  refuseSurplus("runName", surplus);
   checkOptions(options, ["from", "zone", "now"]);
   const { from, now = new Date() } = options;
   if (Number.isNaN(Number(now?.getTime?.()))) throw new TypeError(`now must be a valid Date: ${now}`);

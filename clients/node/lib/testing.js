@@ -2,7 +2,8 @@
 "use strict";
 const { spawn } = require("node:child_process");
 const { once } = require("node:events");
-const { Cluster, decode, expectUnavailable, under } = require("./cluster.js");
+const { decode, under } = require("./bytes.js");
+const { Cluster, expectUnavailable } = require("./cluster.js");
 const { LeaseholdError } = require("./errors.js");
 const { connect } = require("./index.js");
 const { running } = require("./leases.js");
@@ -112,7 +113,7 @@ async function lose(endpoints, namespace, name) {
       sort_target: "CREATE",
       sort_order: "ASCEND",
     });
-    const oldest = kvs?.find(({ key }) => /^(read\/|write\/)?[^/]+$/.test(decode(key).slice(prefix.length)));
+    const oldest = kvs?.find(({ key }) => /^(read\/|write\/)?[^/]+$/.test(decode(key, prefix)));
     if (!oldest?.lease) throw new LeaseholdError(`lock ${name} is not held in the namespace ${namespace}`);
     await cluster.call("/v3/lease/revoke", { ID: oldest.lease });
     running.get(BigInt(oldest.lease))?.end("its key is gone");

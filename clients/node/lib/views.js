@@ -1,7 +1,8 @@
 // Reads holders, observes leaders, instances and keys, and registers instances.
 "use strict";
+const { refuseOptions } = require("./arguments.js");
 const { SILENCE_SECONDS } = require("./attempts.js");
-const { decode, encode, under } = require("./cluster.js");
+const { decode, encode, under } = require("./bytes.js");
 const { Refused, Unavailable, warn } = require("./errors.js");
 const { util } = require("./node.js");
 const { reportStops, unlessStopped } = require("./scopes.js");
@@ -31,7 +32,7 @@ async function findHolder(cluster, prefix) {
     const request = { ...under(prefix), sort_target: "CREATE", sort_order: "ASCEND", limit };
     const { kvs, more } = await cluster.call("/v3/kv/range", request);
     // A key with a further slash belongs to another lock.
-    const first = kvs?.find((entry) => !decode(entry.key).includes("/", prefix.length));
+    const first = kvs?.find((entry) => !decode(entry.key, prefix).includes("/"));
     if (first) {
       const [value, token] = [decode(first.value), BigInt(first.create_revision)];
       const [, since, name] = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) (.*)$/s.exec(value) ?? [];
@@ -48,7 +49,7 @@ async function findHolder(cluster, prefix) {
  */
 async function readPrefix(cluster, prefix) {
   const { kvs, header } = await cluster.call("/v3/kv/range", under(prefix));
-  const entries = new Map(kvs?.map((entry) => [decode(entry.key).slice(prefix.length), entry]));
+  const entries = new Map(kvs?.map((entry) => [decode(entry.key, prefix), entry]));
   return { entries, revision: BigInt(header?.revision ?? 0) };
 }
 
@@ -90,7 +91,9 @@ class Repeater {
     }
   }
 
-  async close() {
+  /** @param {unknown} [ignored] */
+  async close(ignored) {
+    refuseOptions("close", ignored);
     this.isClosed = true;
     this.changed.notify();
     this.#allowExit();
@@ -172,7 +175,7 @@ class View extends Repeater {
   }
 
   /** @param {import("./http.js").Entry} entry */
-  #name = (entry) => decode(entry.key).slice(this.#prefix.length);
+  #name = (entry) => decode(entry.key, this.#prefix);
 
   async #read() {
     const { incarnation } = this.#cluster.members;
@@ -229,6 +232,7 @@ class View extends Repeater {
 class Registration extends Repeater {
   #cluster;
   #newLease;
+  #key;
   #put;
   /** @type {import("./leases.js").Lease | undefined} */
   #lease;
@@ -244,7 +248,17 @@ class Registration extends Repeater {
     super();
     this.#cluster = cluster;
     this.#newLease = newLease;
+    this.#key = key;
     this.#put = { key: encode(key), value: encode(value) };
+    this.#count(1);
+  }
+
+  /** @param {number} change */
+  #count(change) {
+    const { keptKeys } = this.#cluster;
+    const count = (keptKeys.get(this.#key) ?? 0) + change;
+    if (count) keptKeys.set(this.#key, count);
+    else keptKeys.delete(this.#key);
   }
 
   async open() {
@@ -269,8 +283,13 @@ class Registration extends Repeater {
     this.#isWritten = true;
   }
 
-  /** @override */
-  async close() {
+  /**
+   * @override
+   * @param {unknown} [ignored]
+   */
+  async close(ignored) {
+    refuseOptions("close", ignored);
+    if (!this.isClosed) this.#count(-1);
     const lease = this.isClosed ? undefined : this.#lease;
     this.isClosed = true;
     lease?.end("it was closed");

@@ -1,8 +1,21 @@
 // Writes and deletes keys without a lock.
 "use strict";
-const { encode } = require("./cluster.js");
+const { encode } = require("./bytes.js");
 const { OutcomeUnknown, Refused, Unavailable } = require("./errors.js");
 const { clock, keepProcess, within } = require("./time.js");
+
+/**
+ * Throws for a key that this client keeps, since a put would detach it from its lease.
+ * @param {import("./cluster.js").Cluster} cluster
+ * @param {string} key
+ */
+function refuseKeptKey({ keptKeys, settings }, key) {
+  if (!keptKeys.has(settings.namespace + key)) return;
+  throw new TypeError(
+    `this client keeps key ${key}, and a put would detach it from its lease. ` +
+      "To change the value, close the kept key or registration, and keep the key again",
+  );
+}
 
 /** Sends one put or delete. It sends no copy while the outcome is open, since a copy could undo a later write. */
 class Write {
@@ -22,6 +35,7 @@ class Write {
 
   /** @param {string} value */
   async put(value) {
+    refuseKeptKey(this.#cluster, this.#key);
     await this.#run("/v3/kv/put", { value: encode(value) });
   }
 
@@ -81,4 +95,4 @@ class Write {
   }
 }
 
-module.exports = { Write };
+module.exports = { refuseKeptKey, Write };

@@ -74,11 +74,22 @@ withClient("no run starts beside itself, and a generator is not recorded", async
   assert.equal(await hold.runOnce("a", () => {}), null);
 });
 
-withClient("a TTL that looks like milliseconds is reported once", async (client, name, t) => {
-  const { mock } = t.mock.method(process, "emitWarning", () => {});
-  for (const ttl of [3600, 30000, 30000]) await client.withLock(name, { ttl }, () => {});
-  const warnings = mock.calls.map((call) => call.arguments[0]).join();
-  assert.deepEqual(warnings.match(/ttl \d+ is in seconds/g), ["ttl 30000 is in seconds"]);
+withClient("a TTL that looks like milliseconds needs a unit", async (client, name) => {
+  const calls = [
+    (ttl) => client.withLock(name, { ttl }, assert.fail),
+    (ttl) => client.withLocks([name], { ttl }, assert.fail),
+    async (ttl) => void client.lead(name, { ttl }, assert.fail),
+    (ttl) => client.keepKey(name, "", { ttl }),
+    client.lease,
+  ];
+  for (const call of calls) {
+    await assert.rejects(call(30000), /^RangeError.*500 minutes.*"30000ms" or "30000s"/);
+    for (const ttl of ["30", "0s", "30 s", "1w", null]) await assert.rejects(call(ttl), /ttl must be/);
+  }
+  const seconds = { "30s": 30, "4500ms": 5, "20m": 1200, "8h": 28800, "1000s": 1000 };
+  for (const [ttl, expected] of [...Object.entries(seconds), [3600, 3600]]) {
+    assert.equal(await client.withLock(name, { ttl }, (hold) => hold.entry.lease.ttl), expected);
+  }
 });
 
 withClient("a name loses its line ends", async (client, name, t) => {

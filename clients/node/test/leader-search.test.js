@@ -269,6 +269,17 @@ withMembers("a failed leader is the last choice if the usual member fails too", 
   assert.deepEqual(cluster.counts("range"), [1, 1, 0]);
 });
 
+withMembers("a silent leader is skipped while the others have no leader", async (cluster, [usual, second, third]) => {
+  await cluster.connect();
+  await cluster.awaitMove(third);
+  third.rule = () => HANG;
+  await cluster.lock();
+  const isElecting = () => usual.seen.range + second.seen.range <= 4;
+  usual.rule = second.rule = (call) => call === "range" && isElecting() && { error: "etcdserver: no leader", code: 14 };
+  await cluster.client.get("key");
+  assert.deepEqual(cluster.counts("range"), [3, 2, 0]);
+});
+
 withMembers("a holder leaves a leader whose stream is silent", async (cluster, [usual, , third]) => {
   await cluster.connect();
   await cluster.awaitMove(third);
