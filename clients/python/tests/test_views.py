@@ -26,7 +26,9 @@ COMPACTED = {"header": {"revision": "90"}, "canceled": True, "compact_revision":
 )
 def test_only_events_and_progress_advance_a_view(incarnation, messages, expected):
     steps, reopened = [], asyncio.Event()
-    members = mock.Mock(incarnation="first", pause=mock.AsyncMock(), failed=lambda *_: steps.append("member failed"))
+    members = mock.Mock(
+        incarnation="first", pause=mock.AsyncMock(), fell_silent=lambda *_: steps.append("member failed")
+    )
 
     async def call(*_):
         steps.append("read")
