@@ -57,6 +57,12 @@ class Addresses {
     return [...new Map(members.map((member) => [member.text, member])).values()];
   }
 
+  /** @param {Member[]} members what another thread has looked up */
+  remember(members) {
+    for (const { endpoint, address } of members)
+      this.#known.set(endpoint.text, [...(this.#known.get(endpoint.text) ?? []), address]);
+  }
+
   /**
    * Schedules a lookup of each name, unless one is already scheduled or running.
    * @param {Endpoint[]} endpoints

@@ -63,7 +63,7 @@ class Hold {
       locks: () => [lock],
       lease: () => this.#entry.lease,
       leave: () => {
-        // Work that has blocked the event loop may end before a timer notices the risk.
+        // Work that never yields may end before a timer notices a loss.
         this.#observeState();
         return this.#entry.leave().finally(ended);
       },
@@ -172,14 +172,15 @@ class Hold {
   }
 
   /**
-   * Starts to count the maximum hold, and to deliver stops.
+   * Starts to count the maximum hold, to renew through blockages, and to deliver stops.
    * @param {Meter} meter
    * @param {number} maxHold
    */
   beginHold(meter, maxHold) {
     this.#meter = meter;
     this.#risksBeforeHold = this.guard.risks;
-    this.#entry.lease.limit(maxHold);
+    this.#entry.lease.maxHoldEnd = clock() + maxHold;
+    this.#queues.standby.cover(this.#entry.lease);
     void this.guard.monitor();
   }
 

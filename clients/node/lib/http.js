@@ -107,10 +107,6 @@ class Pool {
     return last;
   }
 
-  get hasConnection() {
-    return Object.keys({ ...this.#agent.freeSockets, ...this.#agent.sockets }).length > 0;
-  }
-
   close() {
     this.#agent.destroy();
   }

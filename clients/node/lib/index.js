@@ -365,6 +365,7 @@ class Client {
    */
   async #outlast(guards) {
     const deadline = clock() + GRACE_SECONDS;
+    this.#queues.standby.endAt(deadline);
     this.#cluster.members.connector.allowExit();
     await this.#releaseIdle(guards);
     while (guards.size && clock() < deadline) {
@@ -372,6 +373,7 @@ class Client {
       await this.#releaseIdle(guards);
     }
     this.#queues.leases.close();
+    this.#queues.standby.close();
     this.#cluster.close();
   }
 

@@ -6,6 +6,7 @@ const { crypto } = require("./node.js");
 const { clock, Signal } = require("./time.js");
 
 /**
+ * @typedef {import("./lease-slots.js").Slot} Slot
  * @typedef {{ttl: number, leases: Set<Lease>, due: number, changed: Signal}} Group leases of similar TTLs, which are
  *   renewed in one request and as often as the shortest needs it
  */
@@ -13,6 +14,7 @@ const { clock, Signal } = require("./time.js");
 // Reasons for the end of a lease.
 const RELEASED = "it was released";
 const CLOSED = "the client is closed";
+const ENDED = "its lease has ended";
 
 const BATCH_MAX = 4096;
 
@@ -22,35 +24,83 @@ const running = new Map();
 /** Returns a positive number of 63 bits. */
 const randomId = () => (crypto.randomBytes(8).readBigUInt64BE() >> 1n) | 1n;
 
-/** Tracks one lease with a new ID. */
+/** Tracks one lease. The program's thread and the standby thread each track a held lock, and share their progress. */
 class Lease {
-  id = randomId();
   isGranted = false;
   /** If it is set, only renewals in this incarnation count. */
   incarnation = "";
   loss = "";
-  /** How many times at risk have ended, by a renewal or with the lease. */
-  risks = 0;
+  /** From this time on, it counts as lost, and is no longer renewed. */
+  maxHoldEnd = Infinity;
   changed = new Signal();
   /** @type {Group | undefined} */
   #group;
   // The TTL counts from when the last acknowledged request was sent, since the cluster counts from a later time.
   #sent = Infinity;
-  #maxHoldEnd = Infinity;
+  #wasOverdue = false;
+  #ownRisks = 0;
+  #peerRisks = 0;
+  /** @type {{slot: Slot, granted?: () => void, ended?: () => void} | undefined} */
+  #shared;
 
   /** @param {number} ttl */
-  constructor(ttl) {
+  constructor(ttl, id = randomId()) {
     this.ttl = ttl;
+    this.id = id;
+  }
+
+  /** How many times at risk have ended, by a renewal or with the lease. */
+  get risks() {
+    return this.#ownRisks + this.#peerRisks;
   }
 
   /**
    * Begins to count and to renew. Call it before each request that may grant the lease.
    * @param {Leases} leases
    */
-  start(leases) {
-    if (!this.#group) [this.#sent, this.#group] = [clock(), leases.add(this)];
+  start(leases, sent = clock()) {
+    if (!this.#group) [this.#sent, this.#group] = [sent, leases.add(this, sent + this.ttl / 3)];
     running.set(this.id, this);
     return this;
+  }
+
+  /**
+   * Shares its progress with the standby thread until it ends.
+   * @param {Slot} slot
+   * @param {{granted: () => void, ended: () => void}} listeners
+   */
+  share(slot, listeners) {
+    this.#shared = { slot, ...listeners };
+    this.#publish();
+  }
+
+  /**
+   * Continues the renewals of the program's thread. Returns false if the slot no longer describes this lease.
+   * @param {Slot} slot
+   * @param {Leases} leases
+   * @param {string} incarnation
+   */
+  resume(slot, leases, incarnation) {
+    const [peer, own] = [slot.readProgress(this.id, "peer"), slot.readProgress(this.id, "own")];
+    if (!peer || own?.hasEnded) return false;
+    this.#shared = { slot };
+    this.#ownRisks = own?.risks ?? 0;
+    this.start(leases, Math.max(peer.sent, own?.sent ?? 0)).granted(this.ttl, incarnation);
+    return true;
+  }
+
+  #publish(hasEnded = false) {
+    this.#shared?.slot.writeProgress(this.id, { sent: this.#sent, risks: this.#ownRisks, hasEnded });
+  }
+
+  #readPeer() {
+    const peer = this.#shared?.slot.readProgress(this.id, "peer");
+    if (!peer) return undefined;
+    // A renewal that was just in time for the other thread must not undo a risk that this one has reported.
+    if (peer.sent > this.#sent && this.#wasOverdue) this.#ownRisks++;
+    if (peer.sent > this.#sent) [this.#sent, this.#wasOverdue] = [peer.sent, false];
+    this.#peerRisks = peer.risks;
+    return peer;
   }
 
   /**
@@ -67,11 +117,6 @@ class Lease {
     this.granted(Number(answer?.TTL ?? 0));
   }
 
-  /** @param {number} seconds after which it counts as lost, and is no longer renewed */
-  limit(seconds) {
-    this.#maxHoldEnd = clock() + seconds;
-  }
-
   get #lifetime() {
     // The margin covers a clock that is slower than the cluster's.
     return this.ttl - Math.max(0.03, this.ttl / 100);
@@ -83,9 +128,11 @@ class Lease {
    */
   state() {
     const now = clock();
-    if (now >= this.#maxHoldEnd && !this.loss) this.end("it was held for longer than maxHold");
+    if (this.#readPeer()?.hasEnded) this.end(ENDED);
+    if (now >= this.maxHoldEnd && !this.loss) this.end("it was held for longer than maxHold");
     if (now - this.#sent >= this.#lifetime && !this.loss) this.end("its lease was not renewed in time");
-    return this.loss ? "lost" : this.#isOverdue(now) ? "at_risk" : "alive";
+    this.#wasOverdue = this.#isOverdue(now);
+    return this.loss ? "lost" : this.#wasOverdue ? "at_risk" : "alive";
   }
 
   #isOverdue(now = clock()) {
@@ -95,7 +142,7 @@ class Lease {
   /** Waits for a notification, or until the state changes with time. */
   async wait(seconds = Infinity) {
     const ageAtChange = this.state() === "alive" ? (this.ttl * 2) / 3 : this.#lifetime;
-    const change = Math.min(this.#sent + ageAtChange, this.#maxHoldEnd);
+    const change = Math.min(this.#sent + ageAtChange, this.maxHoldEnd);
     if (!this.loss) await this.changed.wait(Math.min(seconds, change - clock()));
   }
 
@@ -112,6 +159,7 @@ class Lease {
       this.#group.changed.notify();
     }
     [this.isGranted, this.ttl, this.incarnation] = [true, ttl || this.ttl, incarnation];
+    this.#shared?.granted?.();
   }
 
   /**
@@ -120,8 +168,9 @@ class Lease {
    */
   renewed(sent, incarnation) {
     if (this.state() === "lost" || (this.incarnation && this.incarnation !== incarnation)) return;
-    if (this.#isOverdue()) this.risks++;
-    this.#sent = Math.max(this.#sent, sent);
+    if (this.#wasOverdue) this.#ownRisks++;
+    [this.#sent, this.#wasOverdue] = [Math.max(this.#sent, sent), false];
+    this.#publish();
     this.changed.notify();
   }
 
@@ -130,7 +179,11 @@ class Lease {
    * @param {string} loss
    */
   end(loss) {
-    if (!this.loss && this.#isOverdue()) this.risks++;
+    this.#readPeer();
+    if (loss === ENDED) this.#publish(true);
+    if (!this.loss && this.#isOverdue()) this.#ownRisks++;
+    this.#shared?.ended?.();
+    this.#shared = undefined;
     this.loss ||= loss;
     running.delete(this.id);
     this.#group?.leases.delete(this);
@@ -148,15 +201,18 @@ class Leases {
     this.#cluster = cluster;
   }
 
-  /** @param {Lease} lease */
-  add(lease) {
+  /**
+   * @param {Lease} lease
+   * @param {number} due the time of its first renewal
+   */
+  add(lease, due) {
     const { ttl } = lease;
     const similar = [...this.#groups].find(
       (it) => Math.clz32(it.ttl) === Math.clz32(ttl) && it.leases.size < BATCH_MAX,
     );
     const group = similar ?? { ttl, leases: new Set(), due: Infinity, changed: new Signal() };
     group.ttl = Math.min(group.ttl, ttl);
-    group.due = Math.min(group.due, clock() + ttl / 3);
+    group.due = Math.min(group.due, due);
     group.leases.add(lease);
     if (!similar) void this.#keep(group);
     return group;
@@ -171,23 +227,16 @@ class Leases {
 
   /** @param {Group} group */
   async #keep(group) {
-    const { members, renewals } = this.#cluster;
+    const { members } = this.#cluster;
     const attempts = new Attempts(members);
     this.#groups.add(group);
     /** @type {Lease[]} */
     let undecided = [];
-    // Connects in advance: a program that blocks the event loop would delay the connect, and so the first renewal.
-    if (!renewals.hasConnection)
-      void this.#cluster.ask((target) => this.#renew([], target), { seconds: 0 }).catch(() => {});
-    // Renews early by the time for which the program has last blocked the event loop, in case it does so again.
-    for (let failures = 0, blocked = 0; group.leases.size;) {
-      const begun = clock();
-      if (begun + blocked >= group.due) [group.due, undecided] = [clock() + group.ttl / 3, [...group.leases]];
+    for (let failures = 0; group.leases.size;) {
+      if (clock() >= group.due) [group.due, undecided] = [clock() + group.ttl / 3, [...group.leases]];
       if (!undecided.length) {
         // Timers stand still while the machine is suspended.
-        const pause = Math.min(group.due - begun, 0.5);
-        await group.changed.wait(pause);
-        blocked = Math.max(0, clock() - begun - pause);
+        await group.changed.wait(Math.min(group.due - clock(), 0.5));
         continue;
       }
       // Leaves time to ask three members before a lease is at risk.
@@ -198,7 +247,7 @@ class Leases {
           async (target) => (group.leases.size ? this.#renew(due(), target) : []),
           { patience },
         );
-        [failures, blocked] = [0, clock() - begun];
+        failures = 0;
         if (undecided.length) await members.pause();
       } catch (error) {
         if (!failures++ && error instanceof Refused && group.leases.size) {
@@ -228,7 +277,7 @@ class Leases {
     const [missing, undecided] = [new Set(answer.not_found), new Set(answer.undecided)];
     for (const lease of leases) {
       const id = `${lease.id}`;
-      if (missing.has(id) && granted.has(lease)) lease.end("its lease has ended");
+      if (missing.has(id) && granted.has(lease)) lease.end(ENDED);
       else if (!missing.has(id) && !undecided.has(id)) lease.renewed(sent, incarnation);
     }
     return leases.filter((lease) => undecided.has(`${lease.id}`));

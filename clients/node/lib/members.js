@@ -10,6 +10,7 @@ const { clock, Signal, sleep } = require("./time.js");
  * @typedef {import("./http.js").Member} Member
  * @typedef {import("./settings.js").Endpoint} Endpoint
  * @typedef {import("./probes.js").Report} Report
+ * @typedef {{incarnation: string, configured: Member[], spares: Member[], advertised: Endpoint[], index: number}} Route
  */
 
 // For this long, errors name a problem. Behind a load balancer, an answer to another request does not disprove it.
@@ -87,6 +88,22 @@ class Members {
 
   get isFailing() {
     return this.#failures > 0;
+  }
+
+  /** @returns {Route} */
+  get route() {
+    const { incarnation, configured, spares, advertised } = this;
+    return { incarnation, configured, spares, advertised, index: this.#index };
+  }
+
+  /**
+   * Continues with the choices of another thread, in place of `join`.
+   * @param {Route} route
+   */
+  follow({ incarnation, configured, spares, advertised, index }) {
+    Object.assign(this, { incarnation, configured, spares: [...spares], advertised });
+    this.#index = index;
+    this.#addresses.remember(configured);
   }
 
   problems() {

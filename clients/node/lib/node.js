@@ -13,4 +13,5 @@ module.exports = {
   timers: process.getBuiltinModule?.("node:timers") ?? require("node:timers"),
   tls: process.getBuiltinModule?.("node:tls") ?? require("node:tls"),
   util: process.getBuiltinModule?.("node:util") ?? require("node:util"),
+  workerThreads: process.getBuiltinModule?.("node:worker_threads") ?? require("node:worker_threads"),
 };

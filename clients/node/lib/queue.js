@@ -7,6 +7,7 @@ const { NO_STREAM } = require("./cluster.js");
 const { Refused, textOf, Unavailable, warn } = require("./errors.js");
 const { LeaderSearch } = require("./leader-search.js");
 const { Lease, randomId, RELEASED } = require("./leases.js");
+const { Standby } = require("./standby.js");
 const { clock, Signal } = require("./time.js");
 
 /**
@@ -48,6 +49,7 @@ class Queues {
   constructor(cluster, leases) {
     this.cluster = cluster;
     this.leases = leases;
+    this.standby = new Standby(cluster);
     this.batches = new Batches(cluster, () => (this.#stream?.isEnded ? undefined : this.#stream?.origin?.member));
     this.leaderSearch = new LeaderSearch(cluster, this.attempts);
     cluster.members.onMove = () => void this.revoke([...this.#endedLeases]);

@@ -88,6 +88,14 @@ class Settings {
     return endpoint.scheme;
   }
 
+  /** @returns {[string[], import("../index.js").Options]} the arguments with which another thread reaches the cluster */
+  toArguments() {
+    const { name, user, password } = this;
+    const { ca: cacert, cert, key } = this.#files;
+    const endpoints = this.endpoints.map(({ text }) => (this.#hasTls ? `https://${text}` : text));
+    return [endpoints, { name, user, password, cacert, cert, key, allowUnfencedDatabases: false }];
+  }
+
   /** Returns the context for a new connection. It reads the files, so replaced ones take effect. */
   tls() {
     if (!this.#hasTls) return null;

@@ -26,7 +26,7 @@ run('npm pack "$PACKAGE" && npm install --prefix . --offline --no-audit ./leaseh
 
 test("jest runs it in both modes", () => {
   assert.match(run("jest --testTimeout 60000 commonjs"), /1 passed/);
-  assert.match(run("NODE_OPTIONS=--experimental-vm-modules jest --testTimeout 60000 module.spec"), /1 passed/);
+  assert.match(run("NODE_OPTIONS=--experimental-vm-modules jest --testTimeout 60000 module.spec"), /2 passed/);
 });
 
 test("tsc takes it in a CommonJS project, and await using throws after a loss", () => {
@@ -46,6 +46,14 @@ test("it works in a bundle that is an ES module", { skip: !process.getBuiltinMod
     run("esbuild --bundle --platform=node --format=esm lock.mjs >all.mjs && node all.mjs"),
     /^backup orders/,
   );
+});
+
+test("a minified bundle for an old target renews while the event loop is blocked", () => {
+  const program = `require("leasehold").connect().then((client) =>
+    client.withLock("bundled", { ttl: 4 }, () => require("node:child_process").execSync("sleep 4.5")))`;
+  writeFileSync(`${cwd}/blocked.cjs`, program);
+  const bundle = "esbuild --bundle --platform=node --minify --keep-names --target=es2020 blocked.cjs";
+  assert.match(run(`${bundle} | (cd / && node -)`), /a worker thread renews/);
 });
 
 test("the guide's test starts a member from the PATH", () => {

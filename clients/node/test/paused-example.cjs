@@ -2,6 +2,14 @@
 "use strict";
 const { readFileSync } = require("node:fs");
 
+// A pause of the process also stops the thread that renews locks for a blocked event loop.
+const workerThreads = require("node:worker_threads");
+workerThreads.Worker = class extends workerThreads.Worker {
+  constructor() {
+    super("", { eval: true, execArgv: [] });
+  }
+};
+
 const { log } = console;
 console.log = (...values) => {
   log(...values);

@@ -9,6 +9,7 @@ const TTL = 3;
 const GRACE_SECONDS = 8;
 const BRIEF_MILLIS = 50;
 const WATCHFUL_MILLIS = 4000;
+const BLOCKED_MILLIS = 5000;
 
 function note(event) {
   appendFileSync("journal", `${process.env.LEASE_CLIENT_NAME} ${event}\n`);
@@ -45,6 +46,7 @@ async function step(work, holds) {
         for (const hold of holds) hold.require();
       }
     } else {
+      if (next === "s") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCKED_MILLIS);
       await setTimeout(BRIEF_MILLIS);
     }
   } finally {
