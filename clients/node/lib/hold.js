@@ -142,8 +142,8 @@ class Hold {
         if (entry.refusal) throw entry.refusal;
         if (entry.state === "NOT_ACQUIRED" && this.#isWithinOwnRead()) {
           throw new NotAcquired(
-            `read lock ${this.name} would wait for itself: this work already holds it, and a writer waits in between. ` +
-              "Use the hold that the work has",
+            `read lock ${this.name} would wait for itself: this work already holds it, and a writer ` +
+              "waits in between. Use the hold that the work has",
           );
         }
         if ((entry.state === "NOT_ACQUIRED" && !wait) || (remaining <= 0 && entry.state === "QUEUED")) {

@@ -88,7 +88,7 @@ class Settings {
     return endpoint.scheme;
   }
 
-  /** @returns {[string[], import("../index.js").Options]} the arguments with which another thread reaches the cluster */
+  /** @returns {[string[], import("../index.js").Options]} with which another thread reaches the cluster */
   toArguments() {
     const { name, user, password } = this;
     const { ca: cacert, cert, key } = this.#files;

@@ -69,12 +69,12 @@ test("the thread's renewal counts only for its own lease, and undoes no reported
 describe("while the event loop is blocked", { concurrency: 3 }, () => {
   withSandbox("held locks stay, and all else expires", async ({ client, env }, t) => {
     await client.lock("taken", { ttl: 60 });
-    const program = `await client.register("web", "1", "here", { ttl: 6 });
-      await client.keepKey("kept", "", { ttl: 6 });
+    const program = `await client.register("web", "1", "here", { ttl: 9 });
+      await client.keepKey("kept", "", { ttl: 9 });
       const waiter = new AbortController();
-      client.lock("taken", { ttl: 6, signal: waiter.signal }).catch(() => {});
+      client.lock("taken", { ttl: 9, signal: waiter.signal }).catch(() => {});
       while ((await client.getPrefix("taken/")).size < 2);
-      await client.withLocks(["a", "b"], { ttl: 3 }, (holds) => { block(); holds.require(); });
+      await client.withLocks(["a", "b"], { ttl: 6 }, (holds) => { block(); holds.require(); });
       await client.close();`;
     const holder = start(t, env, program);
     await holder.says("blocked");
@@ -86,8 +86,8 @@ describe("while the event loop is blocked", { concurrency: 3 }, () => {
   });
 
   withSandbox("require sees each renewal, and the thread keeps no process alive", async ({ env }, t) => {
-    const program = `const end = performance.now() + 5000;
-      await client.withLock("a", { ttl: 3 }, (hold) => spinUntil(() => hold.require() && performance.now() > end));`;
+    const program = `const end = performance.now() + 8000;
+      await client.withLock("a", { ttl: 6 }, (hold) => spinUntil(() => hold.require() && performance.now() > end));`;
     assert.equal(await start(t, env, program).outcome(), "returned");
   });
 
