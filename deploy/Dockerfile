@@ -41,11 +41,11 @@ COPY --from=build /image/libraries /opt/leasehold
 COPY --from=build /image/application /opt/leasehold
 COPY --from=build /image/training /training
 # Of the memory that the container may use the heap gets four parts in ten; the network's buffers are allowed as much
-# again by the JVM, and RocksDB, which is bounded by itself, and the JVM's own share the rest. The collector is named
-# since the JVM would choose another on a small machine, and the cache is best with the one it was made with.
+# again by the JVM, and RocksDB, which is bounded by itself, and the JVM's own share the rest. The JVM would choose
+# another collector than G1 on a small machine. Naming G1 would keep JDK_JAVA_OPTIONS from choosing one.
 # The cache is optional. A training that fails or hangs has already written a jvm.args that works without it.
 RUN timeout 600 /training/train-start /opt/leasehold "/training/*:/opt/leasehold/cli/*" /opt/leasehold 3 2379 \
-    -XX:MaxRAMPercentage=40 -XX:+UseG1GC \
+    -XX:MaxRAMPercentage=40 -XX:+AlwaysActAsServerClassMachine \
  || { echo "Warning: the JVM's cache could not be trained, so members will start more slowly." \
       && rm -f /opt/leasehold/start.archive* && grep -qx -e -cp /opt/leasehold/jvm.args; }
 RUN mkdir /start && cd /opt/leasehold && cp -p jvm.args /start && { [ ! -e start.archive ] || cp -p start.archive /start; }

@@ -11,7 +11,7 @@ import java.util.Map;
  * @param renewalsAnswered how many of them were answered in time
  * @param renewalRoundTrips the total round-trip time of those renewals
  * @param streamsOpened how many renewal streams the client has opened since it started
- * @param leasesLost how many leases were lost, by reason
+ * @param leasesLost how many leases were lost, by reason; closed and released leases do not count
  */
 public record ClientStatistics(
     int leasesKept,

@@ -334,7 +334,7 @@ public final class DistributedLock implements Lock {
    */
   @Deprecated(since = "0.6")
   public NamedRun beginRun(String name) {
-    return new NamedRun(ownKey(), name);
+    return new NamedRun(ownKey(), name, null);
   }
 
   private HeldKey ownKey() {

@@ -1,9 +1,12 @@
 package io.leasehold.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
+import io.leasehold.client.internal.lock.PendingLock;
+import io.leasehold.client.internal.lock.ReadLocks;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.lock.WorkScope;
 import io.leasehold.client.internal.protocol.LockSpec;
@@ -93,9 +96,26 @@ public final class Hold implements AutoCloseable {
 
   private static Optional<Hold> take(Session session, WaitQueue queue, WaitTimeout timeout)
       throws InterruptedException {
+    ClientContext core = session.core();
+    boolean isRead = queue.mode() == WaitQueue.Mode.READ;
+    boolean isNested = isRead && timeout.leftNanos() > 0 && ReadLocks.isReading(core, queue);
     LockSpec lock = session.lockSpec(queue, session.nextHold());
-    Optional<HeldKey> taken =
-        Acquisition.startBlocking(session.core(), lock, session.currentLease(), timeout).await();
+    PendingLock pending =
+        Acquisition.startBlocking(
+            core,
+            lock,
+            session.currentLease(),
+            isNested ? WaitTimeout.of(core.clock(), Duration.ZERO) : timeout);
+    Optional<HeldKey> taken = pending.await();
+    if (isNested && taken.isEmpty()) {
+      throw pending.whyNot() instanceof NotAcquiredException
+          ? new IllegalStateException(
+              "this thread holds a read lock of "
+                  + queue.name()
+                  + " and would wait for itself; pass the Hold on instead")
+          : pending.whyNot();
+    }
+    taken.filter(held -> isRead).ifPresent(ReadLocks::add);
     taken.ifPresent(HeldKey::refreshCachedData);
     return taken.map(held -> closedByCaller(held, Kind.OWN_KEY));
   }
@@ -233,8 +253,8 @@ public final class Hold implements AutoCloseable {
    * that must not be done twice, and send the token with the step.
    *
    * @throws LeaseLostException if the hold has ended, or its lease is {@link LeaseState#AT_RISK}.
-   *     Within {@link #once}, {@link LeaseClient#withLock} and {@link LeaseClient#lead}, it keeps
-   *     failing even if the lease recovers
+   *     Within guarded work, such as that of {@link LeaseClient#withLock}, it keeps failing even if
+   *     the lease recovers
    */
   @CanIgnoreReturnValue
   public long requireHeld() {
@@ -346,7 +366,8 @@ public final class Hold implements AutoCloseable {
    * <p>If the process dies after the job's last step but before the run is recorded, the job can
    * run again.
    *
-   * @param run the name of the run, such as a date; see {@link RunSchedule}
+   * @param run the name of the run. It is remembered for ever, unless it has come from a {@link
+   *     RunSchedule}
    * @return empty if the job ran, or the earlier run's record if the job was skipped
    * @throws LeaseLostException if a stop can have reached the job, in which case the run is not
    *     recorded. A hand-over request counts only if the job can have seen it
@@ -357,7 +378,18 @@ public final class Hold implements AutoCloseable {
    * @throws IllegalStateException inside a transaction, which would commit after the record
    */
   public Optional<RecordedRun> once(String run, HeldTask<Exception> work) throws Exception {
-    return NamedRun.perform(this, run, work);
+    return NamedRun.perform(this, run, null, work);
+  }
+
+  /**
+   * Runs a job like {@link #once(String, HeldTask)}, and keeps its record only for a time, as for
+   * an idempotency key.
+   *
+   * @param keep counts from the end of the job, and is rounded up to seconds
+   */
+  public Optional<RecordedRun> once(String run, Duration keep, HeldTask<Exception> work)
+      throws Exception {
+    return NamedRun.perform(this, run, keep, work);
   }
 
   /**
@@ -367,7 +399,7 @@ public final class Hold implements AutoCloseable {
    */
   @Deprecated(since = "0.6")
   public Optional<RecordedRun> runOnce(String run, HeldWork<?> work) throws Exception {
-    return NamedRun.perform(this, run, work::run);
+    return NamedRun.perform(this, run, null, work::run);
   }
 
   /** Returns the name of the run in progress under {@link #once}; empty if there is none. */
@@ -383,16 +415,22 @@ public final class Hold implements AutoCloseable {
    * Releases the hold. Further calls do nothing. If the cluster is unreachable, the client retries
    * in the background until the lease ends.
    *
-   * <p>If the hold was already lost, this method only logs a warning. To detect that case, call
-   * {@link #release} instead.
+   * @throws LeaseLostException if the hold was lost before, so that its work may have overlapped
+   *     with that of the next holder. {@link #release} returns false instead
    */
   @Override
   public void close() {
-    giveBack(true);
+    boolean isToReport =
+        !givenBack.isDone() && (held.isHeld() || held.reason() != LossReason.CLOSED);
+    if (!giveBack(false) && isToReport) {
+      throw new LeaseLostException(
+          "the lock was lost before it was released: " + key(),
+          held.reason() == LossReason.CLOSED ? LossReason.REVOKED : held.reason());
+    }
   }
 
   /**
-   * Releases this hold, as {@link #close} does.
+   * Releases this hold, as {@link #close} does, but never throws for a loss.
    *
    * @return whether it was certainly held until now; false if it was already lost or released
    */
@@ -402,7 +440,7 @@ public final class Hold implements AutoCloseable {
   }
 
   @CanIgnoreReturnValue
-  private boolean giveBack(boolean isToWarn) {
+  boolean giveBack(boolean isToWarn) {
     if (!givenBack.complete(null)) {
       return false;
     }

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -72,7 +73,7 @@ public final class LeaseClientMetrics implements MeterBinder {
         .tags(tags)
         .description("Streams of renewals that were opened")
         .register(registry);
-    for (LossReason reason : LossReason.values()) {
+    for (LossReason reason : EnumSet.complementOf(EnumSet.of(LossReason.CLOSED))) {
       FunctionCounter.builder(
               "lease.client.leases.lost",
               client,

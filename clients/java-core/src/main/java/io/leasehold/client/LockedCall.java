@@ -41,7 +41,8 @@ final class LockedCall {
       taken = usable(pending.await().orElseThrow(pending::whyNot));
     }
 
-    try (Hold hold = taken.get()) {
+    Hold hold = taken.get();
+    try {
       return hold.guard(
           GuardedWork.Kind.OWNS_HOLD,
           own -> {
@@ -52,6 +53,8 @@ final class LockedCall {
       throw e;
     } catch (Exception e) {
       throw (E) e;
+    } finally {
+      hold.giveBack(true);
     }
   }
 

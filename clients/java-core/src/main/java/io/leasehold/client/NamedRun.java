@@ -1,58 +1,89 @@
 package io.leasehold.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.leasehold.client.Operation.Delete;
+import io.leasehold.client.Operation.Put;
+import io.leasehold.client.Operation.Read;
+import io.leasehold.client.RunList.Line;
+import io.leasehold.client.ScheduledNames.Origin;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
 import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.lock.ConfirmedWrites;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.WorkScope;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Checks and records one run of a job under its lock, so that other hosts skip it. Prefer {@link
- * Hold#once}, which checks, runs the job and records it in one call. The cluster keeps the last 64
- * runs of a lock. Not thread-safe.
+ * Hold#once}, which checks, runs the job and records it in one call. Not thread-safe.
  */
 public final class NamedRun {
   private static final Logger LOG = LoggerFactory.getLogger(NamedRun.class);
-  private static final int RUNS_MAX = 64;
   private static final Duration RETRY = Duration.ofMillis(250);
   private static final Pattern NAME = Pattern.compile("\\P{Cntrl}{1,200}");
 
   private final HeldKey held;
   private final Bytes key;
+  private final Bytes ownKey;
   private final String name;
+  private final Optional<Origin> origin;
+
+  /** Null to keep the record for ever, or by its schedule. */
+  private @Nullable Duration keep;
+
   private final Optional<RecordedRun> earlier;
 
-  NamedRun(HeldKey held, String name) {
+  /** Holds what the cluster has under the list's key and the run's own key. */
+  private record Stored(Optional<KeyEntry> list, Optional<KeyEntry> own, RunList runs) {
+    Optional<RecordedRun> find(String name) {
+      // Deleting the list forgets the runs from before.
+      return runs.find(name)
+          .or(
+              () ->
+                  own.filter(
+                          entry ->
+                              entry.leaseId() != 0
+                                  || list.filter(all -> all.createRevision() <= entry.modRevision())
+                                      .isPresent())
+                      .map(entry -> Line.parse(entry.value().text()).run()));
+    }
+  }
+
+  NamedRun(HeldKey held, String name, @Nullable Duration keep) {
+    if (keep != null) {
+      DeadlineRule.requireTtl(keep);
+    }
+    this.keep = keep;
+    this.origin = keep == null ? ScheduledNames.originOf(name) : Optional.empty();
     this.held = held;
     this.key = held.exclusiveName().plus(ConfirmedWrites.RUNS_SUFFIX);
     this.name = checkName(name);
+    this.ownKey = ownKeyOf(name);
     if (held.guardsDatabase()) {
       EnclosingTransactions.requireNoneForRun(name);
     }
-    // Writing the record unchanged proves that the run can be recorded.
-    this.earlier = addUnlessRecorded(List.of());
+    this.earlier = writeUnlessRecorded(this::trialWrites);
   }
 
   /** Implements {@link Hold#once}. */
-  static Optional<RecordedRun> perform(Hold hold, String name, HeldTask<Exception> job)
-      throws Exception {
+  static Optional<RecordedRun> perform(
+      Hold hold, String name, @Nullable Duration keep, HeldTask<Exception> job) throws Exception {
     HeldKey held = hold.held();
     if (!held.runs().addIfAbsent(name)) {
       throw new IllegalStateException("run " + name + " is already in progress on this hold");
@@ -62,7 +93,7 @@ public final class NamedRun {
     held.addWork(ended, Thread.currentThread()::equals);
     NamedRun run = null;
     try {
-      run = new NamedRun(held, name);
+      run = new NamedRun(held, name, keep);
       if (run.earlier.isEmpty()) {
         run.runAndRecord(hold, job);
       }
@@ -113,19 +144,23 @@ public final class NamedRun {
   }
 
   /**
-   * Returns a run name for the minute, hour or day that contains the given time. A day is named by
-   * its local date. Read the time before you wait for the lock. If a delay could push the job past
-   * midnight, use {@link RunSchedule}.
+   * Returns a run name for the minute, hour or day that contains the given time, or begins within 5
+   * seconds. A day is named by its local date. Read the time before you wait for the lock. If a
+   * delay could push the job past midnight, use {@link RunSchedule}.
    */
   public static String nameOf(ChronoUnit period, ZonedDateTime time) {
-    return switch (period) {
-      case MINUTES, HOURS ->
-          time.withZoneSameInstant(ZoneOffset.UTC).truncatedTo(period).toString();
-      case DAYS -> time.toLocalDate().toString();
-      default ->
-          throw new IllegalArgumentException(
-              "the period must be a minute, an hour or a day: " + period);
-    };
+    ZonedDateTime due = time.plus(RunSchedule.EARLY_MAX);
+    ZonedDateTime scheduled =
+        switch (period) {
+          case MINUTES, HOURS -> due.withZoneSameInstant(ZoneOffset.UTC).truncatedTo(period);
+          case DAYS -> due.truncatedTo(period);
+          default ->
+              throw new IllegalArgumentException(
+                  "the period must be a minute, an hour or a day: " + period);
+        };
+    String name =
+        period == ChronoUnit.DAYS ? scheduled.toLocalDate().toString() : scheduled.toString();
+    return ScheduledNames.note(name, period.getDuration(), scheduled.toInstant(), time.toInstant());
   }
 
   /**
@@ -162,6 +197,13 @@ public final class NamedRun {
     }
   }
 
+  /** Records the run like {@link #record()}, and keeps that record only for a time. */
+  public void record(Duration time) {
+    DeadlineRule.requireTtl(time);
+    keep = time;
+    record();
+  }
+
   private RecordedRun ownRecord() {
     ClientContext core = held.core();
     return new RecordedRun(
@@ -169,17 +211,17 @@ public final class NamedRun {
   }
 
   private void store(RecordedRun own) {
-    if (!addDespiteRefusals(name + "\t" + own.time() + "\t" + own.by()).orElse(own).equals(own)) {
+    if (!addDespiteRefusals(own).orElse(own).equals(own)) {
       throw lost();
     }
   }
 
-  private Optional<RecordedRun> addDespiteRefusals(String line) {
+  private Optional<RecordedRun> addDespiteRefusals(RecordedRun own) {
     ClientContext core = held.core();
     long endNanos = core.clock().nanoTime() + core.kept().ttl(held.lease().kept()).toNanos();
     while (true) {
       try {
-        return addUnlessRecorded(List.of(line));
+        return writeUnlessRecorded(stored -> recordWrites(stored, own));
       } catch (RefusedException e) {
         if (!held.mayWrite() || core.clock().nanoTime() - endNanos >= 0) {
           throw new RefusedException(
@@ -190,45 +232,85 @@ public final class NamedRun {
     }
   }
 
-  private Optional<RecordedRun> addUnlessRecorded(List<String> lines) {
-    KeyValue keys = held.core().holderKeys();
+  private Bytes ownKeyOf(String run) {
+    return key.plus(Bytes.of("/" + run));
+  }
+
+  /** Returns writes that record nothing, but prove that the run can be recorded. */
+  private List<Operation> trialWrites(Stored stored) {
+    if (origin.filter(stored.runs::mayHavePruned).isPresent()) {
+      throw new RefusedException(
+          "FAILED_PRECONDITION",
+          "run %s is older than the %s runs that its job remembers, so it may be done already. Check this host's clock"
+              .formatted(name, RunList.RUNS_MAX),
+          null);
+    }
+    Operation delete = new Delete(KeyRange.of(ownKey));
+    return keep == null
+        ? List.of(new Put(key, Bytes.of(stored.runs.text()), 0), delete)
+        : List.of(delete);
+  }
+
+  private List<Operation> recordWrites(Stored stored, RecordedRun own) {
+    // A closed client grants no lease. Keeping the record for ever is safe.
+    if (keep != null && !held.core().isClosed()) {
+      return List.of(
+          new Put(ownKey, Bytes.of(Line.of(own).text()), held.core().leases().grant(keep).id()));
+    }
+    Line line =
+        origin
+            .map(from -> Line.of(own, from.job(), Long.toString(from.epochSecond())))
+            .orElseGet(() -> Line.of(own, "kept"));
+    Map<Bytes, String> values = new TreeMap<>();
+    stored.runs.toArchive().forEach(old -> values.put(ownKeyOf(old.run().name()), old.text()));
+    values.put(key, stored.runs.with(line).text());
+    if (origin.isEmpty()) {
+      values.put(ownKey, line.text());
+    }
+    return values.entrySet().stream()
+        .<Operation>map(value -> new Put(value.getKey(), Bytes.of(value.getValue()), 0))
+        .toList();
+  }
+
+  private Stored read() {
+    TxnResult read =
+        held.core()
+            .holderKeys()
+            .commit(
+                Txn.when()
+                    .then(Read.of(KeyRange.of(key)), Read.of(KeyRange.of(ownKey)))
+                    .repeatable());
+    Optional<KeyEntry> list = read.found(0).entries().stream().findFirst();
+    return new Stored(
+        list,
+        read.found(1).entries().stream().findFirst(),
+        RunList.parse(list.map(entry -> entry.value().text()).orElse("")));
+  }
+
+  private Optional<RecordedRun> writeUnlessRecorded(Function<Stored, List<Operation>> writes) {
     for (boolean isLost = false; ; ) {
       try {
-        Optional<KeyEntry> stored = keys.get(key);
-        List<String> runs = stored.stream().flatMap(entry -> entry.value().text().lines()).toList();
-        Optional<RecordedRun> found =
-            runs.stream().map(this::parse).filter(run -> run.name().equals(name)).findFirst();
+        Stored stored = read();
+        Optional<RecordedRun> found = stored.find(name);
         if (found.isPresent()) {
           return found;
         } else if (isLost) {
           throw lost();
         }
-        String value =
-            Stream.concat(lines.stream(), runs.stream())
-                .limit(RUNS_MAX)
-                .collect(Collectors.joining("\n"));
-        ConfirmedWrites.Result result = held.writes().replace(key, stored, Bytes.of(value));
+        ConfirmedWrites.Result result =
+            held.writes().write(Map.of(key, stored.list, ownKey, stored.own), writes.apply(stored));
         if (result == ConfirmedWrites.Result.WRITTEN) {
           return Optional.empty();
         }
         isLost = result == ConfirmedWrites.Result.LOCK_LOST;
       } catch (RefusedException e) {
         throw new RefusedException(
-            e.code(), "cannot keep the record " + key + ": " + e.getMessage(), e);
+            e.code(), "cannot keep the record under the prefix " + key + ": " + e.getMessage(), e);
       } catch (UnavailableException | OutcomeUnknownException e) {
         if (!held.mayWrite()) {
           throw held.notSafe("the run may not be on record");
         }
       }
-    }
-  }
-
-  private RecordedRun parse(String line) {
-    String[] fields = line.split("\t", -1);
-    try {
-      return new RecordedRun(fields[0], Instant.parse(fields[1]), fields[2]);
-    } catch (IndexOutOfBoundsException | DateTimeParseException e) {
-      throw new RefusedException("FAILED_PRECONDITION", "its value is no list of runs", e);
     }
   }
 

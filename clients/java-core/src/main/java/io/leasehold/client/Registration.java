@@ -3,6 +3,7 @@ package io.leasehold.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.OperationResult.Found;
+import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.ObservedRange;
 import io.leasehold.client.internal.cluster.Retry;
@@ -73,6 +74,7 @@ public final class Registration implements AutoCloseable {
     if (revision != 0) {
       follow(incarnation, revision);
     }
+    core.keys().keptKeys().add(key);
     session.addDirect(this::heard);
     if (session.leaseId() != leaseId) {
       // The lease was replaced or granted before this listener was added.
@@ -97,7 +99,8 @@ public final class Registration implements AutoCloseable {
     long leaseId = session.leaseId();
     try {
       long incarnation = core.incarnations().moves();
-      long revision = core.keys().commit(write(key, value, leaseId)).revision();
+      long revision =
+          CallFutures.await(core.keys().committed(write(key, value, leaseId))).revision();
       return new Registration(core, key, value, session, leaseId, incarnation, revision);
     } catch (LeaseholdException e) {
       session.close();
@@ -237,7 +240,12 @@ public final class Registration implements AutoCloseable {
   /** Removes the registration immediately by revoking its lease. */
   @Override
   public void close() {
-    isClosed = true;
+    synchronized (this) {
+      if (!isClosed) {
+        core.keys().keptKeys().remove(key);
+      }
+      isClosed = true;
+    }
     retry.close();
     observed.close();
     session.close();

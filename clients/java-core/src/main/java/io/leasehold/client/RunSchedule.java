@@ -37,7 +37,7 @@ public final class RunSchedule {
   private static final Duration WEEK = Duration.ofDays(7);
 
   /** A timer may fire this early, but by no more than a tenth of the period. */
-  private static final Duration EARLY_MAX = Duration.ofSeconds(5);
+  static final Duration EARLY_MAX = Duration.ofSeconds(5);
 
   private static final LocalDateTime A_MONDAY = LocalDateTime.parse("1970-01-05T00:00");
   private static final Map<String, ChronoUnit> UNITS =
@@ -143,17 +143,25 @@ public final class RunSchedule {
 
   /**
    * Returns the name of a run that starts at the given time: the latest scheduled time, in UTC. A
-   * timer may fire up to 5 seconds early, but by no more than 10 % of the period. Schedules that
-   * use {@link NamedRun#nameOf} have no such tolerance; see {@link #every}.
+   * timer may fire up to 5 seconds early, but by no more than 10 % of the period.
    */
   public String runNameAt(Instant time) {
     if (plainUnit != null) {
       return NamedRun.nameOf(plainUnit, time.atZone(zone));
     }
     Duration early = Collections.min(List.of(EARLY_MAX, period.dividedBy(10)));
-    return latestUpTo(time.plus(early).truncatedTo(ChronoUnit.SECONDS))
-        .atZone(ZoneOffset.UTC)
-        .toString();
+    Instant scheduled = latestUpTo(time.plus(early).truncatedTo(ChronoUnit.SECONDS));
+    return ScheduledNames.note(
+        scheduled.atZone(ZoneOffset.UTC).toString(), period, scheduled, time);
+  }
+
+  /**
+   * Returns the name of a job's current run, such as {@code 2027-01-01T03:00Z wages}, for a
+   * scheduler that knows the run's scheduled time. The job's old runs are pruned like those of a
+   * schedule.
+   */
+  public static String runNameOf(String job, Instant scheduled) {
+    return ScheduledNames.note(scheduled.atZone(ZoneOffset.UTC) + " " + job, job, scheduled);
   }
 
   private Instant latestUpTo(Instant time) {

@@ -1,11 +1,7 @@
 package io.leasehold.client;
 
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Describes a transaction: conditions on keys, operations for when all hold, and operations for
@@ -18,12 +14,6 @@ public record Txn(
     List<Operation> then,
     List<Operation> otherwise,
     boolean isRepeatable) {
-  private static final Logger LOG = LoggerFactory.getLogger(Txn.class);
-  private static final int WARNED_MAX = 100;
-
-  /** The callers that were warned; each is warned once. */
-  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
-
   public Txn {
     conditions = List.copyOf(conditions);
     then = List.copyOf(then);
@@ -36,11 +26,11 @@ public record Txn(
   }
 
   /**
-   * Returns this transaction with the operations to run if all conditions hold. A second call
-   * replaces them and logs a warning; {@link #andThen} adds to them.
+   * Returns this transaction with the operations to run if all conditions hold. A second call is
+   * refused; {@link #andThen} adds to them.
    */
   public Txn then(Operation... operations) {
-    warnIfReplaced(then, "then", "andThen");
+    requireFirst(then, "then", "andThen");
     return new Txn(conditions, List.of(operations), otherwise, isRepeatable);
   }
 
@@ -51,10 +41,10 @@ public record Txn(
 
   /**
    * Returns this transaction with the operations to run if a condition does not hold. A second call
-   * replaces them and logs a warning; {@link #andOtherwise} adds to them.
+   * is refused; {@link #andOtherwise} adds to them.
    */
   public Txn otherwise(Operation... operations) {
-    warnIfReplaced(otherwise, "otherwise", "andOtherwise");
+    requireFirst(otherwise, "otherwise", "andOtherwise");
     return new Txn(conditions, then, List.of(operations), isRepeatable);
   }
 
@@ -67,21 +57,11 @@ public record Txn(
     return Stream.concat(first.stream(), Stream.of(more)).toList();
   }
 
-  private static void warnIfReplaced(List<Operation> replaced, String method, String adding) {
-    if (replaced.isEmpty()) {
-      return;
-    }
-    String caller =
-        StackWalker.getInstance()
-            .walk(frames -> frames.skip(2).findFirst())
-            .map(Object::toString)
-            .orElse("");
-    if (WARNED.size() < WARNED_MAX && WARNED.add(caller)) {
-      LOG.warn(
-          "a second Txn.{} at {} drops the operations of the first; Txn.{} adds to them",
-          method,
-          caller,
-          adding);
+  private static void requireFirst(List<Operation> earlier, String method, String adding) {
+    if (!earlier.isEmpty()) {
+      throw new IllegalStateException(
+          "a second Txn.%s would drop the operations of the first; Txn.%s adds to them"
+              .formatted(method, adding));
     }
   }
 

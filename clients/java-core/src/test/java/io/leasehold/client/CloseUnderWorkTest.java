@@ -144,7 +144,7 @@ final class CloseUnderWorkTest {
                     .run(
                         hold ->
                             hold.once(
-                                "monday", job -> cluster.script(Kind.READ).add(read::complete))));
+                                "monday", job -> cluster.script(Kind.COMMIT).add(read::complete))));
     read.join();
     cluster.core.close();
     run.interrupt();

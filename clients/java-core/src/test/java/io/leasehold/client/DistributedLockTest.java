@@ -333,8 +333,7 @@ final class DistributedLockTest {
     assertThat(RecordedLogs.lines(Level.WARN, "l" + name)).hasSize(1);
     Hold permit = session.semaphore("s" + name, 1).acquire();
     cluster.pause(TTL.plusSeconds(1));
-    permit.close();
-    assertThat(RecordedLogs.lines(Level.WARN, "s" + name)).hasSize(1);
+    assertThatThrownBy(permit::close).hasMessageContaining("s" + name);
   }
 
   @Test

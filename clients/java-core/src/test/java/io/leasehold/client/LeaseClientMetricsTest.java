@@ -1,5 +1,10 @@
 package io.leasehold.client;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.FunctionCounter;
+import java.util.Locale;
+import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Timer;
@@ -23,18 +28,13 @@ final class LeaseClientMetricsTest {
     for (LeaseClient client : clients) {
       new LeaseClientMetrics(client).bindTo(registry);
       KeptLease unused = client.leases().keepAlive(7, event -> {});
-      client.close();
     }
-    for (String name : List.of("orders", "client", "client-2")) {
-      assertThat(
-              registry
-                  .get("lease.client.leases.lost")
-                  .tag("client", name)
-                  .tag("reason", "closed")
-                  .functionCounter()
-                  .count())
-          .as(name)
-          .isEqualTo(1);
+    List<String> names = List.of("orders", "client", "client-2");
+    for (int i = 0; i < clients.size(); i++) {
+      Gauge leases = registry.get("lease.client.leases").tag("client", names.get(i)).gauge();
+      await(names.get(i)).until(() -> leases.value() == 1);
+      clients.get(i).close();
+      assertThat(leases.value()).isZero();
     }
   }
 
@@ -63,15 +63,15 @@ final class LeaseClientMetricsTest {
             7, Duration.ofMinutes(1), System.nanoTime() + Duration.ofSeconds(59).toNanos());
     KeptLease kept = client.leases().keepAlive(lease, event -> {});
     assertThat(kept.state()).isEqualTo(LeaseState.ALIVE);
+    KeptLease expiring =
+        client.leases().keepAlive(new GrantedLease(8, Duration.ofSeconds(1), System.nanoTime() + Duration.ofMillis(500).toNanos()), event -> {});
+    await().until(() -> client.statistics().leasesLost().containsValue(1L));
     client.close();
     assertThat(kept.lossReason()).contains(LossReason.CLOSED);
-    assertThat(
-            registry
-                .get("lease.client.leases.lost")
-                .tag("reason", "closed")
-                .functionCounter()
-                .count())
-        .isEqualTo(1);
+    assertThat(registry.get("lease.client.leases.lost").functionCounters())
+        .filteredOn(counter -> counter.count() > 0)
+        .extracting(counter -> counter.getId().getTag("reason"), FunctionCounter::count)
+        .containsExactly(tuple(expiring.lossReason().orElseThrow().name().toLowerCase(Locale.ROOT), 1.0));
     assertThat(registry.get("lease.client.leases").gauge().value()).isZero();
   }
 }

@@ -40,20 +40,13 @@ final class LeaseClientTest {
   }
 
   @Test
-  void aSecondThenReplacesWithAWarningAndAndThenAdds() {
+  void aSecondThenIsRefusedAndAndThenAdds() {
     Operation one = Operation.Read.of(KeyRange.of(Bytes.of("1")));
     Operation two = Operation.Read.of(KeyRange.of(Bytes.of("2")));
     Txn both = Txn.when().then(one).andThen(two).otherwise(two).andOtherwise(one);
     assertThat(both).isEqualTo(new Txn(List.of(), List.of(one, two), List.of(two, one), false));
-    assertThat(RecordedLogs.lines(Level.WARN, "a second Txn.")).isEmpty();
-
-    for (int i = 0; i < 3; i++) {
-      assertThat(both.then(two).then()).containsExactly(two);
-    }
-    assertThat(RecordedLogs.lines(Level.WARN, "a second Txn.then"))
-        .singleElement()
-        .asString()
-        .contains("LeaseClientTest.java");
+    assertThatThrownBy(() -> both.then(two)).hasMessageContaining("Txn.andThen adds");
+    assertThatThrownBy(() -> both.otherwise(two)).hasMessageContaining("Txn.andOtherwise adds");
   }
 
   @Test

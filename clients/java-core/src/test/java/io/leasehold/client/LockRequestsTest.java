@@ -311,7 +311,7 @@ final class LockRequestsTest {
     assertThat(requests()).filteredOn(LockRequest::hasFollow).hasSize(2);
     assertLost(LossReason.REVOKED, broken::requireHeld);
     assertThat(kept.isHeld()).isTrue();
-    broken.close();
+    assertLost(LossReason.REVOKED, broken::close);
     assertThat(cluster.hasLease(acquires().get(1).getLease())).isFalse();
   }
 

@@ -46,7 +46,7 @@ final class LockedCallTest {
   }
 
   private Hold take() throws InterruptedException {
-    return LeasedLocks.take(cluster.core, "l", SOON, DEFAULTS.ttl).orElseThrow();
+    return LeasedLocks.take(cluster.core, "l", SOON, LockOptions.DEFAULT_TTL).orElseThrow();
   }
 
   private void awaitFree() {
@@ -199,6 +199,18 @@ final class LockedCallTest {
   }
 
   @Test
+  void aRiskLastsUntilTheEndOfWorkThatBorrowsItsHold() throws Exception {
+    Hold hold = take();
+    var call = BackgroundCall.start(() -> hold.runWhileHeld(held -> work(held).join()));
+    begun.join();
+    riskAndRecover();
+    assertThatThrownBy(hold::requireHeld).hasMessageContaining("was at risk");
+    stage.complete("done");
+    call.failure(LeaseLostException.class);
+    assertThat(hold.requireHeld()).isPositive();
+  }
+
+  @Test
   void aRiskLastsUntilTheEndOfItsRun() throws Exception {
     Hold hold = take();
     var run = BackgroundCall.start(() -> hold.once("monday", held -> work(held).join()));
@@ -274,6 +286,7 @@ final class LockedCallTest {
     }.start();
     begun.join();
     riskAndRecover();
+    cluster.awaitThat("it is interrupted", () -> interrupts.get() > 0);
     stage.complete("done");
     assertThatThrownBy(nested::get).hasCauseInstanceOf(LeaseLostException.class);
     assertThat(interrupts).hasValue(1);

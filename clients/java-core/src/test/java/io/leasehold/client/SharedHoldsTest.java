@@ -127,7 +127,7 @@ final class SharedHoldsTest {
     cluster.pass(TTL);
     assertThat(held.isHeld()).isFalse();
     assertThat(held.remaining()).isZero();
-    held.close();
+    assertThatThrownBy(held::close).isInstanceOf(LeaseLostException.class);
     assertThatThrownBy(() -> doomed.semaphore("s", 1).acquire())
         .isInstanceOf(LeaseLostException.class);
   }

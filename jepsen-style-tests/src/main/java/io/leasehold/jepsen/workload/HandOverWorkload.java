@@ -141,7 +141,7 @@ final class HandOverWorkload implements Workload {
       context.record(new Held(lock, name, token, fromNanos, heldNanos));
       count(context, hold.isHeld() ? "holds released" : "holds lost", 1);
     }
-    hold.close();
+    hold.release();
   }
 
   private static void operate(WorkloadClient client) throws InterruptedException {

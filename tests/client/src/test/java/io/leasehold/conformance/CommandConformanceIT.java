@@ -205,7 +205,7 @@ class CommandConformanceIT {
   }
 
   @Test
-  void whatACommandLeavesBehindLivesOnWithAWarning() throws IOException {
+  void whatACommandLeavesBehindLivesOnIfTheLockIsToBeReleasedAtItsExit() throws IOException {
     String output =
         start(
                 "dash",
@@ -214,6 +214,7 @@ class CommandConformanceIT {
                 LEASECTL,
                 "lock",
                 "left",
+                "--release-at-exit",
                 "--",
                 "sh",
                 "-c",
@@ -221,7 +222,7 @@ class CommandConformanceIT {
             .finish()
             .output();
     ProcessHandle left = process(home, "left");
-    assertThat(output).startsWith("Warning: ").endsWith("without the lock: " + left.pid() + "\n");
+    assertThat(output).isEmpty();
     assertThat(rival.holder("left")).isEmpty();
     assertThat(isAlive(Long.toString(left.pid()))).isTrue();
     left.destroy();

@@ -241,8 +241,8 @@ final class ChartPlatformTest {
     Map<String, String> member =
         Map.of("PATH", path, "JDK_JAVA_OPTIONS", options, "LEASEHOLD_NAME", "leasehold-0");
     assertThat(HostPrograms.attempt(home, member, leasectl).exitCode()).isZero();
-    Map<String, String> alone = Map.of("PATH", path, "JDK_JAVA_OPTIONS", options);
-    assertThat(HostPrograms.attempt(home, alone, leasectl).output()).contains("Initial heap size");
+    Map<String, String> own = Map.of("PATH", path, "LEASECTL_JAVA_OPTS", options);
+    assertThat(HostPrograms.attempt(home, own, leasectl).output()).contains("Initial heap size");
   }
 
   private Manifests rendered(String values) throws IOException {

@@ -85,8 +85,10 @@ final class StubKubelet implements AutoCloseable {
 
   /** Returns the environment of a program that has leasectl, and resolves names in a hosts file. */
   private Map<String, String> environment(String hosts) {
+    String option = "-Djdk.net.hosts.file=" + home.resolve(hosts);
     return Map.of(
-        "JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + home.resolve(hosts),
+        "JAVA_TOOL_OPTIONS", option,
+        "LEASECTL_JAVA_OPTS", option,
         "PATH", Distribution.ROOT + ":" + System.getenv("PATH"));
   }
 

@@ -101,7 +101,7 @@ public final class LeaseLockService extends StandardLockService {
       throw new LockException(e);
     } finally {
       if (!isLocked) {
-        hold.ifPresent(Hold::close);
+        hold.ifPresent(Hold::release);
         cluster.close();
       }
     }

@@ -134,7 +134,7 @@ sealed interface Claim {
 
     @Override
     public void release() {
-      hold().close();
+      hold().release();
     }
 
     private Hold hold() {

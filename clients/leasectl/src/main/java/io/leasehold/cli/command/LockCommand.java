@@ -80,11 +80,16 @@ final class LockCommand {
             "0",
             "take one permit of a semaphore that admits this many holders; all of its clients"
                 + " must give the same number"),
+        Flag.toggle(
+            "release-at-exit",
+            "release the lock as soon as the command exits, even if processes that it has started still run"),
         Flag.text(
             "once",
             "",
             "name of this run, such as a date; skip the command if a run with this name has"
                 + " already succeeded"),
+        Flag.text(
+            "keep", "", "how long to remember the run of --once, such as 24h; by default for ever"),
         Flag.text(
             "once-per",
             "",
@@ -262,7 +267,7 @@ final class LockCommand {
       if (Objects.requireNonNull(running).wasSignalled()) {
         call.note("Note: run " + runName + " was told to stop, and is not recorded");
       } else if (code == 0) {
-        run.record();
+        Optional.ofNullable(once.keep()).ifPresentOrElse(run::record, run::record);
       }
       return code;
     } catch (LeaseLostException e) {
@@ -305,7 +310,7 @@ final class LockCommand {
                     note(request, "sending TERM to the command");
                     command.pass(Signal.TERM);
                   });
-      ending = command.await();
+      ending = command.await(call.flags().isSet("release-at-exit"));
     } catch (IOException e) {
       throw new CommandException(ExitCode.CANNOT_RUN, String.valueOf(e.getMessage()));
     }

@@ -112,9 +112,11 @@ public final class GuardedCommand {
   }
 
   /**
-   * Waits until the command exits. If it was told to stop, also waits for all that it has started.
+   * Waits until the command and all processes that it has started have exited.
+   *
+   * @param leavesRest whether to leave those processes running if the command exits by itself
    */
-  public Ending await() throws IOException, InterruptedException {
+  public Ending await(boolean leavesRest) throws IOException, InterruptedException {
     CountDownLatch exited = new CountDownLatch(1);
     var unused = guard.exit().whenComplete((code, failure) -> exited.countDown());
     while (!exited.await(untilCheckNanos(), TimeUnit.NANOSECONDS)) {
@@ -124,15 +126,14 @@ public final class GuardedCommand {
         guard.killDirectly();
       }
     }
-    wasEnded |= clocks.nanoTime() + GUARD_EARLY_MAX.toNanos() - termNanos >= 0;
+    wasEnded |= isTermDue();
     int code = guard.exit().join();
-    String left = guard.processes();
-
-    boolean wasStopped = wasEnded || wasSignalled() || CODES_OF_STOP_SIGNALS.contains(code);
-    if (!left.isEmpty() && wasStopped) {
-      awaitRest();
-    } else if (!left.isEmpty()) {
-      notes.accept("Warning: the command has left processes that go on without the lock: " + left);
+    boolean wasKilled = CODES_OF_STOP_SIGNALS.contains(code);
+    if (!wasKilled && !leavesRest) {
+      awaitRestUntilStop();
+    }
+    if (wasKilled || wasStopped()) {
+      endRest();
     }
     if (!guard.close() && code == KILLED) {
       notes.accept(
@@ -146,7 +147,31 @@ public final class GuardedCommand {
     return leftNanos > 0 ? Math.min(leftNanos, checkEvery.toNanos()) : checkEvery.toNanos();
   }
 
-  private void awaitRest() throws IOException, InterruptedException {
+  private boolean wasStopped() {
+    return wasEnded || wasSignalled();
+  }
+
+  /** Waits for the command's background jobs, which are part of its work. */
+  private void awaitRestUntilStop() throws IOException, InterruptedException {
+    boolean hasNoted = false;
+    for (String left; !wasStopped() && !(left = guard.processes()).isEmpty(); updateGuard()) {
+      if (!hasNoted) {
+        hasNoted = true;
+        notes.accept(
+            "Note: the command has exited. Keeping the lock until its remaining processes have ended, which --release-at-exit would not do: "
+                + left);
+      }
+      clocks.pause(checkEvery);
+    }
+    // The guard may have ended them during the last look.
+    wasEnded |= isTermDue();
+  }
+
+  private boolean isTermDue() {
+    return clocks.nanoTime() + GUARD_EARLY_MAX.toNanos() - termNanos >= 0;
+  }
+
+  private void endRest() throws IOException, InterruptedException {
     long overdueNanos = clocks.nanoTime() + rule.termAt().toNanos();
     boolean isOverdue = false;
     for (String left = guard.processes(); !left.isEmpty(); left = guard.processes()) {

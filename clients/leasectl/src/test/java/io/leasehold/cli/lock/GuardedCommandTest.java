@@ -47,8 +47,8 @@ final class GuardedCommandTest {
   @Test
   void aCommandThatEndsByItselfEndsWithItsOwnCode() throws Exception {
     deadlineNanos.addAndGet(Duration.ofMinutes(1).toNanos());
-    assertThat(start("exit 7").await()).isEqualTo(new Ending(7, false));
-    assertThat(start("kill -9 $$").await()).isEqualTo(new Ending(137, false));
+    assertThat(start("exit 7").await(false)).isEqualTo(new Ending(7, false));
+    assertThat(start("kill -9 $$").await(false)).isEqualTo(new Ending(137, false));
     assertThat(
             GuardedCommand.start(
                     List.of("no such program"),
@@ -57,7 +57,7 @@ final class GuardedCommandTest {
                     TTL,
                     clocks,
                     System.err::println)
-                .await())
+                .await(false))
         .isEqualTo(new Ending(127, false));
     assertThat(
             GuardedCommand.start(
@@ -67,7 +67,7 @@ final class GuardedCommandTest {
                     TTL,
                     clocks,
                     System.err::println)
-                .await())
+                .await(false))
         .isEqualTo(new Ending(126, false));
   }
 
@@ -87,7 +87,7 @@ final class GuardedCommandTest {
               }
             });
     renewals.start();
-    assertThat(command.await()).isEqualTo(new Ending(0, false));
+    assertThat(command.await(false)).isEqualTo(new Ending(0, false));
     renewals.interrupt();
     assertThat(home.resolve("out")).content().isEqualTo("done\n");
   }
@@ -96,7 +96,7 @@ final class GuardedCommandTest {
   void aCommandThatHandlesTermMayCleanUpBeforeTheLockExpires() throws Exception {
     GuardedCommand command =
         start("trap 'echo cleaned >$HOME_OF_TEST/out; exit 0' TERM; sleep 30 & wait");
-    Ending ending = command.await();
+    Ending ending = command.await(false);
     assertThat(deadlineNanos.get() - clocks.nanoTime()).as("left of the hold").isPositive();
     assertThat(ending.wasEnded()).isTrue();
     assertThat(home.resolve("out")).content().isEqualTo("cleaned\n");
@@ -113,7 +113,7 @@ final class GuardedCommandTest {
                 + loop
                 + "own; sleep 0.05; done");
     long endMillis = clocks.wallMillis() + remaining().toMillis();
-    Ending ending = command.await();
+    Ending ending = command.await(false);
     assertThat(ending).isEqualTo(new Ending(137, true));
     clocks.pause(Duration.ofMillis(300));
     for (String file : List.of("own", "child")) {
@@ -130,7 +130,7 @@ final class GuardedCommandTest {
     clocks.pause(Duration.ofMillis(300));
     long lostNanos = clocks.nanoTime();
     deadlineNanos.set(lostNanos);
-    assertThat(command.await()).isEqualTo(new Ending(137, true));
+    assertThat(command.await(false)).isEqualTo(new Ending(137, true));
     assertThat(Duration.ofNanos(clocks.nanoTime() - lostNanos)).isLessThan(Duration.ofMillis(1500));
   }
 
@@ -143,7 +143,7 @@ final class GuardedCommandTest {
     }
     // TERM, since a shell cannot trap what was ignored when the tests were started, as under nohup.
     command.pass(Signals.Signal.TERM);
-    assertThat(command.await()).isEqualTo(new Ending(3, false));
+    assertThat(command.await(false)).isEqualTo(new Ending(3, false));
   }
 
   @Test

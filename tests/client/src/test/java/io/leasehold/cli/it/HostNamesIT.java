@@ -30,7 +30,8 @@ final class HostNamesIT {
 
   /** Gives a JVM names for the loopback address. */
   private Map<String, String> names() {
-    return Map.of("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + home.resolve("hosts"));
+    String option = "-Djdk.net.hosts.file=" + home.resolve("hosts");
+    return Map.of("JAVA_TOOL_OPTIONS", option, "LEASECTL_JAVA_OPTS", option);
   }
 
   private String url(int member, int offset) {

@@ -4,7 +4,6 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,17 +67,16 @@ final class CronRuns {
     return !crons.isEmpty();
   }
 
-  String fireTimeAt(Instant now) {
+  Instant fireTimeAt(Instant now) {
     return crons.stream()
         .flatMap(cron -> latest(cron.expression(), now.atZone(cron.zone())).stream())
-        .map(time -> time.withZoneSameInstant(ZoneOffset.UTC))
+        .map(ZonedDateTime::toInstant)
         .max(Comparator.naturalOrder())
         .orElseThrow(
             () ->
                 new IllegalStateException(
                     "@Locked(once = true) cannot name the run, since the schedule is disabled or has never fired: "
-                        + method))
-        .toString();
+                        + method));
   }
 
   private static Optional<ZonedDateTime> latest(CronExpression cron, ZonedDateTime now) {

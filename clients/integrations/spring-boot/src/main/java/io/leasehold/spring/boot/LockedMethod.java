@@ -2,6 +2,7 @@ package io.leasehold.spring.boot;
 
 import io.leasehold.client.LockOptions;
 import io.leasehold.client.NamedRun;
+import io.leasehold.client.RunSchedule;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
@@ -170,7 +171,7 @@ final class LockedMethod {
 
   /** Includes the job, since several jobs may share a lock. */
   String runNameAt(Instant now) {
-    return schedule().fireTimeAt(now) + " " + job();
+    return RunSchedule.runNameOf(job(), schedule().fireTimeAt(now));
   }
 
   private Optional<Duration> duration(String attribute) {

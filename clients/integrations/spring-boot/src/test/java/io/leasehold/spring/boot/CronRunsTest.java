@@ -2,6 +2,7 @@ package io.leasehold.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.client.RunSchedule;
 import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,6 @@ final class CronRunsTest {
   void aRunIsNamedByItsFireTime(String cron, Instant now, String name) throws Exception {
     CronRuns runs =
         new CronRuns(getClass().getDeclaredMethod("job"), text -> text.replace("CRON", cron));
-    assertThat(runs.fireTimeAt(now)).isEqualTo(name);
+    assertThat(RunSchedule.runNameOf("job", runs.fireTimeAt(now))).isEqualTo(name + " job");
   }
 }

@@ -195,6 +195,7 @@ final class Attempts<Q, A> {
       refused(status, endpoint);
       return;
     }
+    endpoints.note(endpoint, status);
     endpoints.leave(endpoint);
     failures++;
     if (repeat != Repeat.READ && hasLeft && !Failures.isTurnedAway(status)) {

@@ -1,6 +1,7 @@
 package io.leasehold.client.internal.grpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Status;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,11 +18,23 @@ final class EndpointSelector {
   /** An endpoint that worked for this long makes all earlier failures obsolete. */
   private static final long WORKED_NANOS = Duration.ofSeconds(10).toNanos();
 
+  /** An election is over within this time, and a member that hangs has been replaced. */
+  private static final long ELECTION_NANOS = Duration.ofSeconds(5).toNanos();
+
   private final MonotonicClock clock;
 
   /** Endpoints that failed recently. */
   @GuardedBy("this")
   private final Set<Endpoint> failed = new HashSet<>();
+
+  /** The endpoint that was last silent, and when. */
+  @GuardedBy("this")
+  private @Nullable Endpoint silent;
+
+  private long silentNanos;
+
+  /** Whether the latest failure was a member's answer that there is no leader. */
+  private boolean isElecting;
 
   private long leftNanos;
   private volatile List<Endpoint> configured;
@@ -77,6 +90,23 @@ final class EndpointSelector {
     }
   }
 
+  /**
+   * Notes why a request has failed. During an election, the member that was just silent is probably
+   * the former leader.
+   */
+  synchronized void note(Endpoint endpoint, Status failure) {
+    isElecting = "etcdserver: no leader".equals(failure.getDescription());
+    if (failure.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      silent = endpoint;
+      silentNanos = clock.nanoTime();
+    }
+  }
+
+  @GuardedBy("this")
+  private boolean isFrozenLeader(Endpoint endpoint) {
+    return isElecting && endpoint.equals(silent) && clock.nanoTime() - silentNanos < ELECTION_NANOS;
+  }
+
   /** Switches away from a failed endpoint; returns false if it is not in use, or the only one. */
   synchronized boolean leave(Endpoint endpoint) {
     if (!current.equals(endpoint)) {
@@ -113,7 +143,7 @@ final class EndpointSelector {
     int index = all.indexOf(after);
     for (int i = 1; i <= all.size(); i++) {
       Endpoint one = all.get((index + i) % all.size());
-      if (!failed.contains(one)) {
+      if (!failed.contains(one) && !isFrozenLeader(one)) {
         return one;
       }
     }

@@ -3,6 +3,7 @@ package io.leasehold.client.internal.grpc;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ClientInterceptor;
+import io.grpc.Status;
 import io.leasehold.api.incarnation.IncarnationPin;
 import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.time.MonotonicClock;
@@ -247,6 +248,11 @@ public final class Endpoints implements AutoCloseable {
     if (switchFrom(endpoint) && !isLone(endpoint) && clock.nanoTime() - slowUntilNanos >= 0) {
       streams.forEach(listener -> listener.accept(endpoint));
     }
+  }
+
+  /** Notes why a request has failed, before its endpoint is left. */
+  void note(Endpoint endpoint, Status failure) {
+    selector.note(endpoint, failure);
   }
 
   /**

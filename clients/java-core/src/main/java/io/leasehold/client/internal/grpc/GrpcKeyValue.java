@@ -12,11 +12,13 @@ import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.KeptKeys;
 import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /** Implements {@link KeyValue} over gRPC, within a {@link Namespace}. */
 public final class GrpcKeyValue implements KeyValue {
@@ -24,12 +26,17 @@ public final class GrpcKeyValue implements KeyValue {
   private final Namespace namespace;
   private final Executor callbacks;
   private final Calls.OnClose onClose;
+  private final KeptKeys keptKeys = new KeptKeys();
 
   public GrpcKeyValue(Calls calls, Namespace namespace, Executor callbacks, Calls.OnClose onClose) {
     this.onClose = onClose;
     this.namespace = namespace;
     this.calls = calls;
     this.callbacks = callbacks;
+  }
+
+  public KeptKeys keptKeys() {
+    return keptKeys;
   }
 
   /** Returns a direct future. */
@@ -50,6 +57,7 @@ public final class GrpcKeyValue implements KeyValue {
   }
 
   private CompletableFuture<Long> written(Bytes key, Bytes value, long leaseId) {
+    keptKeys.requireNotKept(key);
     Put put = new Put(namespace.inside(key), value, leaseId);
     return calls
         .call(KVGrpc.getPutMethod(), ClientMessages.put(put), Repeat.NEVER, onClose, null)
@@ -122,11 +130,22 @@ public final class GrpcKeyValue implements KeyValue {
 
   @Override
   public CompletableFuture<TxnResult> commitAsync(Txn txn) {
-    return CallFutures.on(callbacks, committed(txn));
+    return CallFutures.on(callbacks, committed(checked(txn)));
   }
 
   @Override
   public TxnResult commit(Txn txn) {
-    return CallFutures.await(committed(txn));
+    return CallFutures.await(committed(checked(txn)));
+  }
+
+  private Txn checked(Txn txn) {
+    Stream.concat(txn.then().stream(), txn.otherwise().stream())
+        .forEach(
+            operation -> {
+              if (operation instanceof Put put) {
+                keptKeys.requireNotKept(put.key());
+              }
+            });
+    return txn;
   }
 }

@@ -303,6 +303,7 @@ public final class LockExchange implements LockProtocol.Service {
       removeAll().forEach(LockCall::unsupported);
     } else if (!unsent.isEmpty()) {
       note(from, status);
+      transport.endpoints.note(from.endpoint, status);
       if (hasMemberFailed) {
         transport.endpoints.leave(from.endpoint);
       } else {

@@ -479,7 +479,10 @@ public final class KeepAliveEngine {
     wheel.remove(kept);
     leases.remove(kept.id, kept);
     kept.lost(reason);
-    counters.lost(leases.size(), reason);
+    counters.kept(leases.size());
+    if (reason != LossReason.CLOSED && !kept.isEndExpected) {
+      counters.countLoss(reason);
+    }
     audience.tell(kept, new LeaseEvent.Lost(kept.id, reason));
   }
 

@@ -36,6 +36,9 @@ public final class KeepAliveState extends AtomicLong {
   /** When the holder missed the deadline of a hand-over; null if it did not. Any thread sets it. */
   transient volatile @Nullable Long overdueNanos;
 
+  /** Whether a release ends the lease. */
+  transient volatile boolean isEndExpected;
+
   /**
    * The instant until which the lease is to last, and no longer; null for none. Any thread sets it.
    */

@@ -140,6 +140,17 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
     ((Subscription) lease).kept().overdueNanos = clock.nanoTime();
   }
 
+  /**
+   * Notes that a release is ending the lease, which a renewal may notice first. That is no loss.
+   */
+  public void expectEnd(KeptLease lease) {
+    ((Subscription) lease).kept().isEndExpected = true;
+  }
+
+  public boolean isEndExpected(KeptLease lease) {
+    return ((Subscription) lease).kept().isEndExpected;
+  }
+
   public boolean isOverdue(KeptLease lease) {
     return ((Subscription) lease).kept().areRenewalsStopped();
   }

@@ -38,8 +38,7 @@ public final class RenewalCounters {
     opened.increment();
   }
 
-  void lost(int leasesLeft, LossReason reason) {
-    kept = leasesLeft;
+  void countLoss(LossReason reason) {
     of(reason).increment();
   }
 

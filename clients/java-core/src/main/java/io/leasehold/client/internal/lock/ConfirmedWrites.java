@@ -11,16 +11,24 @@ import io.leasehold.client.OutcomeUnknownException;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import io.leasehold.client.UnavailableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Writes lasting keys on the condition that the cluster still has a lock's key. Any thread; blocks.
  */
 public final class ConfirmedWrites {
 
-  /** Follows a lock's name in the key of its record of runs. */
+  /** Follows a lock's name in the keys of its record of runs. */
   public static final Bytes RUNS_SUFFIX = Bytes.of(".once/runs");
+
+  /** Leaves room for other conditions within the 128 that a member accepts by default. */
+  private static final int COMPARED_LOCKS_MAX = 120;
 
   /** Lists the results of one write. */
   public enum Result {
@@ -45,11 +53,16 @@ public final class ConfirmedWrites {
     try {
       Result result = Result.KEY_CHANGED;
       while (result == Result.KEY_CHANGED) {
-        if (!held.mayWrite()) {
-          throw held.notSafe(key + " may not be written");
+        for (HeldKey lock : held.stops().group()) {
+          if (!lock.mayWrite()) {
+            throw lock.notSafe(key + " may not be written");
+          }
         }
         try {
-          result = replace(key, held.core().holderKeys().get(key), value);
+          result =
+              write(
+                  Map.of(key, held.core().holderKeys().get(key)),
+                  List.of(new Operation.Put(key, value, 0)));
         } catch (UnavailableException | OutcomeUnknownException e) {
           // The client logs the outage, and the loop ends with the lease.
         }
@@ -65,8 +78,11 @@ public final class ConfirmedWrites {
   }
 
   private void check(Bytes key) {
+    held.core().keys().keptKeys().requireNotKept(key);
     Bytes name = held.name();
-    if (key.startsWith(name.plus(Bytes.of("/"))) || key.equals(name.plus(RUNS_SUFFIX))) {
+    Bytes slash = Bytes.of("/");
+    if (key.startsWith(name.plus(slash))
+        || key.plus(slash).startsWith(name.plus(RUNS_SUFFIX).plus(slash))) {
       throw new IllegalArgumentException(
           "the key %s would be part of the queue or the records of lock %s; choose a key such as %s.data/last"
               .formatted(key, name, name));
@@ -78,26 +94,33 @@ public final class ConfirmedWrites {
   }
 
   /**
-   * Writes a key if it is still as it was read, so that an attempt which arrives late undoes no
-   * later write.
+   * Writes if the locks of this hold's call are held, and if some keys are still as they were read.
+   * An attempt that arrives late thus undoes no later write.
    */
-  public Result replace(Bytes key, Optional<KeyEntry> read, Bytes value) {
-    TxnResult result =
-        held.core()
-            .holderKeys()
-            .commit(
-                Txn.when(
-                        Condition.createdAt(held.key(), held.fencingToken()),
-                        Condition.modifiedAt(key, read.map(KeyEntry::modRevision).orElse(0L)))
-                    .then(new Operation.Put(key, value, 0))
-                    .otherwise(Operation.Read.of(KeyRange.of(held.key())))
-                    .repeatable());
+  public Result write(Map<Bytes, Optional<KeyEntry>> read, List<Operation> writes) {
+    List<HeldKey> locks =
+        Stream.concat(Stream.of(held), held.stops().group().stream())
+            .distinct()
+            .filter(lock -> lock.core().equals(held.core()))
+            .limit(COMPARED_LOCKS_MAX)
+            .toList();
+    List<Condition> conditions = new ArrayList<>();
+    locks.forEach(lock -> conditions.add(Condition.createdAt(lock.key(), lock.fencingToken())));
+    read.forEach(
+        (key, entry) ->
+            conditions.add(Condition.modifiedAt(key, entry.map(KeyEntry::modRevision).orElse(0L))));
+    List<Operation> checks =
+        locks.stream().<Operation>map(lock -> Operation.Read.of(KeyRange.of(lock.key()))).toList();
+    TxnResult result = held.core().holderKeys().commit(new Txn(conditions, writes, checks, true));
     if (result.succeeded()) {
       return Result.WRITTEN;
     }
-    boolean isHeld =
-        result.found(0).entries().stream()
-            .anyMatch(own -> own.createRevision() == held.fencingToken());
-    return isHeld ? Result.KEY_CHANGED : Result.LOCK_LOST;
+    boolean areHeld =
+        IntStream.range(0, locks.size())
+            .allMatch(
+                i ->
+                    result.found(i).entries().stream()
+                        .anyMatch(own -> own.createRevision() == locks.get(i).fencingToken()));
+    return areHeld ? Result.KEY_CHANGED : Result.LOCK_LOST;
   }
 }

@@ -22,16 +22,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks one piece of work under a lock, permit or leadership, and remembers the first stop that
  * reaches it. Any thread may stop it.
+ *
+ * <table>
+ * <caption>The states of work</caption>
+ * <tr><th>state<th>begins when<th>further steps<th>the call, whatever the work returned
+ * <tr><td>RUNNING<td>the work begins<td>may begin<td>fails only if the lock is lost by then
+ * <tr><td>STOPPED<td>the lock is at risk or lost, or the work is told to stop; it is never left<td>fail<td>fails
+ * <tr><td>RELEASED<td>the work itself releases its lock, or closes its client<td>may begin under other locks<td>fails if the lock was at risk or is lost
+ * </table>
  */
 public final class GuardedWork implements TransactionFramework.CommitCheck {
   /** Lists how work relates to its hold. */
   public enum Kind {
-    /** The hold may outlast the work, and is usable again when its lease recovers. */
+    /** The hold may outlast the work, and is usable again after it. */
     BORROWS_HOLD,
     /** The hold was acquired for this work alone. */
     OWNS_HOLD,
     /** The work is a job, whose run is recorded unless a stop can have reached it. */
     RUN
+  }
+
+  private enum State {
+    RUNNING,
+    STOPPED,
+    RELEASED
   }
 
   final HeldKey held;
@@ -196,17 +210,23 @@ public final class GuardedWork implements TransactionFramework.CommitCheck {
     return stop != null;
   }
 
-  /** As {@link #isStopped}; also true after a risk or loss that the work's own thread has found. */
-  boolean mustStop() {
-    if (isStopped() || ended.isDone()) {
-      return isStopped();
+  private State state() {
+    if (isStopped()) {
+      return State.STOPPED;
+    } else if (hasEndedItsHold) {
+      return held.reason() == LossReason.CLOSED ? State.RELEASED : State.STOPPED;
     }
-    return hasEndedItsHold ? held.reason() != LossReason.CLOSED : remembersRisk();
+    return wasAtRisk() ? State.STOPPED : State.RUNNING;
+  }
+
+  /** A risk after the work's end does not count, since calls that it has started may outlive it. */
+  boolean mustStop() {
+    return ended.isDone() ? isStopped() : state() == State.STOPPED;
   }
 
   @Override
   public boolean isReleased() {
-    return hasEndedItsHold && !mustStop();
+    return state() == State.RELEASED;
   }
 
   @Override
@@ -218,11 +238,7 @@ public final class GuardedWork implements TransactionFramework.CommitCheck {
     return scope != null && scope.thread.equals(Thread.currentThread());
   }
 
-  boolean remembersRisk() {
-    return kind != Kind.BORROWS_HOLD && wasAtRisk();
-  }
-
-  private boolean wasAtRisk() {
+  boolean wasAtRisk() {
     return riskMark < held.stops().riskMark();
   }
 
@@ -267,11 +283,18 @@ public final class GuardedWork implements TransactionFramework.CommitCheck {
     return reason == null ? held.notSafe(consequence) : held.stopped(reason, consequence);
   }
 
+  private boolean failsItsCall() {
+    return switch (state()) {
+      case RUNNING -> held.isLost();
+      case STOPPED -> true;
+      // A job that has closed its client can still record its run.
+      case RELEASED -> wasAtRisk() || (held.isLost() && !(kind == Kind.RUN && held.mayWrite()));
+    };
+  }
+
   /** Returns the exception that replaces the work's own result or failure; null if none does. */
   private @Nullable LeaseLostException lossInsteadOf(@Nullable Throwable failure) {
-    boolean hasClosedItsClient = kind == Kind.RUN && hasEndedItsHold && held.mayWrite();
-    boolean isLost = held.isLost() && !hasClosedItsClient;
-    if (failure instanceof LeaseLostException || !(isStopped() || isLost || remembersRisk())) {
+    if (failure instanceof LeaseLostException || !failsItsCall()) {
       return null;
     }
     LeaseLostException loss = stopped("the work was told to stop");

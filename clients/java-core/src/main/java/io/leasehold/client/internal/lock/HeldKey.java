@@ -174,6 +174,10 @@ public final class HeldKey {
     return lock.queue().name();
   }
 
+  boolean isReadLock() {
+    return lock.queue().mode() == Mode.READ;
+  }
+
   public boolean guardsDatabase() {
     return lock.guardsDatabase();
   }

@@ -55,9 +55,6 @@ public final class OwnedLease implements OpenSessions.Open {
   /** Incomplete only while this is closed, but still renewed for its work. */
   private volatile CompletableFuture<Void> extension = CompletableFuture.completedFuture(null);
 
-  /** Whether a release ends the lease, which a renewal may notice first. */
-  private volatile boolean isEndExpected;
-
   /** Names the hand-over whose deadline was missed last. */
   private volatile String missedHandOver = "";
 
@@ -89,7 +86,7 @@ public final class OwnedLease implements OpenSessions.Open {
   private void heard(LeaseEvent event, @Nullable LeaseListener session) {
     if (event instanceof LeaseEvent.Lost lost
         && lost.reason() != LossReason.CLOSED
-        && !isEndExpected) {
+        && !core.kept().isEndExpected(kept)) {
       LOG.warn(
           "lease {} of a session was lost: {}. Its locks and keys are free for others",
           Long.toHexString(lost.leaseId()),
@@ -195,7 +192,7 @@ public final class OwnedLease implements OpenSessions.Open {
   }
 
   void expectEnd() {
-    isEndExpected = true;
+    core.kept().expectEnd(kept);
   }
 
   @Override

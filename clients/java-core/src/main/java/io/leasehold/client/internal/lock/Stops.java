@@ -47,6 +47,10 @@ public final class Stops {
     deliver(stop);
   }
 
+  public Set<HeldKey> group() {
+    return group;
+  }
+
   @Nullable Stop requested() {
     return requested;
   }
@@ -89,10 +93,11 @@ public final class Stops {
 
   /** Returns whether no stop has occurred since the key was acquired. */
   public boolean isUndisturbed() {
-    return isAlive() && requested == null && riskMark() == 0;
+    return noteState() == LeaseState.ALIVE && requested == null && riskMark() == 0;
   }
 
-  private boolean isAlive() {
+  /** Reads the key's state, and counts it as a risk unless it is alive. */
+  private LeaseState noteState() {
     LeaseState state = held.state();
     if (state == LeaseState.AT_RISK) {
       // After a pause, a renewal may arrive before the lease reports its risk.
@@ -100,7 +105,7 @@ public final class Stops {
     } else if (state == LeaseState.LOST) {
       risks.incrementAndGet();
     }
-    return state == LeaseState.ALIVE;
+    return state;
   }
 
   /** Throws {@link LeaseLostException} if work must not begin another step. */
@@ -123,10 +128,12 @@ public final class Stops {
   }
 
   private void requireNoRiskSince(long mark) {
-    if (!isAlive()) {
+    boolean isAlive = noteState() == LeaseState.ALIVE;
+    WorkScope.takeDueInterrupt();
+    if (!isAlive) {
       throw held.notSafe("nothing must begin now");
     }
-    if (mark < riskMark() || works.stream().anyMatch(GuardedWork::remembersRisk)) {
+    if (mark < riskMark() || works.stream().anyMatch(GuardedWork::wasAtRisk)) {
       throw new LeaseLostException(
           "the lock was at risk, so its work must stop: " + held.key(), held.reason());
     }

@@ -7,6 +7,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread has only one interrupt flag. The flag counts as the client's from its interrupt until
  * the flag is seen cleared, and the client removes only such a flag. Any other interrupt comes from
  * outside, and is kept.
+ *
+ * <p>{@link Thread#interrupt} can block, for example while it closes a channel that hangs. So the
+ * threads that renew leases only mark an interrupt as due, and another thread delivers it.
  */
 public final class WorkScope {
   private static final ThreadLocal<@Nullable WorkScope> CURRENT = new ThreadLocal<>();
@@ -28,9 +33,15 @@ public final class WorkScope {
   /** The innermost first. Only the thread itself changes this, under the monitor. */
   private final Deque<GuardedWork> works = new ArrayDeque<>();
 
+  /**
+   * Held during an interrupt, and taken before the monitor. The threads that renew leases never
+   * take it.
+   */
+  private final ReentrantLock interrupting = new ReentrantLock();
+
   private boolean ownsFlag;
   private boolean isShielded;
-  private boolean isInterruptPostponed;
+  private boolean isInterruptDue;
 
   /** The exception that was already on its way when the flag was last set again. */
   private @Nullable Exception earlierFailure;
@@ -58,16 +69,39 @@ public final class WorkScope {
     CURRENT.set(this);
   }
 
-  /** Leaves the innermost work, and removes an interrupt that was meant for that work alone. */
-  synchronized void leave(@Nullable Exception failure) {
-    works.pop();
-    noteCleared(failure);
-    if (ownsFlag && !isStopped()) {
-      ownsFlag = false;
-      Thread.interrupted();
-    }
-    if (works.isEmpty()) {
-      CURRENT.remove();
+  /**
+   * Leaves the innermost work, and removes an interrupt that was meant for that work alone. Waits
+   * for an interrupt that has begun.
+   */
+  void leave(@Nullable Exception failure) {
+    betweenInterrupts(
+        () -> {
+          works.pop();
+          noteCleared(failure);
+          if (!isStopped()) {
+            isInterruptDue = false;
+            if (ownsFlag) {
+              ownsFlag = false;
+              Thread.interrupted();
+            }
+          }
+          if (works.isEmpty()) {
+            CURRENT.remove();
+          }
+          return true;
+        });
+    deliver();
+  }
+
+  @CanIgnoreReturnValue
+  private boolean betweenInterrupts(BooleanSupplier change) {
+    interrupting.lock();
+    try {
+      synchronized (this) {
+        return change.getAsBoolean();
+      }
+    } finally {
+      interrupting.unlock();
     }
   }
 
@@ -84,7 +118,19 @@ public final class WorkScope {
   /**
    * Stops all work under a key with one interrupt. Work that is already stopped gets no second one.
    */
-  synchronized void stop(HeldKey held, Stop reason) {
+  void stop(HeldKey held, Stop reason) {
+    if (!markStopped(held, reason)) {
+      return;
+    }
+    if (thread.equals(Thread.currentThread())) {
+      deliver();
+    } else {
+      held.core().waiting().execute(this::deliver);
+    }
+  }
+
+  /** Returns whether an interrupt has become due. */
+  private synchronized boolean markStopped(HeldKey held, Stop reason) {
     Set<HeldKey> group = held.stops().group;
     List<GuardedWork> running =
         works.stream().filter(work -> work.held.equals(held) && !work.isStopped()).toList();
@@ -93,21 +139,43 @@ public final class WorkScope {
             .anyMatch(
                 work -> work.isStopped() && !work.held.equals(held) && group.contains(work.held));
     running.forEach(work -> work.markStopped(reason));
-    if (!running.isEmpty() && !hasHadInterrupt) {
-      interrupt();
+    boolean isNew = !running.isEmpty() && !hasHadInterrupt;
+    isInterruptDue |= isNew;
+    return isNew;
+  }
+
+  /**
+   * Interrupts this thread now if that is due, so that the interrupt does not hit its clean-up
+   * later.
+   */
+  static void takeDueInterrupt() {
+    WorkScope scope = CURRENT.get();
+    if (scope != null) {
+      scope.deliver();
     }
   }
 
-  private void interrupt() {
-    if (isShielded) {
-      isInterruptPostponed = true;
-      return;
+  private void deliver() {
+    interrupting.lock();
+    try {
+      if (beginInterrupt()) {
+        thread.interrupt();
+      }
+    } finally {
+      interrupting.unlock();
     }
+  }
+
+  private synchronized boolean beginInterrupt() {
+    if (!isInterruptDue || isShielded) {
+      return false;
+    }
+    isInterruptDue = false;
     if (!ownsFlag && !thread.isInterrupted()) {
       ownsFlag = true;
       pollLater();
     }
-    thread.interrupt();
+    return true;
   }
 
   private void pollLater() {
@@ -115,7 +183,8 @@ public final class WorkScope {
   }
 
   private synchronized void poll() {
-    ownsFlag &= thread.isInterrupted();
+    // An interrupt that has begun may not have set the flag yet.
+    ownsFlag &= interrupting.isLocked() || thread.isInterrupted();
     if (ownsFlag) {
       pollLater();
     }
@@ -134,14 +203,18 @@ public final class WorkScope {
   public static void interruptAgain(@Nullable Exception failure) {
     WorkScope scope = CURRENT.get();
     if (scope != null) {
-      synchronized (scope) {
-        if (scope.isStopped()) {
-          scope.noteCleared(failure);
-          scope.earlierFailure = failure;
-          scope.interrupt();
-        }
-      }
+      scope.betweenInterrupts(() -> scope.markDueAgain(failure));
+      scope.deliver();
     }
+  }
+
+  private boolean markDueAgain(@Nullable Exception failure) {
+    if (isStopped()) {
+      noteCleared(failure);
+      earlierFailure = failure;
+      isInterruptDue = true;
+    }
+    return isInterruptDue;
   }
 
   /**
@@ -196,18 +269,9 @@ public final class WorkScope {
   @CanIgnoreReturnValue
   public static <T, X extends Exception> T shield(Step<T, X> step) throws X {
     WorkScope scope = open();
-    boolean wasShielded;
-    boolean wasInterrupted;
-    synchronized (scope) {
-      wasShielded = scope.isShielded;
-      wasInterrupted = Thread.interrupted();
-      if (wasInterrupted && scope.ownsFlag) {
-        scope.isInterruptPostponed = true;
-        wasInterrupted = false;
-      }
-      scope.ownsFlag = false;
-      scope.isShielded = true;
-    }
+    // Only this thread changes the field.
+    boolean wasShielded = scope.isShielded;
+    boolean wasInterrupted = scope.betweenInterrupts(scope::beginShield);
     try {
       return step.run();
     } finally {
@@ -229,11 +293,20 @@ public final class WorkScope {
         });
   }
 
-  private synchronized void endShield() {
-    isShielded = false;
-    if (isInterruptPostponed) {
-      isInterruptPostponed = false;
-      interrupt();
+  /** Clears the flag, and returns whether it was set from outside. */
+  private boolean beginShield() {
+    boolean wasSet = Thread.interrupted();
+    boolean wasOwn = wasSet && ownsFlag;
+    isInterruptDue |= wasOwn;
+    ownsFlag = false;
+    isShielded = true;
+    return wasSet && !wasOwn;
+  }
+
+  private void endShield() {
+    synchronized (this) {
+      isShielded = false;
     }
+    deliver();
   }
 }

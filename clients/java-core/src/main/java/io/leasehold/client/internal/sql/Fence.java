@@ -69,12 +69,19 @@ public final class Fence {
   /**
    * Checks the arguments. Any risk from here on forbids the commit.
    *
-   * @param keys one or more holds, whose rows are locked in the order of their names
+   * @param keys one or more holds, to which the other locks of their calls are added. Their rows
+   *     are locked in the order of their names
    * @param maxIdle null for the hold's TTL
    */
   public Fence(List<HeldKey> keys, @Nullable Duration maxIdle) {
     require(!keys.isEmpty(), "a hold");
-    rows = keys.stream().distinct().map(Row::of).sorted(Comparator.comparing(Row::lock)).toList();
+    rows =
+        keys.stream()
+            .flatMap(key -> key.stops().group().stream())
+            .distinct()
+            .map(Row::of)
+            .sorted(Comparator.comparing(Row::lock))
+            .toList();
     core = keys.get(0).core();
     ttl = core.kept().ttl(keys.get(0).lease().kept());
     Duration idle = maxIdle == null ? ttl : maxIdle;

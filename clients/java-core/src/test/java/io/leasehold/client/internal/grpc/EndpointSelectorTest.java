@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import io.grpc.Status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -52,6 +53,16 @@ final class EndpointSelectorTest {
     selector.removeDiscovered(X);
     assertThat(selector.current()).isEqualTo(A);
     assertThat(selector.discovered()).isEmpty();
+  }
+
+  @Test
+  void aMemberThatWasJustSilentIsSkippedDuringAnElection() {
+    Status noLeader = Status.UNAVAILABLE.withDescription("etcdserver: no leader");
+    selector.note(A, Status.DEADLINE_EXCEEDED);
+    selector.note(B, noLeader);
+    assertThat(left(4)).isEqualTo("cbcb");
+    nowNanos += Duration.ofSeconds(5).toNanos();
+    assertThat(left(2)).as("it may be the only member with a quorum").contains("a");
   }
 
   @Test
