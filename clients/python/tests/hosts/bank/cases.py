@@ -175,7 +175,7 @@ class InProduction(Common, TransactionTestCase):
     def test_a_lock_opens_no_connection(self):
         connections.close_all()
         lock()
-        self.assertEqual([it.connection for it in connections.all()], [None] * 3)
+        self.assertEqual([it.connection for it in connections.all()], [None] * 4)
 
     def test_callbacks_after_the_commit_take_locks(self):
         tokens = []
