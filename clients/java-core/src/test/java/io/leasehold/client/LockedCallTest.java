@@ -46,7 +46,7 @@ final class LockedCallTest {
   }
 
   private Hold take() throws InterruptedException {
-    return LeasedLocks.take(cluster.core, "l", SOON, DEFAULTS.ttl).orElseThrow();
+    return LeasedLocks.take(cluster.core, "l", SOON, LockOptions.DEFAULT_TTL).orElseThrow();
   }
 
   private void awaitFree() {
