@@ -3,8 +3,8 @@
 const { warn } = require("./errors.js");
 const { refuseDeferred } = require("./results.js");
 
-// What a template makes of a missing value, and of an object without a toString of its own.
-const NO_VALUE = /(?<![\p{L}\p{N}])undefined(?![\p{L}\p{N}])|\[object \w+\]/u;
+// What a template makes of a missing last value, and of an object without a toString of its own.
+const NO_VALUE = /(?<![\p{L}\p{N}])undefined$|\[object \w+\]/u;
 
 /**
  * Throws for an option that would otherwise be ignored.

@@ -27,12 +27,13 @@ def open_transaction() -> str | None:
         if connection is not None and connection.in_atomic_block:
             if is_in_application_block(connection):
                 return f"Django's atomic block on the database {alias!r}"
-        elif not _autocommits(connection, connections.databases[alias]):
+        elif not _autocommits(connection, connections.databases[alias] if alias == "default" else {}):
             return f"a transaction of Django, whose database {alias!r} has autocommit turned off"
     return None
 
 
 def _autocommits(connection: Any, settings: dict[str, object]) -> bool:
+    """Before its first statement, only the default database counts: the program may never use another."""
     is_connected = connection is not None and connection.connection is not None
     return bool(connection.autocommit if is_connected else settings.get("AUTOCOMMIT", True))
 

@@ -58,4 +58,5 @@ def _refuse(claim: BaseClaim, step: Step, of_django: str | None) -> None:
         problem = _PROBLEMS[step].format(claim.subject, "the enclosing hold.transaction")
         raise RuntimeError(f"{problem}. For several locks, use client.locks. {_OPT_OUT}")
     if of_django:
-        raise RuntimeError(f"{_PROBLEMS[step].format(claim.subject, of_django)}. {_DJANGO_ADVICE}. {_OPT_OUT}")
+        advice = f" {_DJANGO_ADVICE}." if step != "run" and "atomic" in of_django else ""
+        raise RuntimeError(f"{_PROBLEMS[step].format(claim.subject, of_django)}.{advice} {_OPT_OUT}")

@@ -168,9 +168,13 @@ class InProduction(Common, TransactionTestCase):
         self.assertTrue(lock())
 
     def test_the_setting_autocommit_counts_before_the_first_statement(self):
-        settings = connections["other"].settings_dict
+        settings = connections["default"].settings_dict
         with mock.patch.dict(settings, AUTOCOMMIT=False), ThreadPoolExecutor() as threads, self.refused():
             threads.submit(lock).result(30)
+
+    def test_an_unused_database_without_autocommit_does_not_count(self):
+        with mock.patch.dict(connections["other"].settings_dict, AUTOCOMMIT=False), ThreadPoolExecutor() as threads:
+            self.assertTrue(threads.submit(lock).result(30))
 
     def test_a_lock_opens_no_connection(self):
         connections.close_all()

@@ -6,6 +6,7 @@ import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.PendingLock;
+import io.leasehold.client.internal.lock.UnguardedLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.lock.WorkScope;
 import io.leasehold.client.internal.protocol.WaitQueue;
@@ -169,7 +170,7 @@ public final class DistributedLock implements Lock {
             Acquisition.startBlocking(core, session.lockSpec(queue, 0), leases.get(), timeout);
         Optional<HeldKey> taken = waiter.await(pending);
         held = taken.orElse(null);
-        taken.ifPresent(HeldKey::refreshCachedData);
+        taken.ifPresent(UnguardedLock::ofThread);
       } else if (!key.isHeld()) {
         throw key.lost();
       }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
+import io.leasehold.client.internal.lock.UnguardedLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.lock.WorkScope;
 import io.leasehold.client.internal.protocol.LockSpec;
@@ -39,6 +40,8 @@ public final class Hold implements AutoCloseable {
 
   /** Counts the call that has taken this, and the stages of {@link Holds#keepUntil}. */
   private final AtomicInteger users = new AtomicInteger(1);
+
+  private volatile boolean hasHadStage;
 
   /** The instant before which closing this does not free it; null for none. */
   private volatile @Nullable Long notBeforeNanos;
@@ -96,7 +99,7 @@ public final class Hold implements AutoCloseable {
     LockSpec lock = session.lockSpec(queue, session.nextHold());
     Optional<HeldKey> taken =
         Acquisition.startBlocking(session.core(), lock, session.currentLease(), timeout).await();
-    taken.ifPresent(HeldKey::refreshCachedData);
+    taken.ifPresent(UnguardedLock::ofHold);
     return taken.map(held -> closedByCaller(held, Kind.OWN_KEY));
   }
 
@@ -423,8 +426,13 @@ public final class Hold implements AutoCloseable {
     givenBack.complete(null);
   }
 
-  void addUser() {
+  void addStage() {
+    hasHadStage = true;
     users.incrementAndGet();
+  }
+
+  boolean hasHadStage() {
+    return hasHadStage;
   }
 
   boolean hasSeveralUsers() {

@@ -5,6 +5,7 @@ import io.leasehold.client.internal.lock.EnclosingWork;
 import io.leasehold.client.internal.lock.GuardedWork;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -74,21 +75,41 @@ public final class Holds implements Iterable<Hold> {
    *     nothing
    */
   public <T> CompletableFuture<T> keepUntil(CompletionStage<T> stage) {
+    CompletableFuture<?> done = stage.handle((value, failure) -> true).toCompletableFuture();
     CompletionStage<T> guarded = stage;
+    List<CompletableFuture<?>> releases = new ArrayList<>();
     for (Hold hold : this) {
-      hold.addUser();
+      hold.addStage();
       CompletionStage<T> inner = guarded;
       guarded = GuardedWork.start(hold.held(), new EnclosingWork(List.of()), () -> inner);
     }
     CompletionStage<T> outcome = guarded;
     // The outcome fails early if a lock is at risk already.
-    CompletionStage<Boolean> ended =
-        stage
-            .handle((value, failure) -> true)
-            .thenCombine(outcome.handle((value, failure) -> true), Boolean::logicalAnd);
+    CompletableFuture<?> ended =
+        done.thenCombine(outcome.handle((value, failure) -> true), (first, second) -> true);
+    for (Hold hold : this) {
+      releases.add(
+          CompletableFuture.anyOf(ended, whenLost(hold)).thenCompose(over -> hold.leave()));
+    }
+    releases.add(ended);
     return CallFutures.on(
         all().get(0).held().core().lockResults(),
-        ended.thenCompose(both -> leave()).thenCompose(left -> outcome).toCompletableFuture());
+        CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new))
+            .thenCompose(left -> outcome));
+  }
+
+  /**
+   * A stage that never completes must not keep the callers of this process from a lock that it has
+   * lost.
+   */
+  private static CompletableFuture<?> whenLost(Hold hold) {
+    return hold.held()
+        .ended()
+        .thenCompose(
+            reason ->
+                reason == LossReason.CLOSED
+                    ? new CompletableFuture<>()
+                    : CompletableFuture.completedFuture(true));
   }
 
   /** Calls {@link Hold#leave} for all holds; a direct future. */

@@ -1,11 +1,13 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.EnclosingTransactions;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.PendingLock;
+import io.leasehold.client.internal.lock.UnguardedLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
@@ -34,13 +36,14 @@ final class LeasedLocks {
                 options.ownLease(core),
                 options.beginWait(core.clock()))
             .await();
-    taken.ifPresent(HeldKey::refreshCachedData);
+    taken.ifPresent(UnguardedLock::ofHold);
     return taken.map(Hold::withOwnLease).map(options::limit);
   }
 
   /** Takes a lock as above, without a thread that waits. */
   static CompletableFuture<Optional<Hold>> takeAsync(
       ClientContext core, String name, Duration wait, Duration ttl) {
+    EnclosingTransactions.requireNoneForLock(name);
     PendingLock pending;
     try {
       pending = start(core, name, wait, ttl);

@@ -1,18 +1,21 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.WorkScope;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Orders the calls that want the same lock on one lease, since that lease can have only one key in
  * the lock's queue. Any thread.
  */
 final class LocalTurns {
+  private static final Logger LOG = LoggerFactory.getLogger(ReentrantLocks.class);
+
   private final Map<String, Turn> turns = new ConcurrentHashMap<>();
 
   /** Admits one call at a time to a lock, in the order of their arrival. */
@@ -23,8 +26,8 @@ final class LocalTurns {
     /** Changes only within the map's atomic updates. */
     private int calls;
 
-    /** The key of the latest call that got the lock. */
-    volatile @Nullable HeldKey holder;
+    /** The hold of the latest call that got the lock. */
+    volatile @Nullable Hold holder;
 
     private Turn(String name) {
       this.name = name;
@@ -56,8 +59,18 @@ final class LocalTurns {
     }
 
     boolean isHeldSafely() {
-      HeldKey key = holder;
-      return key != null && key.state() == LeaseState.ALIVE;
+      Hold hold = holder;
+      return hold != null && hold.held().state() == LeaseState.ALIVE;
+    }
+
+    /** Warns if a stage keeps the lock, since that stage may be what waits for it. */
+    void warnOfStage() {
+      Hold hold = holder;
+      if (hold != null && hold.hasHadStage() && hold.isHeld()) {
+        LOG.warn(
+            "a call has waited long for lock {}, which this process keeps until a future completes. If that future needs the call, both wait for ever",
+            name);
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.EnclosingTransactions;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.EnclosingWork;
@@ -75,6 +76,10 @@ final class LockedCall {
    * result.
    */
   <T> CompletableFuture<T> runAsync(Function<Hold, ? extends CompletionStage<T>> work) {
+    if (options.guardsDatabase) {
+      // The caller may wait for the result, and then commit what the work has computed.
+      EnclosingTransactions.requireNoneForLock(name);
+    }
     CompletableFuture<T> result = new CompletableFuture<>();
     acquireFor(result, hold -> begin(hold, work, result));
     return result;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
  * Runs work under locks that share the lease of a session, and that a thread may enter again. It is
@@ -140,7 +141,7 @@ public final class ReentrantLocks implements LockCalls {
   private Hold acquire(MultiLockCall call, String name) throws InterruptedException {
     Session owner = session.inClusterOf(name);
     LocalTurns.Turn turn = turns.join(name);
-    if (!turn.await(call.timeout.leftNanos())) {
+    if (!await(turn, owner, call.timeout.leftNanos())) {
       if (!turn.isHeldSafely()) {
         requireAnswer(owner.core(), name);
       }
@@ -148,8 +149,8 @@ public final class ReentrantLocks implements LockCalls {
     }
     try {
       HeldKey key = call.await(owner.core(), name, owner.anyLease());
-      turn.holder = key;
       Hold hold = Hold.of(key, key::release);
+      turn.holder = hold;
       var unused = hold.givenBack().thenRun(turn::end);
       return hold;
     } catch (Throwable e) {
@@ -159,6 +160,19 @@ public final class ReentrantLocks implements LockCalls {
         requireAnswer(owner.core(), name);
       }
       throw e;
+    }
+  }
+
+  private static boolean await(LocalTurns.Turn turn, Session owner, long nanos)
+      throws InterruptedException {
+    if (turn.holder == null) {
+      return turn.await(nanos);
+    }
+    Future<?> warning = owner.core().after(owner.ttl().toNanos(), turn::warnOfStage);
+    try {
+      return turn.await(nanos);
+    } finally {
+      warning.cancel(false);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.leasehold.client;
 
 import java.sql.Connection;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
@@ -13,13 +14,15 @@ import javax.sql.DataSource;
  * {@linkplain LockOptions#guardsDatabase guard no database}, are not reported.
  */
 public interface TransactionFramework {
-  /** Decides whether the transactions of one piece of work may commit. */
+  /** Decides whether the transactions that begin under one lock may commit. */
+  @FunctionalInterface
   interface CommitCheck {
-    /** Returns whether the work has released its own lock, and so continues without it. */
-    boolean isReleased();
-
-    /** Throws {@link LeaseLostException} if the lock has been at risk since the work began. */
-    void requireCommittable();
+    /**
+     * Returns what a transaction that begins now must run before its commit, and which throws
+     * {@link LeaseLostException} after a risk. It is empty, and stays so, once the thread goes on
+     * without the lock.
+     */
+    Optional<Runnable> begin();
   }
 
   /** Returns whether this thread is in a transaction that can still write. */
@@ -27,6 +30,11 @@ public interface TransactionFramework {
 
   /** Reports that this thread has a new lock, so that data which it has cached may be stale. */
   void lockAcquired(BooleanSupplier isHeld);
+
+  /**
+   * Reports that this thread has a lock without guarded work, as from {@link LeaseClient#tryHold}.
+   */
+  void addCheck(CommitCheck check);
 
   /** Runs work under a lock. A transaction that the work begins must pass the check to commit. */
   <T> T runUnderLock(CommitCheck check, Callable<T> work) throws Exception;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.event.Level;
 
 /** Tests the locks behind Spring's {@code LeaseLocks}. */
 @Timeout(60)
@@ -110,6 +111,26 @@ final class ReentrantLocksTest {
     stage.complete("done");
     assertThatThrownBy(kept.get(0)::join).hasCauseInstanceOf(LeaseLostException.class);
     assertThat(cluster.queue("app-")).isEmpty();
+  }
+
+  @Test
+  void aStageThatNeverCompletesIsReportedAndBlocksOnlyWhileItHasTheLock() throws Exception {
+    Bytes key =
+        locks.callWithLocks(
+            List.of("a"),
+            holds -> {
+              var unused = holds.keepUntil(new CompletableFuture<>());
+              return holds.get("a").key();
+            });
+    var waiter = BackgroundCall.start(() -> locks.callWithLock("a", Hold::requireHeld));
+    cluster.awaitThat(
+        "a warning",
+        () -> {
+          cluster.pass(Duration.ofSeconds(1));
+          return !RecordedLogs.lines(Level.WARN, "both wait for ever").isEmpty();
+        });
+    cluster.member.delete(key.text());
+    assertThat(waiter.get()).isPositive();
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.leasehold.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.leasehold.client.DistributedLock;
 import io.leasehold.client.HeldWork;
 import io.leasehold.client.Hold;
 import io.leasehold.client.Leadership;
@@ -76,6 +78,12 @@ final class LockedTransactionsIT extends BankCases {
       work.run();
     }
 
+    @Locked("accounts")
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    void depositInNewTransaction(Account account) {
+      account.deposit(1);
+    }
+
     @Locked(value = "accounts", fenced = true)
     @Transactional
     public void fenced(Runnable work) {
@@ -119,6 +127,15 @@ final class LockedTransactionsIT extends BankCases {
         case "withLock" -> client.withLock("accounts", hold -> work.run());
         case "withLocks" -> client.withLocks(List.of("other", "accounts"), holds -> work.run());
         case "session" -> session.lock("accounts").runWhileHeld(held);
+        case "lock" -> {
+          DistributedLock lock = session.lock("accounts");
+          lock.lock();
+          try {
+            work.run();
+          } finally {
+            lock.unlock();
+          }
+        }
         case "writer" -> {
           try (Hold hold = session.readWriteLock("accounts").write()) {
             hold.runWhileHeld(held);
@@ -142,7 +159,14 @@ final class LockedTransactionsIT extends BankCases {
 
   static List<String> ways() {
     return List.of(
-        "annotation", "LeaseLocks", "withLock", "withLocks", "session", "writer", "tryHold");
+        "annotation",
+        "LeaseLocks",
+        "withLock",
+        "withLocks",
+        "session",
+        "lock",
+        "writer",
+        "tryHold");
   }
 
   private static void execute(Executable work) {
@@ -157,6 +181,25 @@ final class LockedTransactionsIT extends BankCases {
         .hasMessageContainingAll(REFUSAL, "guardsDatabase");
     assertThat(balance()).isZero();
     assertThat(client.holder("accounts")).isEmpty();
+  }
+
+  @Test
+  void anAsynchronousLockInsideAWritingTransactionIsRefused() {
+    inPlainTransaction(
+        () ->
+            assertThatThrownBy(
+                    () -> client.withLockAsync("accounts", CompletableFuture::completedFuture))
+                .hasMessageContaining(REFUSAL));
+  }
+
+  @Test
+  void aMethodThatWritesIsRefusedEvenInsideAReadOnlyTransaction() {
+    TransactionTemplate readOnly =
+        new TransactionTemplate(context.getBean(JpaTransactionManager.class));
+    readOnly.setReadOnly(true);
+    assertThatThrownBy(
+            () -> readOnly.executeWithoutResult(status -> bank.inTransaction(this::deposit)))
+        .hasMessageContaining(REFUSAL);
   }
 
   @Test
@@ -232,6 +275,8 @@ final class LockedTransactionsIT extends BankCases {
         () -> {
           bank.inNewTransaction(this::deposit);
           assertThat(balance()).as("committed under the lock").isOne();
+          assertThatThrownBy(() -> bank.depositInNewTransaction(account()))
+              .hasMessageContaining(REFUSAL);
         });
   }
 
@@ -348,6 +393,52 @@ final class LockedTransactionsIT extends BankCases {
     assertThatThrownBy(() -> underLock(way, () -> inPlainTransaction(overtaken)))
         .isInstanceOf(LeaseLostException.class);
     assertThat(balance()).isEqualTo(10);
+  }
+
+  private Hold take() throws InterruptedException {
+    return client.tryHold("accounts", Duration.ofSeconds(30), Duration.ofSeconds(10)).orElseThrow();
+  }
+
+  private void depositAnd(Runnable rest) {
+    inPlainTransaction(
+        () -> {
+          deposit();
+          rest.run();
+        });
+  }
+
+  @Test
+  void aLockWithoutGuardedWorkVetoesTheCommitAfterItsLossOrRelease() throws Exception {
+    Hold broken = take();
+    Runnable loss =
+        () -> {
+          client.breakLock("accounts");
+          broken.lost().join();
+        };
+    assertThatThrownBy(() -> depositAnd(loss)).isInstanceOf(LeaseLostException.class);
+    Hold closedEarly = take();
+    assertThatThrownBy(() -> depositAnd(closedEarly::release))
+        .isInstanceOf(LeaseLostException.class);
+    try (Session session = client.openSession(Duration.ofSeconds(10))) {
+      DistributedLock lock = session.lock("accounts");
+      assertThat(lock.tryLock(Duration.ofSeconds(30))).isTrue();
+      client.breakLock("accounts");
+      await().pollInSameThread().until(() -> !lock.isHeld());
+      assertThatThrownBy(() -> inPlainTransaction(this::deposit))
+          .isInstanceOf(LeaseLostException.class);
+      lock.release();
+    }
+    inPlainTransaction(this::deposit);
+    assertThat(balance()).isOne();
+  }
+
+  @Test
+  void aHoldThatEndsElsewhereVetoesNoTransactionOfTheThreadThatTookIt() throws Exception {
+    Hold passedOn = take();
+    depositAnd(() -> CompletableFuture.runAsync(passedOn::release).join());
+    Hold abandoned = take();
+    depositAnd(() -> abandoned.atMost(Duration.ofMillis(1)).lost().join());
+    assertThat(balance()).isEqualTo(2);
   }
 
   @Test

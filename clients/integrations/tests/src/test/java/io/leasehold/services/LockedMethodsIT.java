@@ -24,6 +24,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
@@ -165,7 +167,15 @@ final class LockedMethodsIT {
 
   @Test
   void aValueThatIdentifiesNothingFailsTheCall() {
-    for (Object value : Arrays.asList(null, new Object(), orders, new byte[1], List.of(1, 2))) {
+    for (Object value :
+        Arrays.asList(
+            null,
+            new Object(),
+            orders,
+            new byte[1],
+            List.of(1, 2),
+            Optional.empty(),
+            Optional.of(new byte[1]))) {
       assertThatThrownBy(() -> orders.ship(value, runs::incrementAndGet))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContainingAll("Orders.ship", "#id");
@@ -212,6 +222,7 @@ final class LockedMethodsIT {
         "${id}",
         "#{id}",
         "#{#idd}",
+        "#{@orders}",
         "#{#id",
         ""
       })
@@ -264,6 +275,25 @@ final class LockedMethodsIT {
     }
   }
 
+  static class OfMvc {
+    @Locked("a")
+    public Callable<String> run() {
+      return () -> "";
+    }
+  }
+
+  static class FencedStage {
+    @Locked(value = "a", fenced = true)
+    public CompletableFuture<String> run() {
+      return new CompletableFuture<>();
+    }
+  }
+
+  @Test
+  void aFenceThatWouldNotCoverAStageIsRefusedAtTheStart() {
+    assertRefused(EMPTY.withBean(FencedStage.class), "a synchronous or @Async method for fenced");
+  }
+
   static class OfFlow {
     @Locked("a")
     public Flow.Publisher<String> run() {
@@ -279,7 +309,8 @@ final class LockedMethodsIT {
         Static.class,
         OfRxJava.class,
         OfReactor.class,
-        OfFlow.class
+        OfFlow.class,
+        OfMvc.class
       })
   void aMethodThatCannotBeLockedIsRefusedAtTheStart(Class<?> bean) {
     assertRefused(EMPTY.withBean(bean), "@Locked needs a method that is not");

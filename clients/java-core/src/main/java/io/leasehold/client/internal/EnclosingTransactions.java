@@ -34,6 +34,9 @@ public final class EnclosingTransactions {
     public void lockAcquired(BooleanSupplier isHeld) {}
 
     @Override
+    public void addCheck(CommitCheck check) {}
+
+    @Override
     public <T> T runUnderLock(CommitCheck check, Callable<T> work) throws Exception {
       return work.call();
     }

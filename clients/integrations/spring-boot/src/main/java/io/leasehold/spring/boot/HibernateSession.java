@@ -21,6 +21,7 @@ import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.RefreshContext;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.proxy.HibernateProxy;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.Type;
@@ -123,7 +124,7 @@ final class HibernateSession implements OrmSession {
       loadedEntities().forEach(cached -> markEqualColumnsClean(cached, undo));
       if (session.isDirty()) {
         throw new IllegalStateException(
-            "an entity was changed before the lock or its fence, so the change may rest on stale data; change it in the transaction under the lock");
+            "an entity was changed before the lock or its fence, so the change may rest on stale data; change it under the lock, or set guardsDatabase to false if the lock guards something else");
       }
     } finally {
       undo.forEach(Runnable::run);
@@ -230,6 +231,12 @@ final class HibernateSession implements OrmSession {
             persister.getValues(cached.entity()), persister.getPropertyTypes());
     context.removeEntityHolder(cached.entry().getEntityKey());
     context.removeEntry(cached.entity());
+  }
+
+  @Override
+  public boolean manages(Object candidate) {
+    return candidate instanceof HibernateProxy
+        || session.getPersistenceContextInternal().isEntryFor(candidate);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.leasehold.spring.boot;
 
+import jakarta.persistence.EntityManager;
 import java.util.Optional;
 import org.springframework.orm.jpa.EntityManagerHolder;
 
@@ -8,7 +9,11 @@ final class JpaSession implements OrmSession {
   private static final boolean HAS_HIBERNATE =
       SpringTransactions.isPresent("org.hibernate.Session");
 
-  private JpaSession() {}
+  private final EntityManager entities;
+
+  private JpaSession(EntityManager entities) {
+    this.entities = entities;
+  }
 
   static OrmSession in(Object resource) {
     if (!(resource instanceof EntityManagerHolder holder)) {
@@ -16,7 +21,7 @@ final class JpaSession implements OrmSession {
     }
     Optional<OrmSession> known =
         HAS_HIBERNATE ? HibernateSession.of(holder.getEntityManager()) : Optional.empty();
-    return known.orElseGet(JpaSession::new);
+    return known.orElseGet(() -> new JpaSession(holder.getEntityManager()));
   }
 
   @Override
@@ -24,6 +29,12 @@ final class JpaSession implements OrmSession {
     throw new IllegalStateException(
         "the EntityManager was opened before the lock, and only Hibernate's entities can be refreshed;"
             + " set spring.jpa.open-in-view=false");
+  }
+
+  @Override
+  public boolean manages(Object candidate) {
+    return entities.getMetamodel().getEntities().stream()
+        .anyMatch(type -> type.getJavaType().isInstance(candidate));
   }
 
   @Override

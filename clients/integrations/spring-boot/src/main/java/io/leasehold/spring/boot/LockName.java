@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.DefaultParameterNameDiscoverer;
@@ -15,6 +16,7 @@ import org.springframework.expression.ParserContext;
 import org.springframework.expression.common.CompositeStringExpression;
 import org.springframework.expression.spel.ExpressionState;
 import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.BeanReference;
 import org.springframework.expression.spel.ast.CompoundExpression;
 import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
@@ -29,6 +31,10 @@ final class LockName {
   /** Matches {@code {id}}, {@code %s}, and a {@code #id} that does not continue a word. */
   private static final Pattern OTHER_TEMPLATE =
       Pattern.compile("\\{.*}|%[sd]\\b|(?<!\\p{Alnum})#[\\p{Alpha}_]");
+
+  /** Matches the result of {@link Object#toString}, also of a part or behind a proxy. */
+  private static final Pattern DEFAULT_TEXT =
+      Pattern.compile("(\\b\\p{Upper}|\\[)[\\w$;/.]*@\\p{XDigit}{1,8}(?![\\w.-])");
 
   private final String template;
   private final Method method;
@@ -101,6 +107,9 @@ final class LockName {
 
   private void requireKnownVariables(SpelNode node) {
     String text = node.toStringAST();
+    if (node instanceof BeanReference) {
+      throw refusal("cannot refer to the bean " + text + "; use a property, as in ${app.region}");
+    }
     if (node instanceof VariableReference
         && !text.equals("#this")
         && !variables.containsKey(text.substring(1))) {
@@ -162,11 +171,13 @@ final class LockName {
       }
     }
     Object value = node.getValue(state);
-    if (value == null) {
+    if (value == null || value.equals(Optional.empty())) {
       throw new IllegalArgumentException(
           describe("needs " + node.toStringAST() + ", which is null"));
     }
-    if (value instanceof Collection<?> || value.getClass().isArray()) {
+    if (value instanceof Collection<?>
+        || value instanceof Map<?, ?>
+        || value.getClass().isArray()) {
       throw new IllegalArgumentException(
           describe(
               "needs one value for "
@@ -174,17 +185,14 @@ final class LockName {
                   + "; lock each element with LeaseLocks.withLocks"));
     }
     String text = value.toString();
-    // Unlike a look at the method, this also sees through a proxy.
-    for (Class<?> type = value.getClass(); type != null; type = type.getSuperclass()) {
-      if (!(value instanceof String) && text.startsWith(type.getName() + "@")) {
-        throw new IllegalArgumentException(
-            describe(
-                "cannot use "
-                    + node.toStringAST()
-                    + ": "
-                    + type.getName()
-                    + " has no toString of its own. Use its ID"));
-      }
+    if (!(value instanceof CharSequence) && DEFAULT_TEXT.matcher(text).find()) {
+      throw new IllegalArgumentException(
+          describe(
+              "cannot use "
+                  + node.toStringAST()
+                  + ", whose default toString differs for each object: "
+                  + text
+                  + ". Use its ID"));
     }
     return text;
   }

@@ -58,7 +58,7 @@ final class LockedInterceptor implements MethodInterceptor {
     AtomicReference<@Nullable Object> result = new AtomicReference<>();
     Function<TransactionOutcomes, HoldsCall<Object, Exception>> body =
         outcomes -> {
-          HoldsCall<Object, Exception> work = holds -> run(call, holds, result);
+          HoldsCall<Object, Exception> work = holds -> run(call, method, holds, result);
           return method.isFenced() ? transactions.obtain().fence(work, method, outcomes) : work;
         };
     Callable<Boolean> attempt =
@@ -70,7 +70,7 @@ final class LockedInterceptor implements MethodInterceptor {
     boolean hasRun =
         names.stream().allMatch(available::isHeldHere)
             ? attempt.call()
-            : transactions.obtain().aroundNewLock(method, attempt);
+            : transactions.obtain().aroundNewLock(method, call.getArguments(), attempt);
     if (!hasRun) {
       if (!method.skipsIfBusy()) {
         throw new LockBusyException(label, method.maxWait().orElseThrow());
@@ -86,11 +86,15 @@ final class LockedInterceptor implements MethodInterceptor {
 
   /** Runs the method, and returns what the client must check for unfinished work. */
   private static Object run(
-      MethodInvocation call, Holds holds, AtomicReference<@Nullable Object> result)
+      MethodInvocation call,
+      LockedMethod method,
+      Holds holds,
+      AtomicReference<@Nullable Object> result)
       throws Exception {
     Object returned = proceed(call);
     if (returned instanceof CompletionStage<?> stage && !stage.toCompletableFuture().isDone()) {
       CompletableFuture<?> kept = holds.keepUntil(stage);
+      method.requireUnfenced();
       result.set(call.getMethod().getReturnType().isInstance(kept) ? kept : stage);
       return true;
     }

@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.UnaryOperator;
@@ -18,12 +20,21 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 
 /** Reads the attributes of a {@link Locked} method, and resolves their placeholders. Immutable. */
 final class LockedMethod {
   private static final String LONGEST_FIRE_TIME = "2000-01-01T00:00:01Z";
+
+  /** Spring MVC runs these after the method has returned. */
+  private static final Set<String> DEFERRED_RESULTS =
+      Set.of(
+          Callable.class.getName(),
+          "org.springframework.web.context.request.async.DeferredResult",
+          "org.springframework.web.context.request.async.WebAsyncTask",
+          "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
   private final Method method;
   private final Locked locked;
@@ -57,13 +68,27 @@ final class LockedMethod {
         "a method that is not private, final or static, since Spring's proxy cannot intercept those");
     require(
         !isLazy(),
-        "a method that is not reactive or suspending, since its work would run after the release."
+        "a method that is not reactive, suspending or deferred, since its work would run after the release."
             + " Return a CompletableFuture, or use LeaseClient.withLockAsync");
+    if (CompletionStage.class.isAssignableFrom(method.getReturnType())
+        && !AnnotatedElementUtils.hasAnnotation(method, Async.class)
+        && !AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class)) {
+      requireUnfenced();
+    }
+  }
+
+  /** Refuses {@code fenced} for a method whose work goes on in a stage. */
+  void requireUnfenced() {
+    require(
+        !isFenced(),
+        "a synchronous or @Async method for fenced, which covers only the method's own thread."
+            + " Remove fenced, and pass the hold to FencedTransactions in the future's work");
   }
 
   private boolean isLazy() {
     Class<?> type = method.getReturnType();
     return KotlinDetector.isSuspendingFunction(method)
+        || DEFERRED_RESULTS.contains(type.getName())
         || Flow.Publisher.class.isAssignableFrom(type)
         || (!CompletionStage.class.isAssignableFrom(type)
             && ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null);
@@ -127,6 +152,10 @@ final class LockedMethod {
 
   LockOptions optionsWithoutLimit() {
     return LockOptions.defaults().guardsDatabase(locked.guardsDatabase());
+  }
+
+  boolean guardsDatabase() {
+    return locked.guardsDatabase();
   }
 
   boolean skipsIfBusy() {

@@ -2,9 +2,13 @@ package io.leasehold.spring.boot;
 
 import io.leasehold.client.HoldsCall;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -16,6 +20,8 @@ import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /** Connects {@link Locked} methods to the application's transaction managers. Any thread. */
 final class ManagedTransactions implements MethodTransactions, BeanPostProcessor, PriorityOrdered {
@@ -43,11 +49,21 @@ final class ManagedTransactions implements MethodTransactions, BeanPostProcessor
 
   @Override
   @SuppressWarnings("try") // The suspension only has to end.
-  public <T> T aroundNewLock(LockedMethod method, Callable<T> call) throws Exception {
+  public <T> T aroundNewLock(LockedMethod method, @Nullable Object[] arguments, Callable<T> call)
+      throws Exception {
+    TransactionAttribute own =
+        method.guardsDatabase() && ThreadTransactions.isInTransaction()
+            ? annotations.getTransactionAttribute(method.reflected(), null)
+            : null;
+    boolean leavesEnclosing = own != null && leavesEnclosingTransaction(own, arguments);
+    if (own != null && !leavesEnclosing && !own.isReadOnly() && !ThreadTransactions.isWriting()) {
+      // Some drivers take read-only as a hint, and would commit the writes after the release.
+      throw new IllegalStateException(
+          ClassUtils.getQualifiedMethodName(method.reflected())
+              + " writes, so it cannot take its lock inside a transaction, even a read-only one. Call it outside that transaction");
+    }
     try (ThreadTransactions.Suspension outer =
-        leavesEnclosingTransaction(method)
-            ? ThreadTransactions.suspend()
-            : ThreadTransactions.Suspension.NONE) {
+        leavesEnclosing ? ThreadTransactions.suspend() : ThreadTransactions.Suspension.NONE) {
       if (method.isFenced()) {
         FenceScope.requireNoTransaction();
         StaleSessions.postpone();
@@ -58,13 +74,43 @@ final class ManagedTransactions implements MethodTransactions, BeanPostProcessor
     }
   }
 
-  /** Such a method commits its own work before it releases the lock. */
-  private boolean leavesEnclosingTransaction(LockedMethod method) {
-    TransactionAttribute own = annotations.getTransactionAttribute(method.reflected(), null);
-    return own != null
-        && TransactionSynchronizationManager.isActualTransactionActive()
-        && (own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
-            || own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+  /**
+   * Returns whether a method commits its own work before it releases the lock. A change to an
+   * entity of the enclosing transaction would be stored only with that transaction.
+   */
+  private boolean leavesEnclosingTransaction(
+      TransactionAttribute own, @Nullable Object[] arguments) {
+    int propagation = own.getPropagationBehavior();
+    return (propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+            || propagation == TransactionDefinition.PROPAGATION_NOT_SUPPORTED)
+        && ThreadTransactions.manager()
+            .filter(outer -> outer.equals(managerOf(own)))
+            .map(OrmSession::of)
+            .filter(session -> elements(arguments).noneMatch(session::manages))
+            .isPresent();
+  }
+
+  private @Nullable AbstractPlatformTransactionManager managerOf(TransactionAttribute own) {
+    String qualifier = own.getQualifier();
+    if (StringUtils.hasText(qualifier)) {
+      return named(qualifier);
+    }
+    PlatformTransactionManager primary =
+        beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
+    return primary == null ? null : TransactionTracker.attach(primary);
+  }
+
+  private AbstractPlatformTransactionManager named(String qualifier) {
+    return TransactionTracker.attach(
+        BeanFactoryAnnotationUtils.qualifiedBeanOfType(
+            beans, PlatformTransactionManager.class, qualifier));
+  }
+
+  private static Stream<?> elements(@Nullable Object[] arguments) {
+    return Stream.of(arguments)
+        .flatMap(
+            argument -> argument instanceof Collection<?> all ? all.stream() : Stream.of(argument))
+        .filter(Objects::nonNull);
   }
 
   @Override
@@ -75,12 +121,7 @@ final class ManagedTransactions implements MethodTransactions, BeanPostProcessor
     }
     String manager = method.transactionManager();
     Duration maxIdle = method.maxIdle().orElse(null);
-    AbstractPlatformTransactionManager chosen =
-        manager.isBlank()
-            ? null
-            : TransactionTracker.attach(
-                BeanFactoryAnnotationUtils.qualifiedBeanOfType(
-                    beans, PlatformTransactionManager.class, manager));
+    AbstractPlatformTransactionManager chosen = manager.isBlank() ? null : named(manager);
     return holds -> {
       StaleSessions.endPostponement();
       FenceScope scope =

@@ -2,6 +2,7 @@ package io.leasehold.spring.boot;
 
 import io.leasehold.client.HoldsCall;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the attributes of a {@link Locked} method to its transactions. It keeps Spring's
@@ -12,7 +13,8 @@ interface MethodTransactions {
   MethodTransactions NONE =
       new MethodTransactions() {
         @Override
-        public <T> T aroundNewLock(LockedMethod method, Callable<T> call) throws Exception {
+        public <T> T aroundNewLock(
+            LockedMethod method, @Nullable Object[] arguments, Callable<T> call) throws Exception {
           return call.call();
         }
 
@@ -29,7 +31,8 @@ interface MethodTransactions {
    * Runs a call that waits for a lock which this thread does not hold yet, and then runs the
    * method.
    */
-  <T> T aroundNewLock(LockedMethod method, Callable<T> call) throws Exception;
+  <T> T aroundNewLock(LockedMethod method, @Nullable Object[] arguments, Callable<T> call)
+      throws Exception;
 
   /**
    * Returns the work with its transactions fenced.

@@ -1,7 +1,6 @@
 package io.leasehold.spring.boot;
 
 import io.leasehold.client.Hold;
-import io.leasehold.client.TransactionFramework.CommitCheck;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
@@ -24,7 +23,7 @@ final class OpenTransaction implements TransactionSynchronization {
 
   final AbstractPlatformTransactionManager manager;
   private final DefaultTransactionStatus status;
-  private final List<CommitCheck> locks = ThreadTransactions.locks();
+  private final List<Runnable> lockChecks = ThreadTransactions.beginChecks();
   private @Nullable TransactionFence fence;
   private OrmSession session = OrmSession.NONE;
   private boolean hasEnded;
@@ -52,6 +51,10 @@ final class OpenTransaction implements TransactionSynchronization {
     return status.isCompleted();
   }
 
+  boolean isUnderLock() {
+    return !lockChecks.isEmpty();
+  }
+
   boolean isFencedBy(List<Hold> holds) {
     return fence != null && fence.covers(holds);
   }
@@ -71,7 +74,7 @@ final class OpenTransaction implements TransactionSynchronization {
     if (isSynchronized()) {
       TransactionSynchronizationManager.registerSynchronization(this);
     }
-    if (!locks.isEmpty() || ownFence != null) {
+    if (isUnderLock() || ownFence != null) {
       session = OrmSession.of(manager);
     }
     if (ownFence != null) {
@@ -97,7 +100,7 @@ final class OpenTransaction implements TransactionSynchronization {
       if (fence != null) {
         fence.requireCommittable();
       }
-      locks.forEach(CommitCheck::requireCommittable);
+      lockChecks.forEach(Runnable::run);
     } finally {
       beforeEnd();
     }

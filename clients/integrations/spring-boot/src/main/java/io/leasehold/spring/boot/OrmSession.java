@@ -21,6 +21,11 @@ interface OrmSession {
         public void refreshEntities() {}
 
         @Override
+        public boolean manages(Object candidate) {
+          return false;
+        }
+
+        @Override
         public boolean flushesAtCommit() {
           return false;
         }
@@ -55,6 +60,9 @@ interface OrmSession {
    * @throws IllegalStateException if an entity has unsaved changes, or the provider cannot do this
    */
   void refreshEntities();
+
+  /** Returns whether an object is, or may be, an entity of this session. */
+  boolean manages(Object candidate);
 
   boolean flushesAtCommit();
 

@@ -34,6 +34,13 @@ public final class SpringTransactions implements TransactionFramework {
   }
 
   @Override
+  public void addCheck(CommitCheck check) {
+    if (HAS_TRANSACTIONS) {
+      ThreadTransactions.addCheck(check);
+    }
+  }
+
+  @Override
   public <T> T runUnderLock(CommitCheck check, Callable<T> work) throws Exception {
     return HAS_TRANSACTIONS ? ThreadTransactions.runUnderLock(check, work) : work.call();
   }

@@ -3,19 +3,21 @@ package io.leasehold.spring.boot;
 import io.leasehold.client.TransactionFramework.CommitCheck;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Tracks the transactions that a thread has open, and the locks under which it works. */
 final class ThreadTransactions {
-  /** Both have the innermost first. */
+  /** The innermost first. */
   private static final ThreadLocal<Deque<OpenTransaction>> OPEN =
       ThreadLocal.withInitial(ArrayDeque::new);
 
@@ -111,12 +113,34 @@ final class ThreadTransactions {
     try (Suspension ended = suspendIfEnded()) {
       return work.call();
     } finally {
-      locks.pop();
+      locks.remove(check);
     }
   }
 
-  /** Returns the checks of the locks under which this thread works. */
-  static List<CommitCheck> locks() {
-    return LOCKS.get().stream().filter(lock -> !lock.isReleased()).toList();
+  static void addCheck(CommitCheck check) {
+    Deque<CommitCheck> locks = LOCKS.get();
+    // Checking two older locks for each new one keeps the list short, at a constant cost.
+    for (int i = 0; i < 2 && !locks.isEmpty(); i++) {
+      CommitCheck oldest = locks.removeLast();
+      if (oldest.begin().isPresent()) {
+        locks.push(oldest);
+      }
+    }
+    locks.push(check);
+  }
+
+  /**
+   * Returns the checks for a transaction that begins now, one for each lock that this thread is
+   * under.
+   */
+  static List<Runnable> beginChecks() {
+    List<Runnable> checks = new ArrayList<>();
+    LOCKS.get().removeIf(lock -> lock.begin().map(checks::add).isEmpty());
+    return checks;
+  }
+
+  /** Returns the manager of the innermost transaction. */
+  static Optional<AbstractPlatformTransactionManager> manager() {
+    return innermost().map(transaction -> transaction.manager);
   }
 }

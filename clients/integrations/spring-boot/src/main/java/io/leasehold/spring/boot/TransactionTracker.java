@@ -125,12 +125,13 @@ record TransactionTracker(AbstractPlatformTransactionManager manager)
 
   @Override
   public void beforeRollback(TransactionExecution status) {
-    if (!ThreadTransactions.locks().isEmpty()
+    Optional<OpenTransaction> transaction = ThreadTransactions.find(status);
+    if (transaction.filter(OpenTransaction::isUnderLock).isPresent()
         || FenceScope.current() != null
         || RunningJob.isOnThisThread()) {
       RollbackShield.begin();
     }
-    ThreadTransactions.find(status).ifPresent(OpenTransaction::beforeEnd);
+    transaction.ifPresent(OpenTransaction::beforeEnd);
   }
 
   @Override

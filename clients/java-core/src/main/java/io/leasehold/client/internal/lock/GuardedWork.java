@@ -4,11 +4,11 @@ import io.leasehold.client.CallInterruptedException;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LossReason;
-import io.leasehold.client.TransactionFramework;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks one piece of work under a lock, permit or leadership, and remembers the first stop that
  * reaches it. Any thread may stop it.
  */
-public final class GuardedWork implements TransactionFramework.CommitCheck {
+public final class GuardedWork {
   /** Lists how work relates to its hold. */
   public enum Kind {
     /** The hold may outlast the work, and is usable again when its lease recovers. */
@@ -80,7 +80,7 @@ public final class GuardedWork implements TransactionFramework.CommitCheck {
       hasBegun = true;
       result =
           held.guardsDatabase()
-              ? EnclosingTransactions.framework().runUnderLock(work, task)
+              ? EnclosingTransactions.framework().runUnderLock(work::beginTransaction, task)
               : task.call();
       work.requireRecordable();
     } catch (Exception e) {
@@ -204,14 +204,11 @@ public final class GuardedWork implements TransactionFramework.CommitCheck {
     return hasEndedItsHold ? held.reason() != LossReason.CLOSED : remembersRisk();
   }
 
-  @Override
-  public boolean isReleased() {
-    return hasEndedItsHold && !mustStop();
-  }
-
-  @Override
-  public void requireCommittable() {
-    held.stops().requireCommittable(riskMark);
+  private Optional<Runnable> beginTransaction() {
+    boolean isReleased = hasEndedItsHold && !mustStop();
+    return isReleased
+        ? Optional.empty()
+        : Optional.of(() -> held.stops().requireCommittable(riskMark));
   }
 
   private boolean isOnThisThread() {

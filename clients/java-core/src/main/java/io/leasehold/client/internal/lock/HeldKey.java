@@ -63,6 +63,7 @@ public final class HeldKey {
 
   private final ConfirmedWrites writes = new ConfirmedWrites(this);
   private final AtomicBoolean isReleased = new AtomicBoolean();
+  private final AtomicReference<@Nullable Thread> releaser = new AtomicReference<>();
 
   /** The instant at which the hold ends, regardless of its lease; null for none. */
   private volatile @Nullable Long limitNanos;
@@ -224,7 +225,7 @@ public final class HeldKey {
             : Math.min(leftNanos, Math.max(0, limit - core.clock().nanoTime())));
   }
 
-  private boolean isOverLimit() {
+  boolean isOverLimit() {
     Long limit = limitNanos;
     return limit != null && core.clock().nanoTime() - limit >= 0;
   }
@@ -347,8 +348,14 @@ public final class HeldKey {
     return handOvers;
   }
 
+  /** Returns the thread that has released this; null before the release. */
+  @Nullable Thread releaser() {
+    return releaser.get();
+  }
+
   /** Counts as released from now on; deletes nothing. */
   public void giveUp() {
+    releaser.compareAndSet(null, Thread.currentThread());
     end(isOverLimit() ? LossReason.EXPIRED : lease.kept().lossReason().orElse(LossReason.CLOSED));
   }
 
