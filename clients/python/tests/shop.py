@@ -44,7 +44,7 @@ def instruction(work: str) -> bytes:
 def block_if_trapped(_: leasehold.LockEvent) -> None:
     """Block for longer than the TTL, which must not cost any lock."""
     try:
-        os.remove("block-callback")
+        os.remove("trap-callback")
     except FileNotFoundError:
         return
     note("trapped callback")

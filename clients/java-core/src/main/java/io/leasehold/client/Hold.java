@@ -7,6 +7,7 @@ import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.PendingLock;
 import io.leasehold.client.internal.lock.ReadLocks;
+import io.leasehold.client.internal.lock.UnguardedLock;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.lock.WorkScope;
 import io.leasehold.client.internal.protocol.LockSpec;
@@ -42,6 +43,8 @@ public final class Hold implements AutoCloseable {
 
   /** Counts the call that has taken this, and the stages of {@link Holds#keepUntil}. */
   private final AtomicInteger users = new AtomicInteger(1);
+
+  private volatile boolean hasHadStage;
 
   /** The instant before which closing this does not free it; null for none. */
   private volatile @Nullable Long notBeforeNanos;
@@ -116,7 +119,7 @@ public final class Hold implements AutoCloseable {
           : pending.whyNot();
     }
     taken.filter(held -> isRead).ifPresent(ReadLocks::add);
-    taken.ifPresent(HeldKey::refreshCachedData);
+    taken.ifPresent(UnguardedLock::ofHold);
     return taken.map(held -> closedByCaller(held, Kind.OWN_KEY));
   }
 
@@ -461,8 +464,13 @@ public final class Hold implements AutoCloseable {
     givenBack.complete(null);
   }
 
-  void addUser() {
+  void addStage() {
+    hasHadStage = true;
     users.incrementAndGet();
+  }
+
+  boolean hasHadStage() {
+    return hasHadStage;
   }
 
   boolean hasSeveralUsers() {

@@ -1,16 +1,16 @@
 package io.leasehold.client;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.FunctionCounter;
-import java.util.Locale;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,14 +64,20 @@ final class LeaseClientMetricsTest {
     KeptLease kept = client.leases().keepAlive(lease, event -> {});
     assertThat(kept.state()).isEqualTo(LeaseState.ALIVE);
     KeptLease expiring =
-        client.leases().keepAlive(new GrantedLease(8, Duration.ofSeconds(1), System.nanoTime() + Duration.ofMillis(500).toNanos()), event -> {});
+        client
+            .leases()
+            .keepAlive(
+                new GrantedLease(
+                    8, Duration.ofSeconds(1), System.nanoTime() + Duration.ofMillis(500).toNanos()),
+                event -> {});
     await().until(() -> client.statistics().leasesLost().containsValue(1L));
     client.close();
     assertThat(kept.lossReason()).contains(LossReason.CLOSED);
     assertThat(registry.get("lease.client.leases.lost").functionCounters())
         .filteredOn(counter -> counter.count() > 0)
         .extracting(counter -> counter.getId().getTag("reason"), FunctionCounter::count)
-        .containsExactly(tuple(expiring.lossReason().orElseThrow().name().toLowerCase(Locale.ROOT), 1.0));
+        .containsExactly(
+            tuple(expiring.lossReason().orElseThrow().name().toLowerCase(Locale.ROOT), 1.0));
     assertThat(registry.get("lease.client.leases").gauge().value()).isZero();
   }
 }

@@ -204,6 +204,63 @@ class CommandConformanceIT {
     assertThat(isAlive(Files.readString(home.resolve("left")).strip())).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBackgroundJobKeepsTheLockAndDecidesTheRecord(boolean isSignalled) throws IOException {
+    String lock = "background-" + isSignalled;
+    HostPrograms.run("mkfifo", home.resolve("gate").toString());
+    String command =
+        "echo $PPID >leasectl; setsid sleep 60 >/dev/null 2>&1 & echo $! >daemon; cat gate & echo $! >job";
+    ChildProcess caller =
+        start(
+            "dash",
+            home,
+            route.endpoints(),
+            LEASECTL,
+            "lock",
+            lock,
+            "--once=today",
+            "--",
+            "sh",
+            "-c",
+            command);
+    caller.awaitOutput("Keeping the lock");
+    ProcessHandle job = process(home, "job");
+    assertThat(rival.holder(lock)).isPresent();
+    assertThat(rival.keys().get(lock + ".once/runs")).contains("");
+    if (isSignalled) {
+      process(home, "leasectl").destroy();
+    } else {
+      Files.writeString(home.resolve("gate"), "finished");
+    }
+    assertThat(caller.finish().output())
+        .containsOnlyOnce("Keeping the lock")
+        .contains(isSignalled ? "is not recorded" : "finished");
+    assertThat(isAlive(Long.toString(job.pid()))).isFalse();
+    assertThat(rival.keys().get(lock + ".once/runs/today").isPresent()).isEqualTo(!isSignalled);
+    assertThat(process(home, "daemon").destroy()).isTrue();
+  }
+
+  @Test
+  void theOptionsOfJavaAreForTheCommandAndARunCanBeKeptForATime() throws IOException {
+    String line =
+        "JAVA_TOOL_OPTIONS=-Xms512m JDK_JAVA_OPTIONS=-XX:+UseZGC $LEASECTL lock options --once now --keep 1h --"
+            + " printenv JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS";
+    assertThat(start("dash", home, route.endpoints(), "sh", "-c", line).finish().output())
+        .isEqualTo("-Xms512m\n-XX:+UseZGC\n");
+    long lease = rival.keys().get(Bytes.of("options.once/runs/now")).orElseThrow().leaseId();
+    assertThat(rival.leases().timeToLive(lease, false).orElseThrow().grantedTtl()).hasHours(1);
+  }
+
+  @Test
+  void aMemberTakesTheCollectorOfItsOptions() {
+    String server = Distribution.ROOT.resolve("leasehold-server").toString();
+    assertThat(
+            HostPrograms.run(
+                "env", "LEASEHOLD_JAVA_OPTS=-XX:+UseZGC -Xmx64m -Xlog:gc", server, "--version"))
+        .contains("Using The Z Garbage Collector");
+  }
+
   @Test
   void whatACommandLeavesBehindLivesOnIfTheLockIsToBeReleasedAtItsExit() throws IOException {
     String output =

@@ -595,6 +595,31 @@ class ConformanceIT {
         });
   }
 
+  @Test
+  void aRunIsStillSkippedAfterMoreRunsThanTheListKeeps() {
+    Parallel.each(
+        pairs,
+        pair -> {
+          String lock = pair + "-billing";
+          observer
+              .keys()
+              .put(lock + ".once/runs", "customer-0\t2026-01-01T00:00:00Z\ta client of 0.6");
+          pair.client.hold("lock", lock, SAFE_TTL);
+          for (int customer = 1; customer < 70; customer++) {
+            assertThat(pair.client.ask("once " + lock + " customer-" + customer))
+                .isEqualTo("working");
+            assertThat(pair.client.ask("finish " + lock + " success")).isEqualTo("recorded");
+          }
+          pair.client.run("release " + lock);
+          pair.rival.hold("lock", lock, SAFE_TTL);
+          for (int customer = 0; customer < 70; customer++) {
+            assertThat(pair.rival.ask("once " + lock + " customer-" + customer))
+                .startsWith("skipped");
+          }
+          pair.rival.run("release " + lock);
+        });
+  }
+
   /** The file is what {@code leasectl lock --once} of that release has stored. */
   @Test
   void runsThatRelease04HasRecordedAreSkippedAndKept() throws IOException {

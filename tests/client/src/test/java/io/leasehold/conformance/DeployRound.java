@@ -33,7 +33,11 @@ record DeployRound(
     WATCHFUL("w"),
     /** Lasts longer than the TTL and notices no stop, since its instruction comes late. */
     UNINTERRUPTIBLE("b"),
-    EXITING("x");
+    EXITING("x"),
+    /** Blocks Node's event loop for longer than the TTL. */
+    BLOCKING("s"),
+    /** Blocks a callback for longer than the TTL, without an instruction. */
+    UNATTENDED("");
 
     final String instruction;
 
@@ -42,11 +46,17 @@ record DeployRound(
     }
   }
 
+  /** Returns a round that only one shop has. */
+  static DeployRound of(String work, Step step, Fault... faults) {
+    return new DeployRound(Set.of(faults), work, step, false, Duration.ZERO);
+  }
+
   /**
    * Returns a stop during a long job, followed in random order by each fault alone and one
-   * combination.
+   * combination, and then by the shop's own rounds.
    */
-  static List<DeployRound> plan(Random random, List<String> jobs, List<String> otherWork) {
+  static List<DeployRound> plan(
+      Random random, List<String> jobs, List<String> otherWork, List<DeployRound> ownRounds) {
     List<Set<Fault>> sets = new ArrayList<>();
     for (Fault fault : Fault.values()) {
       sets.add(EnumSet.of(fault));
@@ -64,11 +74,7 @@ record DeployRound(
     String job = jobs.get(random.nextInt(jobs.size()));
     rounds.add(
         0, new DeployRound(Set.of(Fault.STOP), job, Step.UNINTERRUPTIBLE, false, Duration.ZERO));
-    // No such work may commit once an outage has put its lock at risk.
-    otherWork.forEach(
-        work ->
-            rounds.add(
-                new DeployRound(Set.of(Fault.OUTAGE), work, Step.WATCHFUL, false, Duration.ZERO)));
+    rounds.addAll(ownRounds);
     return rounds;
   }
 

@@ -51,6 +51,7 @@ final class Deployment implements AutoCloseable {
       List<String> command,
       List<String> jobs,
       List<String> otherWork,
+      List<DeployRound> ownRounds,
       Set<String> sparedJobs) {
     @Override
     public String toString() {
@@ -172,6 +173,9 @@ final class Deployment implements AutoCloseable {
       Conditions.letPass(BEYOND_TTL);
       victim.signal("CONT");
       Conditions.letPass(WAKE_UP);
+    }
+    if (round.step() == Step.BLOCKING || round.step() == Step.UNATTENDED) {
+      Conditions.letPass(BEYOND_TTL);
     }
     if (round.step() == Step.UNINTERRUPTIBLE) {
       Conditions.letPass(BEYOND_TTL);

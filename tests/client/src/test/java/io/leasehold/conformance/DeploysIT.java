@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.conformance.DeployJournal.Event;
+import io.leasehold.conformance.DeployRound.Fault;
+import io.leasehold.conformance.DeployRound.Step;
 import io.leasehold.conformance.Deployment.Shop;
 import io.leasehold.conformance.shop.JavaShop;
 import io.leasehold.conformance.shop.SpringShop;
@@ -52,7 +54,7 @@ final class DeploysIT {
     Random random = new Random(seed);
     List<List<DeployRound>> plans =
         shops.stream()
-            .map(shop -> DeployRound.plan(random, shop.jobs(), shop.otherWork()))
+            .map(shop -> DeployRound.plan(random, shop.jobs(), shop.otherWork(), shop.ownRounds()))
             .toList();
     List<String> findings = new CopyOnWriteArrayList<>();
     // No fault hits a member, so one is enough.
@@ -80,12 +82,18 @@ final class DeploysIT {
     List<String> python =
         List.of("env", "PYTHONPATH=" + library, Adapter.PYTHON, "-Bu", library + "/tests/shop.py");
     List<String> node = List.of("node", Adapter.CLIENTS + "/node/test/shop.js");
+    List<String> payout = List.of("payout");
+    List<String> both = List.of("payout", "report");
+    // No deposit may commit once an outage has put its lock at risk.
+    DeployRound cutDeposit = DeployRound.of("deposit", Step.WATCHFUL, Fault.OUTAGE);
+    DeployRound blockedCallback = DeployRound.of("callback", Step.UNATTENDED);
+    DeployRound blockedLoop = DeployRound.of("order", Step.BLOCKING);
     return List.of(
-        new Shop("java", java, List.of("payout"), List.of(), Set.of()),
-        new Shop("spring", spring, List.of("payout"), List.of("deposit"), Set.of("payout")),
+        new Shop("java", java, payout, List.of(), List.of(), Set.of()),
         new Shop(
-            "python", python, List.of("payout", "report"), List.of(), Set.of("payout", "report")),
-        new Shop("node", node, List.of("payout", "report"), List.of(), Set.of("payout", "report")));
+            "spring", spring, payout, List.of("deposit"), List.of(cutDeposit), Set.of("payout")),
+        new Shop("python", python, both, List.of(), List.of(blockedCallback), Set.copyOf(both)),
+        new Shop("node", node, both, List.of(), List.of(blockedLoop), Set.copyOf(both)));
   }
 
   private static List<String> java(String jdk, Class<?> main) {

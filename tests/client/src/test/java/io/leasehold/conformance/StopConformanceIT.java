@@ -418,6 +418,36 @@ final class StopConformanceIT {
     }
 
     @Test
+    void workThatReturnsAfterAPassingRiskFailsAndSoDoesItsRequire() {
+      Duration ttl = Duration.ofSeconds(15);
+      each(
+          ALL,
+          ttl,
+          script -> {
+            script.start("lock=job { catch-all { sleep } busy catch-all { require } }");
+            script.await("sleep begins");
+            long lease = rival.holder(script.fullName("job")).orElseThrow().leaseId();
+            script.network.setDown(true);
+            assertThat(script.outcomeOf("sleep")).startsWith("failed");
+            script.network.setDown(false);
+            Conditions.await(
+                "a renewal",
+                SOON,
+                () ->
+                    rival
+                            .leases()
+                            .timeToLive(lease, false)
+                            .orElseThrow()
+                            .left()
+                            .compareTo(ttl.dividedBy(2))
+                        > 0);
+            script.resume("busy");
+            assertThat(script.outcomeOf("require")).startsWith("failed");
+            assertThat(script.outcomeOf("lock=job")).startsWith("failed");
+          });
+    }
+
+    @Test
     void aRunThatWasAtRiskIsNotRecordedAlthoughItNeverChecks() {
       each(
           ALL,

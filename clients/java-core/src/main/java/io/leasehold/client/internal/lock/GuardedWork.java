@@ -4,11 +4,11 @@ import io.leasehold.client.CallInterruptedException;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LossReason;
-import io.leasehold.client.TransactionFramework;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>RELEASED<td>the work itself releases its lock, or closes its client<td>may begin under other locks<td>fails if the lock was at risk or is lost
  * </table>
  */
-public final class GuardedWork implements TransactionFramework.CommitCheck {
+public final class GuardedWork {
   /** Lists how work relates to its hold. */
   public enum Kind {
     /** The hold may outlast the work, and is usable again after it. */
@@ -94,7 +94,7 @@ public final class GuardedWork implements TransactionFramework.CommitCheck {
       hasBegun = true;
       result =
           held.guardsDatabase()
-              ? EnclosingTransactions.framework().runUnderLock(work, task)
+              ? EnclosingTransactions.framework().runUnderLock(work::beginTransaction, task)
               : task.call();
       work.requireRecordable();
     } catch (Exception e) {
@@ -224,14 +224,10 @@ public final class GuardedWork implements TransactionFramework.CommitCheck {
     return ended.isDone() ? isStopped() : state() == State.STOPPED;
   }
 
-  @Override
-  public boolean isReleased() {
-    return state() == State.RELEASED;
-  }
-
-  @Override
-  public void requireCommittable() {
-    held.stops().requireCommittable(riskMark);
+  private Optional<Runnable> beginTransaction() {
+    return state() == State.RELEASED
+        ? Optional.empty()
+        : Optional.of(() -> held.stops().requireCommittable(riskMark));
   }
 
   private boolean isOnThisThread() {

@@ -1,8 +1,8 @@
 package io.leasehold.client.internal.grpc;
 
-import io.grpc.Status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
