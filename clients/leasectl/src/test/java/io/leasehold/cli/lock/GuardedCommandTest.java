@@ -182,7 +182,7 @@ final class GuardedCommandTest {
     if (isRevoked) {
       deadlineNanos.set(clocks.nanoTime());
     }
-    FutureTask<Ending> ending = new FutureTask<>(command::await);
+    FutureTask<Ending> ending = new FutureTask<>(() -> command.await(false));
     new Thread(ending).start();
     try {
       assertThat(reader.onExit()).succeedsWithin(TTL.multipliedBy(2));

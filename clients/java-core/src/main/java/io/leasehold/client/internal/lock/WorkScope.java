@@ -79,10 +79,16 @@ public final class WorkScope {
           works.pop();
           noteCleared(failure);
           if (!isStopped()) {
+            // Without the client's interrupt, such a failure has come from outside, and must not be
+            // lost.
+            boolean isFromOutside = isInterruptDue && failure instanceof InterruptedException;
             isInterruptDue = false;
             if (ownsFlag) {
               ownsFlag = false;
               Thread.interrupted();
+            }
+            if (isFromOutside) {
+              thread.interrupt();
             }
           }
           if (works.isEmpty()) {
