@@ -11,8 +11,8 @@ import java.util.Optional;
  * <p>Fair: a reader waits for earlier writers, and a writer for all earlier readers and writers. So
  * a writer is not overtaken by readers that come later. The lock does not belong to a thread and is
  * not reentrant: a reader that also requests the write lock deadlocks. A thread that has a read
- * lock gets a second one only if that needs no wait, and otherwise an {@link
- * IllegalStateException}.
+ * lock gets a second one only if that needs no wait. Otherwise {@link #read} throws an {@link
+ * IllegalStateException}, and {@link #tryRead} returns empty at once.
  *
  * <p>A writer's {@link Hold#fencingToken} is larger than those of all writers and readers before
  * it. Readers that share the lock have different ones.

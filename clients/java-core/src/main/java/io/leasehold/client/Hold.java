@@ -110,7 +110,7 @@ public final class Hold implements AutoCloseable {
             session.currentLease(),
             isNested ? WaitTimeout.of(core.clock(), Duration.ZERO) : timeout);
     Optional<HeldKey> taken = pending.await();
-    if (isNested && taken.isEmpty()) {
+    if (isNested && taken.isEmpty() && timeout.isUnlimited()) {
       throw pending.whyNot() instanceof NotAcquiredException
           ? new IllegalStateException(
               "this thread holds a read lock of "

@@ -93,7 +93,7 @@ public final class JavaAdapter {
       }
       case "release" -> {
         Optional.ofNullable(elections.remove(name)).ifPresent(LeaderElection::close);
-        holds.remove(name).get().orElseThrow().close();
+        holds.remove(name).get().orElseThrow().release();
       }
       case "register" -> {
         var instance = new ServiceInstance(name, client.name(), "at " + client.name());

@@ -326,6 +326,7 @@ abstract class JavaTransactionCases {
                     }))
         .isInstanceOf(LeaseLostException.class);
     assertCommitted(0);
+    assertThat(hold.release()).isFalse();
   }
 
   @Test

@@ -113,6 +113,7 @@ final class LibrariesIT {
                         account.write().run(balance + 1);
                       }))
           .isInstanceOf(Exception.class);
+      assertThat(hold.release()).isFalse();
     }
   }
 

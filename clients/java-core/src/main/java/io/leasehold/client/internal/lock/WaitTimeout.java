@@ -42,7 +42,7 @@ public final class WaitTimeout {
     return (duration.compareTo(MAX) < 0 ? duration : MAX).toNanos();
   }
 
-  boolean isUnlimited() {
+  public boolean isUnlimited() {
     return mostNanos == MAX.toNanos();
   }
 
