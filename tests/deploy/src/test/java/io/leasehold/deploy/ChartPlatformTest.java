@@ -229,7 +229,7 @@ final class ChartPlatformTest {
     Files.createDirectories(home.resolve("bin"));
     Files.copy(SourceTree.path("deploy/scripts/caller.sh"), home.resolve("bin/caller.sh"));
     Files.createDirectories(home.resolve("leasectl"));
-    Files.writeString(home.resolve("leasectl/jvm.args"), "-Xmx64m -version");
+    Files.writeString(home.resolve("leasectl/jvm.args"), "-Xmx64m");
     List<String> leasectl =
         List.of(
             "sh",
@@ -239,7 +239,7 @@ final class ChartPlatformTest {
     String options = Chart.rendered("javaOptions", "-Xms512m").variable("JDK_JAVA_OPTIONS");
 
     Map<String, String> member =
-        Map.of("PATH", path, "JDK_JAVA_OPTIONS", options, "LEASEHOLD_NAME", "leasehold-0");
+        Map.of("PATH", path, "JDK_JAVA_OPTIONS", options, "LEASECTL_JAVA_OPTS", "-version");
     assertThat(HostPrograms.attempt(home, member, leasectl).exitCode()).isZero();
     Map<String, String> own = Map.of("PATH", path, "LEASECTL_JAVA_OPTS", options);
     assertThat(HostPrograms.attempt(home, own, leasectl).output()).contains("Initial heap size");

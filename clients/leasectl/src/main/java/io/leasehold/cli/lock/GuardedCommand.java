@@ -153,16 +153,18 @@ public final class GuardedCommand {
 
   /** Waits for the command's background jobs, which are part of its work. */
   private void awaitRestUntilStop() throws IOException, InterruptedException {
-    boolean hasNoted = false;
-    for (String left; !wasStopped() && !(left = guard.processes()).isEmpty(); updateGuard()) {
-      if (!hasNoted) {
-        hasNoted = true;
-        notes.accept(
-            "Note: the command has exited. Keeping the lock until its remaining processes have ended, which --release-at-exit would not do: "
-                + left);
-      }
-      clocks.pause(checkEvery);
+    String left = wasStopped() ? "" : guard.processes();
+    if (left.isEmpty()) {
+      return;
     }
+    notes.accept(
+        "Note: the command has exited. Keeping the lock until its remaining processes have ended,"
+            + " which --release-at-exit would not do: "
+            + left);
+    do {
+      clocks.pause(checkEvery);
+      updateGuard();
+    } while (!wasStopped() && !guard.processes().isEmpty());
     // The guard may have ended them during the last look.
     wasEnded |= isTermDue();
   }
