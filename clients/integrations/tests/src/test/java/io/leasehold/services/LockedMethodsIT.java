@@ -342,6 +342,7 @@ final class LockedMethodsIT {
   }
 
   @Test
+  @SuppressWarnings("FutureReturnValueIgnored") // The method hides its future in an Object.
   void aStageThatOutlivesItsLockFails() {
     CompletableFuture<String> work = new CompletableFuture<>();
     AtomicReference<Hold> hold = new AtomicReference<>();
