@@ -418,7 +418,8 @@ final class LockedTransactionsIT extends BankCases {
     assertThatThrownBy(() -> depositAnd(loss)).isInstanceOf(LeaseLostException.class);
     Hold closedEarly = take();
     assertThatThrownBy(() -> depositAnd(closedEarly::release))
-        .isInstanceOf(LeaseLostException.class);
+        .isInstanceOf(LeaseLostException.class)
+        .hasMessageContaining("released before the commit");
     try (Session session = client.openSession(Duration.ofSeconds(10))) {
       DistributedLock lock = session.lock("accounts");
       assertThat(lock.tryLock(Duration.ofSeconds(30))).isTrue();

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.lock;
 
+import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.TransactionFramework;
 import io.leasehold.client.internal.EnclosingTransactions;
 import java.util.Optional;
@@ -42,6 +43,13 @@ public final class UnguardedLock implements TransactionFramework.CommitCheck {
     long riskMark = held.stops().riskMark();
     return Optional.of(
         () -> {
+          if (Thread.currentThread().equals(held.releaser())) {
+            throw new LeaseLostException(
+                "lock "
+                    + held.name()
+                    + " was released before the commit; release it after the transaction",
+                held.reason());
+          }
           if (belongsToThread || !hasEndedElsewhere()) {
             held.stops().requireCommittable(riskMark);
           }
@@ -50,7 +58,6 @@ public final class UnguardedLock implements TransactionFramework.CommitCheck {
 
   /** Such an end is planned, and suggests that the transaction has nothing to do with the hold. */
   private boolean hasEndedElsewhere() {
-    Thread releaser = held.releaser();
-    return releaser == null ? held.isOverLimit() : !releaser.equals(Thread.currentThread());
+    return held.releaser() != null || held.isOverLimit();
   }
 }
