@@ -57,6 +57,8 @@ class Script {
       case "lock":
         // A script may take a lock inside a transaction, to learn of a stop.
         return this.#client.withLock(argument, { ...options, guardsDatabase: false }, work);
+      case "read":
+        return (await this.#client.readLock(argument)).run(work);
       case "once":
         return hold.runOnce(argument, work);
       case "transaction":

@@ -120,6 +120,9 @@ class BlockingScript(Script):
                 # A script may take a lock inside a transaction, to learn of a stop.
                 with self.client.lock(argument, ttl=self.ttl, guards_database=False) as held:
                     self.run(body, held)
+            case "read":
+                with self.client.read_lock(argument) as held:
+                    self.run(body, held)
             case "once":
                 hold.run_once(argument, lambda: self.run(body, hold))
             case "transaction":
@@ -186,6 +189,9 @@ class AsyncScript(Script):
                 self.leadership = self.client.lead(argument, lambda held: self.term(body, held), ttl=self.ttl)
             case "lock":
                 async with self.client.lock(argument, ttl=self.ttl, guards_database=False) as held:
+                    await self.run(body, held)
+            case "read":
+                async with self.client.read_lock(argument) as held:
                     await self.run(body, held)
             case "once":
                 await hold.run_once_async(argument, lambda: self.run(body, hold))

@@ -1,5 +1,6 @@
 package io.leasehold.conformance;
 
+import io.leasehold.client.Session;
 import static io.leasehold.conformance.Adapter.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -126,6 +127,22 @@ final class Script implements AutoCloseable {
               return closed;
             });
     awaitKeys(lock, 2);
+  }
+
+  /** Queues the rival for the write lock. It notes "successor begins", and releases the lock. */
+  void queueWriter(String lock) {
+    var unused =
+        CompletableFuture.runAsync(
+            () -> {
+              try (Session session = rival.openSession(Duration.ofMinutes(1))) {
+                session.readWriteLock(fullName(lock)).write().close();
+                journal.note("successor begins");
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              }
+            },
+            writer -> new Thread(writer).start());
+    awaitKeys(lock + "/write", 1);
   }
 
   /** Waits for the successor, and checks that it began only after an event. */

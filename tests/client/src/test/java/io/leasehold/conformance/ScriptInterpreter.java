@@ -1,5 +1,6 @@
 package io.leasehold.conformance;
 
+import io.leasehold.client.Session;
 import io.leasehold.client.HeldTask;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeadOptions;
@@ -103,6 +104,12 @@ final class ScriptInterpreter {
       case "lead" ->
           leadership = client.lead(parts[1], leadOptions, held -> noting("term", held, work));
       case "lock" -> client.withLock(parts[1], lockOptions, work);
+      case "read" -> {
+        try (Session session = client.openSession(Duration.ofMinutes(1));
+            Hold held = session.readWriteLock(parts[1]).read()) {
+          work.run(held);
+        }
+      }
       case "once" -> hold.once(parts[1], work);
       case "transaction" -> {
         String url = "jdbc:postgresql://127.0.0.1:" + parts[1] + "/test?user=test";

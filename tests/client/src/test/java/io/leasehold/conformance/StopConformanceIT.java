@@ -720,4 +720,20 @@ final class StopConformanceIT {
           assertThat(report).contains("job", "itself");
         });
   }
+
+  @Test
+  void aNestedReadLockFailsOnlyIfItWouldWaitForAWriter() {
+    each(
+        ALL,
+        LONG_TTL,
+        script -> {
+          script.start("read=data { read=data sleep read=data }");
+          script.await("sleep begins");
+          assertThat(script.outcomeOf("read=data")).isEqualTo("returned");
+          script.queueWriter("data");
+          script.resume("sleep");
+          assertThat(script.await("read=data failed.*")).contains("data", "itself");
+          script.await("successor begins");
+        });
+  }
 }
