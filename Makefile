@@ -74,7 +74,7 @@ verify-tools: ## Test clients, scripts, the console, the integrations and the to
 
 .PHONY: verify-long
 verify-long: ## Run the long tests, and those of verify-tools.
-	./tools/former-release --all
+	./tools/former-release
 	$(MVN) -T1 -Dgroups='(tools | long) & !containers' -Dtest.forks=1 -Dtest.jit=-XX:TieredStopAtLevel=4 -Dit.jdk=newest verify
 
 .PHONY: coverage

@@ -125,8 +125,6 @@
     </dependency>
   </dependencies>
   <build>
-    <!-- The tests are in the module "tests". Classes that a build of 0.5 has left in test-classes must not run. -->
-    <testOutputDirectory>${project.build.directory}/no-test-classes</testOutputDirectory>
     <resources>
       <resource>
         <directory>src/main/resources</directory>

@@ -33,7 +33,7 @@ jobs:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates curl git iproute2 make procps unzip
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0 # the former releases are built from their commits
+          fetch-depth: 0 # the last release is built from its commit
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-java@v5
         with:

@@ -104,11 +104,11 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end -}}
 {{- end -}}
 
-{{/* Not empty if members replace themselves. Release 0.2 would reject the setting, even as false. */}}
+{{/* Not empty if members replace themselves. */}}
 {{- define "leasehold.replacesMembers" -}}
 {{- $setting := dig "auto-replace-member" true .Values.settings | toString | lower -}}
 {{- if not (has $setting (list "true" "false")) }}{{ fail "settings.auto-replace-member must be true or false" }}{{ end -}}
-{{- if and (eq $setting "true") (not (hasPrefix "0.2." (toString .Values.image.tag))) }}true{{ end -}}
+{{- if eq $setting "true" }}true{{ end -}}
 {{- end -}}
 
 {{/*

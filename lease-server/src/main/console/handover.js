@@ -52,7 +52,7 @@ export async function askToHandOver(name, hold, waiters, done) {
       });
       done(answer.is_told
         ? `${holder} was asked to hand over.`
-        : `The request is recorded, but ${holder} cannot be told: it uses etcd’s client, one of Leasehold 0.2, or a call without a stream.`);
+        : `The request is recorded, but ${holder} cannot be told: it uses etcd’s client, or a call without a stream.`);
     },
   });
 }

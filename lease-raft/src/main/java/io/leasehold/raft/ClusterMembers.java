@@ -73,8 +73,6 @@ public interface ClusterMembers {
     /** Too few responsive members would remain. */
     UNHEALTHY,
     NO_RIGHT,
-    /** Some members run a release that does not support membership changes. */
-    TOO_EARLY,
     /** Refused for the reason given in the detail. */
     REFUSED,
     /** The change may still be made. */

@@ -5,10 +5,8 @@ import io.leasehold.jepsen.trace.Reach;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the bounds and assumptions against which a run is checked.
@@ -28,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param renewableTtlSecondsMin the smallest TTL for which no renewing client may lose its lease
  * @param reachByFault what must still hold during each kind of fault; only safety for kinds that
  *     are missing
- * @param minorityFaultsOnly takes its place in the stored plans of release 0.3
  * @param watchLagNanosMax after which a watch on a healthy cluster must have delivered an event
  * @param recoveryNanosMax after the last fault was healed, until the cluster serves again
  * @param belief how long clients believe that they hold a lock
@@ -45,8 +42,7 @@ public record RunParameters(
     long leaderChangeNanosMax,
     long outageNanosMin,
     long renewableTtlSecondsMin,
-    @Nullable Map<String, Reach> reachByFault,
-    @Nullable Boolean minorityFaultsOnly,
+    Map<String, Reach> reachByFault,
     long watchLagNanosMax,
     long recoveryNanosMax,
     Belief belief,
@@ -59,14 +55,11 @@ public record RunParameters(
     }
     latenessNanosMaxByFault = Map.copyOf(latenessNanosMaxByFault);
     quorumLossFaults = Set.copyOf(quorumLossFaults);
-
+    reachByFault = Map.copyOf(reachByFault);
     minimums = Map.copyOf(minimums);
   }
 
   Reach reachOf(FaultWindow fault) {
-    if (reachByFault == null) {
-      return Objects.equals(minorityFaultsOnly, true) ? Reach.FAILOVER : Reach.UNBOUNDED;
-    }
     return reachByFault.getOrDefault(fault.kind(), Reach.UNBOUNDED);
   }
 
@@ -85,7 +78,6 @@ public record RunParameters(
         TimeUnit.MILLISECONDS.toNanos(250),
         5,
         Map.of(),
-        null,
         TimeUnit.SECONDS.toNanos(5),
         TimeUnit.SECONDS.toNanos(10),
         Belief.UNTIL_DEADLINE,

@@ -3,10 +3,8 @@ package io.leasehold.jepsen.check;
 import static io.leasehold.jepsen.check.TraceBuilder.leaseOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.trace.Json;
 import io.leasehold.jepsen.trace.Reach;
 import io.leasehold.jepsen.trace.Request;
-import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,18 +90,5 @@ class RenewalAvailabilityTest {
       trace.renewed(1, 6, at, at + 10);
     }
     return trace;
-  }
-
-  @Test
-  void storedParametersOfRelease03StillFindALoss() throws IOException {
-    String stored =
-        Json.write(RunParameters.defaults())
-            .replace("\"reachByFault\":{}", "\"minorityFaultsOnly\":true");
-    Verdict verdict =
-        renewing(30_000)
-            .fault("KILL_LEADER", "n1", 0, 29_000)
-            .gone(1, 30_500, 30_510)
-            .judgedBy(checker, Json.read(stored, RunParameters.class));
-    assertThat(verdict.ruling()).isEqualTo(Ruling.VIOLATED);
   }
 }

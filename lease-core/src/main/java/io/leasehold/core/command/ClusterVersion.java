@@ -7,47 +7,26 @@ import org.jspecify.annotations.Nullable;
  * messages during a rolling upgrade.
  *
  * <p>The version of a cluster is part of its replicated state and never falls. A member writes and
- * sends nothing that needs a higher one.
+ * sends nothing that needs a higher one, unless {@link #REQUIRED} covers it.
  */
 public final class ClusterVersion {
   /** The version of a cluster that has not recorded one yet. */
   public static final int NONE = 0;
 
-  /**
-   * Log schema 4, in which a command can name its request and its client, and change users, roles
-   * and limits; state layout 3, in which large values are stored once. Members exchange Raft
-   * messages only with members that understand this version.
-   */
-  public static final int REQUEST_IDS = 1;
+  /** The version that a no-op sets, and that a state restored from etcd begins with. */
+  public static final int FIRST = 1;
 
-  /**
-   * Log schema 5, in which members are added, removed and replaced; rows of the state that record
-   * the members.
-   */
-  public static final int MEMBER_CHANGES = 2;
-
-  /**
-   * Log schema 6, in which an entry records when it was appended, a grant describes the holder, and
-   * a term begins with the name of its leader; rows of the state that record lease holders, and the
-   * events of leases, keys and members.
-   */
+  /** From this version on, applying an entry records lease holders and events. */
   public static final int EVENTS = 3;
 
   /**
-   * Log schema 7, in which the incarnation gets its ID; the row of the state and the line of the
-   * identity file that record it.
+   * The version that every member must understand, with log schema 8. A leader raises an older
+   * state to it before it serves.
    */
-  public static final int INCARNATIONS = 4;
-
-  /**
-   * Log schema 8, in which locks are acquired and released; rows of the state that record recent
-   * releases, the attempt of a lock's key, that a lease came with a lock, priorities and
-   * hand-overs.
-   */
-  public static final int LOCKS = 5;
+  public static final int REQUIRED = 5;
 
   /** The highest version that this release understands. */
-  public static final int NEWEST = LOCKS;
+  public static final int NEWEST = 5;
 
   private ClusterVersion() {}
 
@@ -56,15 +35,16 @@ public final class ClusterVersion {
    * it may.
    *
    * @param understood the highest version that the member understands
-   * @param required the version that it has to understand
+   * @param current the version of the cluster
    */
-  public static @Nullable String objection(String member, int understood, int required) {
+  public static @Nullable String objection(String member, int understood, int current) {
+    int required = Math.max(REQUIRED, current);
     return understood >= required
         ? null
         : "member "
             + member
             + " runs an earlier release, which does not understand cluster version "
             + required
-            + ": stop it, and start it with the release of the others; its data stay as they are";
+            + ": stop all members of that release, and start them with this one; their data stay as they are";
   }
 }

@@ -48,7 +48,8 @@ public sealed interface Command {
     CHANGE_AUTH,
     COMPLETE_RESTORE,
     BIND_INCARNATION,
-    SET_CLUSTER_VERSION
+    SET_CLUSTER_VERSION,
+    NO_OP
   }
 
   /**
@@ -78,14 +79,14 @@ public sealed interface Command {
           CHANGE_AUTH,
           COMPLETE_RESTORE,
           BIND_INCARNATION,
-          SET_CLUSTER_VERSION ->
+          SET_CLUSTER_VERSION,
+          NO_OP ->
           0;
     };
   }
 
   /**
-   * Takes a lock or a place in its queue, or finds the key of an earlier attempt. Needs {@link
-   * ClusterVersion#LOCKS}.
+   * Takes a lock or a place in its queue, or finds the key of an earlier attempt.
    *
    * @param number see {@link QueueRule#key}
    * @param grant of the lease, if it comes with the lock
@@ -128,7 +129,6 @@ public sealed interface Command {
 
   /**
    * Asks the holder of a lock to release it, and moves waiters behind the one that is to be next.
-   * Needs {@link ClusterVersion#LOCKS}.
    *
    * @param leaseId the holder's
    * @param token the holder's; 0 if the waiter claims its priority, against any holder
@@ -172,7 +172,7 @@ public sealed interface Command {
 
   /**
    * Ends the renewals of a lease whose holder has missed the deadline of a hand-over. Does nothing
-   * unless the key still has its token and a deadline. Needs {@link ClusterVersion#LOCKS}.
+   * unless the key still has its token and a deadline.
    */
   record StopRenewals(long leaseId, ByteArray key, long token) implements Command {
     @Override
@@ -182,7 +182,7 @@ public sealed interface Command {
   }
 
   /**
-   * Deletes the key of a lock. Needs {@link ClusterVersion#LOCKS}.
+   * Deletes the key of a lock.
    *
    * @param token the key's create revision; 0 for any
    * @param attempt a key that a later attempt has touched stays; 0 for any
@@ -207,7 +207,7 @@ public sealed interface Command {
    * @param leaseId any value but 0; chosen before proposing
    * @param ttlMillis effective time to live in milliseconds, after minimum and maximum were
    *     enforced
-   * @param description how the holder describes itself; needs {@link ClusterVersion#EVENTS}
+   * @param description how the holder describes itself
    */
   record Grant(long leaseId, long ttlMillis, Description description) implements Command {
     public Grant {
@@ -334,7 +334,7 @@ public sealed interface Command {
     }
   }
 
-  /** Changes the cluster membership. Needs {@link ClusterVersion#MEMBER_CHANGES}. */
+  /** Changes the cluster membership. */
   record ChangeMembers(MemberChange change) implements Command {
     @Override
     public Type type() {
@@ -402,7 +402,7 @@ public sealed interface Command {
   }
 
   /**
-   * Gives the incarnation its ID, unless it has one. Needs {@link ClusterVersion#INCARNATIONS}.
+   * Gives the incarnation its ID, unless it has one.
    *
    * @param id a random number other than 0
    */
@@ -424,37 +424,35 @@ public sealed interface Command {
    * current one changes nothing.
    *
    * @param version one of {@link ClusterVersion}
-   * @param leader name of the leader whose term the command begins; empty when it begins none.
-   *     Needs {@link ClusterVersion#EVENTS}
    */
-  record SetClusterVersion(int version, String leader) implements Command {
+  record SetClusterVersion(int version) implements Command {
     public SetClusterVersion {
-      if (version <= ClusterVersion.NONE) {
+      if (version <= ClusterVersion.FIRST) {
         throw new IllegalArgumentException("cluster version out of range: " + version);
       }
-    }
-
-    /**
-     * Returns the log's no-op: it sets the lowest version that this release supports, so it changes
-     * only a cluster that this release has never led. Earlier releases know no other such command.
-     */
-    public static SetClusterVersion noOp() {
-      return beginTerm("");
-    }
-
-    /** Returns a no-op that records the leader of a new term among the events. */
-    public static SetClusterVersion beginTerm(String leader) {
-      return new SetClusterVersion(ClusterVersion.REQUEST_IDS, leader);
-    }
-
-    /** Raises the version without beginning a term. */
-    public SetClusterVersion(int version) {
-      this(version, "");
     }
 
     @Override
     public Type type() {
       return Type.SET_CLUSTER_VERSION;
+    }
+  }
+
+  /**
+   * Takes a position in the log. A state without a cluster version gets {@link
+   * ClusterVersion#FIRST}.
+   *
+   * @param leader name of the leader whose term the command begins, which is recorded as an event;
+   *     empty when it begins none
+   */
+  record NoOp(String leader) implements Command {
+    public NoOp() {
+      this("");
+    }
+
+    @Override
+    public Type type() {
+      return Type.NO_OP;
     }
   }
 }

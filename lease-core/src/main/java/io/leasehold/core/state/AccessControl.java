@@ -98,7 +98,8 @@ final class AccessControl implements AccessRules.Leases {
           CHANGE_AUTH,
           COMPLETE_RESTORE,
           BIND_INCARNATION,
-          SET_CLUSTER_VERSION ->
+          SET_CLUSTER_VERSION,
+          NO_OP ->
           false;
     };
   }

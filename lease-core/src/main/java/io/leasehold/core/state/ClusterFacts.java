@@ -49,17 +49,21 @@ final class ClusterFacts {
     return incarnation;
   }
 
-  Outcome setClusterVersion(long entryTerm, Command.SetClusterVersion set) {
-    if (set.version() > clusterVersion) {
+  Outcome raiseVersion(int version) {
+    if (version > clusterVersion) {
       hash -= RecordHash.ofClusterVersion(clusterVersion);
-      clusterVersion = set.version();
+      clusterVersion = version;
       hash += RecordHash.ofClusterVersion(clusterVersion);
       store.putClusterVersion(clusterVersion);
     }
-    if (!set.leader().isEmpty()) {
-      recorder.leaderChanged(entryTerm, set.leader());
-    }
     return new Outcome.ClusterVersionSet(clusterVersion);
+  }
+
+  Outcome noOp(long entryTerm, Command.NoOp noOp) {
+    if (!noOp.leader().isEmpty()) {
+      recorder.leaderChanged(entryTerm, noOp.leader());
+    }
+    return raiseVersion(ClusterVersion.FIRST);
   }
 
   Outcome completeRestore(Command.CompleteRestore complete) {
@@ -83,7 +87,9 @@ final class ClusterFacts {
     return new Outcome.IncarnationBound(incarnation.id());
   }
 
-  /** Members of earlier releases cannot read events, nor leases that describe their holders. */
+  /**
+   * Events and holders are part of the hash, so an entry must always replay with the same answer.
+   */
   boolean recordsEvents() {
     return clusterVersion >= ClusterVersion.EVENTS;
   }

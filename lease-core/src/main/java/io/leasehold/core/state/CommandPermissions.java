@@ -38,7 +38,8 @@ public final class CommandPermissions {
           REGISTER_MEMBER,
           COMPLETE_RESTORE,
           BIND_INCARNATION,
-          SET_CLUSTER_VERSION ->
+          SET_CLUSTER_VERSION,
+          NO_OP ->
           List.of();
     };
   }

@@ -219,7 +219,8 @@ public final class LeaseStateMachine {
       case SET_ALARM -> alarms.set((Command.SetAlarm) command);
       case CHANGE_AUTH -> changeAuth((Command.ChangeAuth) command);
       case SET_CLUSTER_VERSION ->
-          cluster.setClusterVersion(entryTerm, (Command.SetClusterVersion) command);
+          cluster.raiseVersion(((Command.SetClusterVersion) command).version());
+      case NO_OP -> cluster.noOp(entryTerm, (Command.NoOp) command);
       case COMPLETE_RESTORE -> cluster.completeRestore((Command.CompleteRestore) command);
       case BIND_INCARNATION -> cluster.bindIncarnation((Command.BindIncarnation) command);
     };

@@ -142,7 +142,7 @@ final class CommandTest {
   void invalidChangeOfTheClusterIsRejected() {
     assertRejected("by a member", () -> new Command.SetAlarm(0, Alarm.CORRUPT, true));
     assertRejected("ID 0", () -> new Command.BindIncarnation(0));
-    assertRejected("version", () -> new Command.SetClusterVersion(ClusterVersion.NONE));
+    assertRejected("version", () -> new Command.SetClusterVersion(ClusterVersion.FIRST));
     assertRejected("a mode and a key", () -> new AuthChange.Enable(AuthMode.OFF, KEY));
     assertRejected("a mode and a key", () -> new AuthChange.Enable(AuthMode.ON, ByteArray.EMPTY));
     assertRejected("limit of -1", () -> new Limit(Limit.Kind.USER_LEASES, KEY, -1));

@@ -40,7 +40,7 @@ class HandOversTest {
   private long millis = 1000;
 
   HandOversTest() {
-    apply(new Command.SetClusterVersion(ClusterVersion.LOCKS));
+    apply(new Command.SetClusterVersion(ClusterVersion.NEWEST));
   }
 
   private static LeaseStateMachine machine(MemoryStore store) {

@@ -296,8 +296,7 @@ class LeaseStateMachineTest {
         .isEqualTo(new Outcome.ClusterVersionSet(2));
     long raised = machine.stateHash();
     assertThat(raised).isNotEqualTo(without);
-    assertThat(machine.apply(2, new Command.SetClusterVersion(1)))
-        .isEqualTo(new Outcome.ClusterVersionSet(2));
+    assertThat(machine.apply(2, new Command.NoOp())).isEqualTo(new Outcome.ClusterVersionSet(2));
     assertThat(machine.stateHash()).isEqualTo(raised);
     LeaseStateMachine other = machine(store.copy());
     other.reload();

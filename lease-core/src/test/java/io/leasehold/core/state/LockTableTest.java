@@ -45,7 +45,7 @@ class LockTableTest {
     LeaseStateMachine machine =
         new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE, 2);
     machine.reload();
-    machine.apply(1, new Command.SetClusterVersion(ClusterVersion.LOCKS));
+    machine.apply(1, new Command.SetClusterVersion(ClusterVersion.NEWEST));
     for (long lease = 1; lease <= 5; lease++) {
       machine.apply(1, new Command.Grant(lease, 5000));
     }

@@ -274,7 +274,7 @@ final class PermissionsTest {
 
   @Test
   void onlyALockWithANewLeaseCountsAgainstTheLeaseLimit() {
-    by("root", new Command.SetClusterVersion(ClusterVersion.LOCKS));
+    by("root", new Command.SetClusterVersion(ClusterVersion.NEWEST));
     change(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, ByteArray.utf8("a"), 2)));
     by("a", new Command.Grant(1, 5000));
     Command second = acquire("a/l", QueueRule.Mode.READ, 2, true, 0);

@@ -48,7 +48,7 @@ class RecordedEventsTest {
 
   @BeforeEach
   void begin() {
-    apply(0, ClientIdentity.NONE, new Command.SetClusterVersion(ClusterVersion.EVENTS, "n1"));
+    apply(0, ClientIdentity.NONE, new Command.SetClusterVersion(ClusterVersion.EVENTS));
   }
 
   private static LeaseStateMachine machine(MemoryStore store) {
@@ -174,7 +174,7 @@ class RecordedEventsTest {
 
   @Test
   void leaderChangesAndRegistrationsAreRecorded() {
-    apply(1, ClientIdentity.NONE, new Command.SetClusterVersion(ClusterVersion.REQUEST_IDS, "n2"));
+    apply(1, ClientIdentity.NONE, new Command.NoOp("n2"));
     apply(
         2,
         ClientIdentity.NONE,
@@ -256,7 +256,7 @@ class RecordedEventsTest {
   }
 
   @Test
-  void nothingIsRecordedWhileAnEarlierReleaseMayReadTheState() {
+  void nothingIsRecordedBelowTheVersionOfEvents() {
     MemoryStore earlier = new MemoryStore();
     earlier.putClusterVersion(ClusterVersion.EVENTS - 1);
     LeaseStateMachine before = machine(earlier);

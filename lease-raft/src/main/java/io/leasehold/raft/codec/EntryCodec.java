@@ -44,18 +44,8 @@ public final class EntryCodec {
   /** The highest schema that is read. */
   static final int SCHEMA = 8;
 
-  private static final int SCHEMA_OF_LOCKS = 8;
-
-  private static final int SCHEMA_OF_INCARNATIONS = 7;
-
-  /** The schema of entries with a timestamp, a holder or the name of a leader. */
-  private static final int SCHEMA_OF_EVENTS = 6;
-
-  /** The schema of membership changes that carry no holder and no timestamp. */
-  private static final int SCHEMA_OF_MEMBER_CHANGES = 5;
-
-  /** The schema that every member can read once the cluster has a version. */
-  private static final int SCHEMA_OF_ALL = 4;
+  /** The schema that is written, which every admitted member reads. */
+  private static final int WRITTEN_SCHEMA = 8;
 
   /**
    * The maximum message nesting depth. Protobuf's default limit also counts the entry's envelope,
@@ -82,50 +72,18 @@ public final class EntryCodec {
   /**
    * Returns the entry that carries the commands, in order.
    *
-   * @param timeMillis see {@link LoggedEntry}; needs {@link ClusterVersion#EVENTS} unless it is 0
+   * @param timeMillis see {@link LoggedEntry}
    */
   public static ByteBuffer encode(long timeMillis, List<LoggedCommand> commands) {
     if (commands.isEmpty()) {
       throw new IllegalArgumentException("an entry carries at least one command");
     }
     EntryRecord.Builder entry =
-        EntryRecord.newBuilder().setSchema(schema(timeMillis, commands)).setTimeMillis(timeMillis);
+        EntryRecord.newBuilder().setSchema(WRITTEN_SCHEMA).setTimeMillis(timeMillis);
     for (LoggedCommand command : commands) {
       entry.addCommands(record(command));
     }
     return ByteBuffer.wrap(entry.build().toByteArray());
-  }
-
-  /**
-   * Returns the lowest schema that can represent the entry, so that members of an earlier release
-   * can read it.
-   */
-  private static int schema(long timeMillis, List<LoggedCommand> commands) {
-    int schema = timeMillis == 0 ? SCHEMA_OF_ALL : SCHEMA_OF_EVENTS;
-    for (int i = 0; i < commands.size(); i++) {
-      schema = Math.max(schema, schema(commands.get(i).command()));
-    }
-    return schema;
-  }
-
-  private static int schema(Command command) {
-    return switch (command.type()) {
-      case ACQUIRE, RELEASE, HAND_OVER, STOP_RENEWALS -> SCHEMA_OF_LOCKS;
-      case BIND_INCARNATION -> SCHEMA_OF_INCARNATIONS;
-      case GRANT ->
-          ((Command.Grant) command).description().isEmpty() ? SCHEMA_OF_ALL : SCHEMA_OF_EVENTS;
-      case SET_CLUSTER_VERSION ->
-          ((Command.SetClusterVersion) command).leader().isEmpty()
-              ? SCHEMA_OF_ALL
-              : SCHEMA_OF_EVENTS;
-      case CHANGE_MEMBERS -> SCHEMA_OF_MEMBER_CHANGES;
-      case REGISTER_MEMBER ->
-          ((Command.RegisterMember) command).memberId() == 0
-              ? SCHEMA_OF_ALL
-              : SCHEMA_OF_MEMBER_CHANGES;
-      case REVOKE, CHECKPOINT, TRANSACT, COMPACT, SET_ALARM, CHANGE_AUTH, COMPLETE_RESTORE ->
-          SCHEMA_OF_ALL;
-    };
   }
 
   /** Returns the commands of an entry, in order. */
@@ -263,11 +221,15 @@ public final class EntryCodec {
       }
       case CHANGE_AUTH ->
           record.setChangeAuth(AuthCodec.record(((Command.ChangeAuth) command).change()));
-      case SET_CLUSTER_VERSION -> {
-        Command.SetClusterVersion set = (Command.SetClusterVersion) command;
-        yield record.setSetClusterVersion(
-            SetClusterVersionRecord.newBuilder().setVersion(set.version()).setLeader(set.leader()));
-      }
+      case SET_CLUSTER_VERSION ->
+          record.setSetClusterVersion(
+              SetClusterVersionRecord.newBuilder()
+                  .setVersion(((Command.SetClusterVersion) command).version()));
+      case NO_OP ->
+          record.setSetClusterVersion(
+              SetClusterVersionRecord.newBuilder()
+                  .setVersion(ClusterVersion.FIRST)
+                  .setLeader(((Command.NoOp) command).leader()));
       case COMPLETE_RESTORE ->
           record.setCompleteRestore(
               CompleteRestoreRecord.newBuilder()
@@ -401,7 +363,9 @@ public final class EntryCodec {
     if (Integer.compareUnsigned(record.getVersion(), ClusterVersion.NEWEST) > 0) {
       throw newer("the cluster version " + Integer.toUnsignedString(record.getVersion()));
     }
-    return new Command.SetClusterVersion(record.getVersion(), record.getLeader());
+    return record.getVersion() == ClusterVersion.FIRST
+        ? new Command.NoOp(record.getLeader())
+        : new Command.SetClusterVersion(record.getVersion());
   }
 
   /** Returns the exception for a value that this version does not know. */

@@ -37,7 +37,7 @@ public final class DataDirectory implements AutoCloseable {
   /** Exists once a joining member's previous identity has lost its vote. */
   private static final String RECORDED_FILE = "recorded";
 
-  /** Exists unless release 0.2, which ignored etcd's variables, made the directory. */
+  /** Exists once a member that applies etcd's variables has used the directory. */
   public static final String VARIABLES_MARKER = "reads-etcd-variables";
 
   private static final String CHOOSE_ANOTHER = "; choose another with --data-dir";

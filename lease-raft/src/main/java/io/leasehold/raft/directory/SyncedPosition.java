@@ -43,7 +43,7 @@ public final class SyncedPosition implements AutoCloseable {
     try (DataInputStream in = new DataInputStream(Files.newInputStream(path))) {
       in.readFully(content.array());
     } catch (IOException e) {
-      return LogPosition.NONE; // a new directory, one of an earlier release, or a power cut
+      return LogPosition.NONE; // the file was never written, or a power cut has lost it
     }
     return content.getInt(POSITION_BYTES) == checksum()
         ? new LogPosition(content.getLong(0), content.getLong(Long.BYTES))

@@ -64,7 +64,7 @@ public final class VotingRight {
   /**
    * Persists that the previous identity has lost its vote, and that this one is on record. Blocks.
    *
-   * @param position every log that reaches it has both changes; zero from a leader of release 0.3
+   * @param position every log that reaches it has both changes; zero if it is not known
    */
   public void markRecorded(LogPosition position) throws DataDirectoryException {
     Path mark = directory.recordedFile();

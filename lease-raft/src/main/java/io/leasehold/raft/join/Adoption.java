@@ -44,7 +44,6 @@ record Adoption(JoinContext join) {
       join.report(
           "member {} is waiting for {}'s cluster to elect a leader", join.config.name(), peer);
     } else if (reply.getIsMember() || formed.hasMembersOf(join.cluster)) {
-      // A member of an earlier release does not report the member list.
       adopt(new MemberIdentity(formed, join.config.name(), reply.getMemberId(), members(reply)));
       throw refusal(reply);
     } else if (!mayBeAdded && isOfAnother) {

@@ -23,7 +23,7 @@ record Replacement(JoinContext join, Registration registration, VotingRight voti
     if (!isWanted || !conflict.getFencesReplaced()) {
       throw new RaftStartException(
           join.describeConflict(conflict)
-              + (isWanted ? "; --auto-replace-member works once all members were upgraded" : ""));
+              + (isWanted ? "; --auto-replace-member works once the leader is upgraded" : ""));
     }
     LOG.warn(
         "member {} has lost its data: {} is empty. It replaces its previous instance, as"

@@ -35,7 +35,7 @@ final class LeaderParts {
             context.timer(),
             raft.node.voteTimeout()::millis,
             () -> raft.node.index(NodeInternals::lastIndex),
-            () -> writes.propose(Command.SetClusterVersion.noOp(), raft.terms.term(), result -> {}),
+            () -> writes.propose(new Command.NoOp(), raft.terms.term(), result -> {}),
             writes.proposals::holdUntil);
     membership =
         new RaftMembership(
@@ -105,7 +105,6 @@ final class LeaderParts {
     return new LessorLifecycle.State(
         machine.leases(),
         applied.leaseChanges,
-        applied::clusterVersion,
         () -> firstCommand(machine, versionRaiser, wallClock));
   }
 

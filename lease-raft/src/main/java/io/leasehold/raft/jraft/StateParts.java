@@ -1,7 +1,6 @@
 package io.leasehold.raft.jraft;
 
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.MemberIdentity;
@@ -29,9 +28,7 @@ final class StateParts {
 
   StateParts(ReplicaContext context, MemberIdentity member) {
     DataDirectory directory = context.directory();
-    RocksStateStore store =
-        RocksStateStore.open(
-            directory.state(), () -> directory.clusterVersion() >= ClusterVersion.REQUEST_IDS);
+    RocksStateStore store = RocksStateStore.open(directory.state());
     if (directory.space().freeBytes() < store.sizeBytes() + LogPreallocation.FREE_BYTES_MIN) {
       // A compaction that the opening has started could fill the disk while the log opens. Once one
       // has failed for lack of space, RocksDB starts only those that fit.
@@ -45,10 +42,6 @@ final class StateParts {
             keyChanges,
             new Snapshots(store, snapshotWriter, context.fatal()));
     roster = new Roster(member, context.config().initialCluster(), local::memberships);
-  }
-
-  int clusterVersion() {
-    return local.applied().clusterVersion();
   }
 
   long appliedIndex() {

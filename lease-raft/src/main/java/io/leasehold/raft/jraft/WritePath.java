@@ -1,6 +1,5 @@
 package io.leasehold.raft.jraft;
 
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.log.CommandLog;
@@ -9,7 +8,6 @@ import io.leasehold.raft.jraft.apply.EntryAppender;
 import io.leasehold.raft.jraft.health.DiskSpaceGuard;
 import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
 import io.leasehold.raft.propose.ProposalBatcher;
-import io.leasehold.raft.time.WallClock;
 
 /** Proposes commands to JRaft's log in batches, unless disk space is short. Any thread. */
 final class WritePath implements CommandLog {
@@ -19,8 +17,7 @@ final class WritePath implements CommandLog {
   final CommitIndexNotifier commitNotices;
 
   WritePath(ReplicaContext context, StateParts applied, NodeParts raft) {
-    WallClock wallClock = context.environment().wallClock();
-    proposals = new ProposalBatcher(appender, () -> entryMillis(applied, wallClock));
+    proposals = new ProposalBatcher(appender, context.environment().wallClock()::millis);
     spaceGuard =
         new DiskSpaceGuard(
             context.directory().space(),
@@ -31,11 +28,6 @@ final class WritePath implements CommandLog {
     commitNotices =
         new CommitIndexNotifier(
             raft.self, raft.replicators, applied.observableIndex, proposals, context.clock());
-  }
-
-  /** Returns the timestamp for a new entry; 0 while members of an earlier release may read it. */
-  private static long entryMillis(StateParts applied, WallClock wallClock) {
-    return applied.clusterVersion() >= ClusterVersion.EVENTS ? wallClock.millis() : 0;
   }
 
   @Override

@@ -18,7 +18,7 @@ public final class VoteWindow {
    */
   public static final int ROUNDS_PER_ELECTION = 20;
 
-  /** The long window as a fraction of the election timeout. Earlier releases always use it. */
+  /** The long window as a fraction of the election timeout. */
   private static final double LONG_SHARE = 0.8;
 
   private static final double SHORT_SHARE = 0.2;

@@ -1,7 +1,6 @@
 package io.leasehold.raft.member;
 
 import io.leasehold.core.command.ClientIdentity;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
@@ -112,13 +111,6 @@ public final class LeaderMemberChanges {
   }
 
   private @Nullable MemberChangeReply objection(MemberChange change, boolean isForced) {
-    int version = replica.state().clusterVersion();
-    if (version < ClusterVersion.MEMBER_CHANGES) {
-      return reply(
-          Result.TOO_EARLY,
-          "membership cannot be changed until all members run this release; the cluster version is "
-              + version);
-    }
     if (!roster.isRecorded()) {
       return reply(Result.TRY_AGAIN, "the members are still being registered");
     }

@@ -193,18 +193,12 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     return isOfThisCluster(request, answers) && understandsVersion(request, answers);
   }
 
-  /**
-   * Refuses a member of an earlier release permanently only once the cluster has a version. Before
-   * that, members of that release may be the majority, and this one may have started too early.
-   */
   private boolean understandsVersion(
       RegisterRequest request, StreamObserver<RegisterReply> answers) {
-    int clusterVersion = state.clusterVersion();
-    int required = Math.max(ClusterVersion.REQUEST_IDS, clusterVersion);
-    String outdated = ClusterVersion.objection(request.getName(), request.getVersion(), required);
+    String outdated =
+        ClusterVersion.objection(request.getName(), request.getVersion(), state.clusterVersion());
     if (outdated != null) {
-      boolean isFinal = clusterVersion != ClusterVersion.NONE;
-      answer(answers, isFinal ? Result.REFUSED : Result.TRY_AGAIN, outdated);
+      answer(answers, Result.REFUSED, outdated);
     }
     return outdated == null;
   }
@@ -447,7 +441,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private RegisterReply conflict(String name) {
     return RegisterReply.newBuilder()
         .setResult(Result.CONFLICT)
-        .setFencesReplaced(state.clusterVersion() >= ClusterVersion.INCARNATIONS)
+        .setFencesReplaced(true)
         .setDetail(
             "the data directory of member "
                 + name

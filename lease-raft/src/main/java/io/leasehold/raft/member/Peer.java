@@ -38,8 +38,7 @@ public record Peer(
   }
 
   /**
-   * The part of a declaration that changes while a member runs. Earlier releases send only the last
-   * index.
+   * The part of a declaration that changes while a member runs.
    *
    * @param lastLogIndex distinguishes a member that lost its data from one that is ahead
    * @param incarnation the ID of the sender's incarnation; 0 while it knows none

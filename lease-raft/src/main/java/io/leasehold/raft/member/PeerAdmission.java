@@ -104,12 +104,6 @@ public final class PeerAdmission implements PeerGuard {
   }
 
   @Override
-  public int requiredVersion() {
-    return Math.max(
-        ClusterVersion.REQUEST_IDS, Math.max(directory.clusterVersion(), state.clusterVersion()));
-  }
-
-  @Override
   public @Nullable String objection(Peer peer) {
     List<MemberRecord> records = progress.isReplayed() ? state.members() : null;
     String why = firstObjection(peer);
@@ -155,7 +149,8 @@ public final class PeerAdmission implements PeerGuard {
   }
 
   private @Nullable String firstObjection(Peer peer) {
-    String outdated = ClusterVersion.objection(peer.name(), peer.version(), requiredVersion());
+    int version = Math.max(directory.clusterVersion(), state.clusterVersion());
+    String outdated = ClusterVersion.objection(peer.name(), peer.version(), version);
     if (outdated != null) {
       return outdated;
     }

@@ -31,9 +31,6 @@ public interface PeerGuard {
   /** Returns why no Raft message and no request may pass to or from a member; null if they may. */
   @Nullable String objection(Peer peer);
 
-  /** Returns the cluster version that the other members must understand. */
-  int requiredVersion();
-
   /** Adds this member's incarnation and the state of its disk to a frame. */
   RaftFrame.Builder stamp(RaftFrame.Builder frame);
 

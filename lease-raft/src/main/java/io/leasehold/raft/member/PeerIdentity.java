@@ -117,10 +117,16 @@ public final class PeerIdentity {
 
     @Override
     public void onHeaders(Metadata headers) {
-      Peer called = peerOf(headers); // an earlier release declares nothing
-      objection = called == null ? null : guard.objection(called);
+      Peer called = peerOf(headers);
+      if (called != null) {
+        objection = guard.objection(called);
+      } else if (recipient != null) {
+        // A member that understands the required version declares itself to other members.
+        String name = roster.nameOf(recipient);
+        objection = ClusterVersion.objection(name, ClusterVersion.NONE, ClusterVersion.REQUIRED);
+      }
       if (objection == null) {
-        if (called != null && recipient != null) {
+        if (recipient != null) {
           refusals.accepted(callsTo(recipient));
         }
         super.onHeaders(headers);
@@ -242,7 +248,7 @@ public final class PeerIdentity {
   private <Q> ServerCall.Listener<Q> refuse(
       ServerCall<Q, ?> call, String why, @Nullable Peer caller) {
     Metadata trailers = new Metadata();
-    // A caller of release 0.3 would take the declaration for that of the member it meant.
+    // The caller must not take the declaration for that of the member it meant.
     if (caller != null && caller.addresses(roster.own().raftAddress())) {
       declare(trailers, guard.raftAddressOf(caller));
     }

@@ -2,7 +2,6 @@ package io.leasehold.raft.member;
 
 import io.grpc.Channel;
 import io.grpc.Context;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.member.MemberChange;
@@ -185,8 +184,7 @@ public final class RoutedMemberChanges implements ClusterMembers {
         case NOT_LEVEL -> end(Answer.NOT_LEVEL, detail, memberId);
         case UNHEALTHY -> end(Answer.UNHEALTHY, detail, memberId);
         case NO_RIGHT -> end(Answer.NO_RIGHT, detail, memberId);
-        case TOO_EARLY -> end(Answer.TOO_EARLY, detail, memberId);
-        case REFUSED -> end(Answer.REFUSED, detail, memberId);
+        case REFUSED, TOO_EARLY -> end(Answer.REFUSED, detail, memberId);
         case TRY_AGAIN, RESULT_UNSPECIFIED, UNRECOGNIZED -> askLater();
       }
     }
@@ -219,14 +217,7 @@ public final class RoutedMemberChanges implements ClusterMembers {
 
     @Override
     public void onError(Throwable error) {
-      if (Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED) {
-        end(
-            Answer.TOO_EARLY,
-            "membership changes require all members to run this release; the leader runs an older one",
-            0);
-      } else {
-        askLater();
-      }
+      askLater();
     }
 
     @Override

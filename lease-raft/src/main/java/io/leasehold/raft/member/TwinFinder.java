@@ -63,13 +63,8 @@ public final class TwinFinder {
         new StreamObserver<>() {
           @Override
           public void onNext(HelloReply reply) {
-            // An earlier release reports neither its process nor its identity.
-            boolean hasDirectory =
-                reply.getIdentity().isEmpty()
-                    ? !reply.getFresh()
-                    : reply.getIdentity().equals(identity);
             boolean isTwin =
-                hasDirectory
+                reply.getIdentity().equals(identity)
                     && reply.getClusterId() == clusterId
                     && reply.getName().equals(name)
                     && reply.getProcess() != other;

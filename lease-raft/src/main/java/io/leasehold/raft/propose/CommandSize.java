@@ -66,7 +66,8 @@ public record CommandSize(int weight, int bytes) {
           CHANGE_AUTH,
           COMPLETE_RESTORE,
           BIND_INCARNATION,
-          SET_CLUSTER_VERSION ->
+          SET_CLUSTER_VERSION,
+          NO_OP ->
           ONE_ID;
     };
   }

@@ -105,7 +105,7 @@ public record RestoredMember(
         // Written last: without an identity, the data belongs to no member.
         directory.establish();
         directory.requireClusterVersion(
-            Math.max(source.summary().clusterVersion(), ClusterVersion.REQUEST_IDS));
+            Math.max(source.summary().clusterVersion(), ClusterVersion.FIRST));
         UnfinishedRestore.end(root);
       }
     } catch (IOException | DataDirectoryException | StateStoreException e) {

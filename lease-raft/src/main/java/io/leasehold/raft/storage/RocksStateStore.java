@@ -32,7 +32,6 @@ import io.leasehold.raft.storage.rows.StateCodec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -96,24 +95,10 @@ public final class RocksStateStore implements AutoCloseable {
 
   /**
    * Opens the state in a directory, or creates an empty one; completes a replacement interrupted by
-   * a crash. Every member of an earlier release can read what is written to it.
+   * a crash.
    */
   public static RocksStateStore open(Path dir) {
-    return open(dir, () -> false);
-  }
-
-  /**
-   * As {@link #open(Path)}.
-   *
-   * @param writesLayout3 returns whether all members can read state layout 3, in which a large
-   *     value is written once; called on each commit
-   */
-  public static RocksStateStore open(Path dir, BooleanSupplier writesLayout3) {
-    return open(
-        dir,
-        RevokedKeyCleaner.BATCH_KEYS,
-        new CurrentRows(writesLayout3, CurrentRows.REPEATED_BYTES_MAX),
-        ApplyCache.BYTES_MAX);
+    return open(dir, RevokedKeyCleaner.BATCH_KEYS);
   }
 
   /**
@@ -123,11 +108,7 @@ public final class RocksStateStore implements AutoCloseable {
    *     fewer keys than production
    */
   public static RocksStateStore open(Path dir, int batchKeys) {
-    return open(
-        dir,
-        batchKeys,
-        new CurrentRows(() -> false, CurrentRows.REPEATED_BYTES_MAX),
-        ApplyCache.BYTES_MAX);
+    return open(dir, batchKeys, CurrentRows.DEFAULT, ApplyCache.BYTES_MAX);
   }
 
   /** As {@link #open(Path, int)}, with current rows of certain layouts and a size of the cache. */
@@ -146,7 +127,7 @@ public final class RocksStateStore implements AutoCloseable {
             dir,
             Database.openWithoutCompactions(dir),
             RevokedKeyCleaner.BATCH_KEYS,
-            new CurrentRows(() -> false, CurrentRows.REPEATED_BYTES_MAX),
+            CurrentRows.DEFAULT,
             ApplyCache.BYTES_MAX);
     store.compactor.close();
     return loaded(store);
@@ -257,41 +238,9 @@ public final class RocksStateStore implements AutoCloseable {
    * as of some commit between the call and the return, so it may be ahead of the index at which the
    * caller asked; it carries its own applied index. Uses hard links, so the cost is independent of
    * size. Any thread; commits continue.
-   *
-   * <p>The copy has all versions of keys that were deleted with a range. A member of an earlier
-   * release, which may load it, would not write the missing ones.
    */
-  public void checkpoint(Path target) {
-    checkpoint(target, () -> {});
-  }
-
-  /**
-   * As {@link #checkpoint(Path)}.
-   *
-   * @param completed runs after the versions of deleted ranges are written and before the copy is
-   *     made; for tests, which commit there
-   */
-  public synchronized void checkpoint(Path target, Runnable completed) {
-    keys.deleteRangesAtOnce(false);
-    try {
-      if (!copy(target, completed)) {
-        // The range was deleted before the flag was set, so it was in the batch that was open then.
-        // No later batch has one: the second copy is complete.
-        Database.deleteCheckpoint(target);
-        copy(target, completed);
-      }
-    } finally {
-      keys.deleteRangesAtOnce(true);
-    }
-  }
-
-  /** Writes a copy. Returns false if it may lack versions of a range that was deleted meanwhile. */
-  private boolean copy(Path target, Runnable completed) {
-    long rangesBefore = database.betweenCommits(keys::committedRanges);
-    cleaner.completeRanges();
-    completed.run();
+  public synchronized void checkpoint(Path target) {
     database.checkpoint(target);
-    return database.betweenCommits(keys::committedRanges) == rangesBefore;
   }
 
   /**

@@ -2,7 +2,6 @@ package io.leasehold.raft;
 
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
 import io.leasehold.core.auth.AuthChange;
@@ -108,10 +107,10 @@ class ReleasedDataTest {
   @CsvSource({
     UNVERSIONED + "," + ClusterVersion.NONE,
     RELEASE_0_2 + "," + ClusterVersion.EVENTS,
-    RELEASE_0_3 + "," + ClusterVersion.LOCKS,
-    RELEASE_0_4 + "," + ClusterVersion.LOCKS,
-    RELEASE_0_5 + "," + ClusterVersion.LOCKS,
-    RELEASE_0_6 + "," + ClusterVersion.LOCKS
+    RELEASE_0_3 + ",5",
+    RELEASE_0_4 + ",5",
+    RELEASE_0_5 + ",5",
+    RELEASE_0_6 + ",5"
   })
   void stateOfEachMemberHasTheHashThatItHad(String release, int version) throws IOException {
     unpack(release);
@@ -145,16 +144,20 @@ class ReleasedDataTest {
   }
 
   @Test
-  void aMemberDoesNotReplaceItselfWhileRelease02MayTakePart() throws IOException {
+  void leaderRaisesAnOlderStateWithoutAnAbsentMemberWhichThenReplacesItself() throws IOException {
     unpack(RELEASE_0_2);
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
       cluster.autoReplace();
       cluster.wipe("n3");
       cluster.start("n1");
       cluster.start("n2");
-      assertThatThrownBy(() -> cluster.start("n3"))
-          .hasMessageContaining("once with --replace-member")
-          .hasMessageContaining("works once all members were upgraded");
+      ReplicatedState state = cluster.replica(cluster.awaitLeader()).state();
+      assertThat(state.clusterVersion()).isEqualTo(ClusterVersion.REQUIRED);
+      assertThat(state.incarnation().isBound()).isTrue();
+
+      cluster.start("n3");
+      cluster.awaitVoters("n1", "n2", "n3");
+      cluster.awaitSameState();
     }
   }
 
@@ -216,12 +219,8 @@ class ReleasedDataTest {
     }
   }
 
-  /**
-   * One member that was started too early must not stop the other members, which may be the
-   * majority.
-   */
   @Test
-  void formerReleaseMustRetryUntilTheClusterHasAVersion() throws Exception {
+  void anEarlierReleaseIsRefusedBeforeTheClusterHasAVersion() throws Exception {
     unpack(UNVERSIONED);
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
       rememberFirstAddresses();
@@ -233,7 +232,7 @@ class ReleasedDataTest {
       try {
         assertThat(LinkProbe.open(channel)).contains("runs an earlier release");
         RegisterReply reply = former.register(channel);
-        assertThat(reply.getResult()).isEqualTo(Result.TRY_AGAIN);
+        assertThat(reply.getResult()).isEqualTo(Result.REFUSED);
         assertThat(reply.getDetail()).contains("runs an earlier release");
       } finally {
         channel.shutdownNow();

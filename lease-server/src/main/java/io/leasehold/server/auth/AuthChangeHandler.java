@@ -3,7 +3,6 @@ package io.leasehold.server.auth;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.core.auth.AuthChange;
 import io.leasehold.core.auth.AuthResult;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.raft.ReplicatedState;
@@ -50,16 +49,7 @@ final class AuthChangeHandler {
                 answer.refuse(error);
               }
             });
-    router.hasVersion(
-        ClusterVersion.REQUEST_IDS,
-        answer.then(
-            isReached -> {
-              if (isReached) {
-                router.propose(caller.identity(), new Command.ChangeAuth(change), reply);
-              } else {
-                answer.refuse(EtcdError.EARLIER_MEMBERS);
-              }
-            }));
+    router.propose(caller.identity(), new Command.ChangeAuth(change), reply);
   }
 
   /** Continues if a user exists, and refuses the request otherwise. */

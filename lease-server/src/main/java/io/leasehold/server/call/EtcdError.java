@@ -79,10 +79,6 @@ public enum EtcdError {
   PERMISSION_NOT_GIVEN(Code.INVALID_ARGUMENT, "etcdserver: permission not given"),
   PERMISSION_NOT_GRANTED(
       Code.FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"),
-  /** The cluster's members could not read log entries for users and roles. */
-  EARLIER_MEMBERS(
-      Code.UNAVAILABLE,
-      "leasehold: users and roles can be added once all members run this release"),
   LEASE_LIMIT(
       Code.RESOURCE_EXHAUSTED,
       "leasehold: the user has as many leases as the limit user-leases allows"),
@@ -106,8 +102,6 @@ public enum EtcdError {
       Code.FAILED_PRECONDITION,
       "leasehold: this member has no such Follow stream, and finds none on other members; open it first"),
   HAND_OVER_REFUSED(Code.FAILED_PRECONDITION, "leasehold: no hand-over"),
-  NO_LOCKS_YET(
-      Code.UNIMPLEMENTED, "leasehold: the service Locks needs all members to run this release"),
   BAD_MEMBER_URLS(Code.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid"),
   MEMBER_NOT_FOUND(Code.NOT_FOUND, "etcdserver: member not found"),
   MEMBER_NOT_LEARNER(Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"),

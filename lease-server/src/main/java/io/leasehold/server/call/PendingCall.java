@@ -41,11 +41,6 @@ public final class PendingCall<T> implements OpenStreams.OpenStream {
     action.run();
   }
 
-  /** Returns whether the call was answered, cancelled or cut. */
-  public synchronized boolean isOver() {
-    return over;
-  }
-
   public void send(T answer) {
     send(answer, () -> {});
   }

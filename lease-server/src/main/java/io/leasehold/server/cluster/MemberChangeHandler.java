@@ -46,8 +46,7 @@ final class MemberChangeHandler {
       case UNHEALTHY -> EtcdError.NOT_ENOUGH_MEMBERS.because(result.detail());
       case NO_RIGHT -> EtcdError.PERMISSION_DENIED.status();
       case TIMED_OUT, DONE -> EtcdError.TIMED_OUT.status();
-      case TOO_EARLY, REFUSED ->
-          Status.FAILED_PRECONDITION.withDescription("leasehold: " + result.detail());
+      case REFUSED -> Status.FAILED_PRECONDITION.withDescription("leasehold: " + result.detail());
     };
   }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Parses and validates the raw option values into a {@link ServerConfig}. */
 final class ConfigurationReader {
@@ -67,7 +68,7 @@ final class ConfigurationReader {
     return new ServerConfig(
         name,
         data,
-        migration(),
+        etcdWalDirectory(),
         cluster(urls),
         engine,
         space,
@@ -80,13 +81,11 @@ final class ConfigurationReader {
         log());
   }
 
-  private MigrationSettings migration() {
-    return new MigrationSettings(
-        settings.appliesEtcdVariables(),
-        settings.get(EtcdFlag.WAL_DIR).stream()
-            .findFirst()
-            .map(setting -> values.path(setting, setting.value()))
-            .orElse(null));
+  private @Nullable Path etcdWalDirectory() {
+    return settings.get(EtcdFlag.WAL_DIR).stream()
+        .findFirst()
+        .map(setting -> values.path(setting, setting.value()))
+        .orElse(null);
   }
 
   private ClusterSettings cluster(Addresses urls) {

@@ -4,17 +4,20 @@ import io.leasehold.raft.EngineSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the checked settings of a member, in one group for each consumer.
  *
  * <p>The readers in this package create the groups. The server's tests get theirs from flags, so a
  * new setting changes none of those tests.
+ *
+ * @param etcdWalDirectory where etcd kept its log, if not in its data directory
  */
 public record ServerConfig(
     String name,
     DataLocation data,
-    MigrationSettings migration,
+    @Nullable Path etcdWalDirectory,
     ClusterSettings cluster,
     EngineSettings engine,
     SpaceSettings space,

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Merges the raw values of all sources. Flags win over {@code LEASEHOLD_*} variables, those over
  * the file, the file over {@code ETCD_*} variables, and those over a container image's defaults.
  *
- * <p>Release 0.2 ignored {@code ETCD_*}, and let an image's defaults win over the file. A member
- * with its data keeps that order, since another name or directory would cut it off from its
- * cluster.
+ * <p>A used data directory without its marker may have run without {@code ETCD_*}, and with an
+ * image's defaults over the file. It is refused if that makes a difference, since another name or
+ * directory would cut the member off from its cluster.
  */
 final class Settings {
   /**
@@ -49,12 +49,10 @@ final class Settings {
 
   private final Set<Option> parsedAsDefault = EnumSet.noneOf(Option.class);
   private final Map<String, Setting> settings;
-  private final boolean appliesEtcdVariables;
 
-  private Settings(List<Map<String, Setting>> weakestFirst, boolean appliesEtcdVariables) {
+  private Settings(List<Map<String, Setting>> weakestFirst) {
     this.settings = new LinkedHashMap<>();
     weakestFirst.forEach(settings::putAll);
-    this.appliesEtcdVariables = appliesEtcdVariables;
   }
 
   static Settings of(
@@ -68,7 +66,7 @@ final class Settings {
     String fileFlag = Option.CONFIG_FILE.flag();
     Setting ownFile = flags.getOrDefault(fileFlag, own.get(fileFlag));
     Map<String, Setting> file = SettingsFile.read(ownFile, isOnlySource, report);
-    Settings former = new Settings(List.of(file, defaults, own, flags), false);
+    Settings former = new Settings(List.of(file, defaults, own, flags));
 
     SettingsReport ofEtcdFile = new SettingsReport();
     Map<String, Setting> etcdFile =
@@ -79,19 +77,18 @@ final class Settings {
       // The image's default of localhost would replace the address at which etcd listened.
       fallback.remove(Option.INITIAL_ADVERTISE_PEER_URLS.flag());
     }
-    Settings current = new Settings(List.of(fallback, etcd, etcdFile, file, own, flags), true);
+    Settings current = new Settings(List.of(fallback, etcd, etcdFile, file, own, flags));
     List<String> changes = current.originsThatDifferFrom(former);
     DataLocation formerData = former.location();
     if (!changes.isEmpty()
         && formerData.hasRun()
         && !formerData.isMarked()
         && !current.location().isMarked()) {
-      report.warn(
-          "ignoring "
-              + String.join(", ", changes)
-              + ": release 0.2 did not apply etcd's settings, so this member's data in "
+      report.error(
+          String.join(", ", changes)
+              + ": the member's data in "
               + formerData.directory()
-              + " may not match them. To apply them, create the file "
+              + " may have been used without these settings; remove them, or confirm them by creating the file "
               + formerData.directory().resolve(DataLocation.VARIABLES_MARKER));
       return former;
     }
@@ -165,11 +162,6 @@ final class Settings {
         .read(
             () -> DataLocation.of(given(Option.NAME).value(), get(Option.DATA_DIR)),
             new DataLocation(Path.of("unknown.leasehold"), null));
-  }
-
-  /** Returns false for a member of release 0.2 whose settings would change by them. */
-  boolean appliesEtcdVariables() {
-    return appliesEtcdVariables;
   }
 
   /** Returns the value of an option; null if no source has one. */

@@ -1,7 +1,6 @@
 package io.leasehold.server.config;
 
 import io.leasehold.server.config.AddressReader.Addresses;
-import io.leasehold.server.config.Settings.Setting;
 import io.leasehold.tls.SelfSignedFiles;
 import io.leasehold.tls.TlsFiles;
 import io.leasehold.tls.TlsSettings;
@@ -159,23 +158,11 @@ final class TlsReader {
     return "use https:// in --" + side.urls().flag() + ", or set --tls-migration";
   }
 
-  /**
-   * Refuses restrictions that would not be enforced. Release 0.2 ignored them, so a member that has
-   * run only warns, unless they come from a source that the release did not read.
-   */
+  /** Refuses restrictions that would not be enforced. */
   private void refuseUnenforced(List<Option> options, String what, String advice) {
     for (Option option : options) {
       if (values.isGiven(option)) {
-        Setting setting = settings.given(option);
-        boolean wasRead =
-            option != Option.CLIENT_CERT_ALLOWED_CN
-                && !setting.origin().contains("-transport-security")
-                && !setting.origin().startsWith(Variables.ETCD_PREFIX);
-        if (data.hasRun() && wasRead) {
-          report.doubt(setting.complaint(what, advice));
-        } else {
-          report.error(setting.complaint(what, advice));
-        }
+        error(option, what, advice);
       }
     }
   }

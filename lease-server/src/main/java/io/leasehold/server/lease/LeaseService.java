@@ -17,7 +17,6 @@ import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.command.ClientIdentity;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.command.LeaseIds;
@@ -120,18 +119,11 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             });
     ClientIdentity client = Caller.current().identity();
     Description holder = HolderInterceptor.current();
-    router.hasVersion(
-        ClusterVersion.EVENTS,
-        answer.then(
-            recordsHolders -> {
-              Description recorded = recordsHolders ? holder : Description.NONE;
-              if (request.getID() == 0) {
-                router.grant(client, ttlMillis, recorded, reply);
-              } else {
-                Command grant = new Command.Grant(request.getID(), ttlMillis, recorded);
-                router.propose(client, grant, reply);
-              }
-            }));
+    if (request.getID() == 0) {
+      router.grant(client, ttlMillis, holder, reply);
+    } else {
+      router.propose(client, new Command.Grant(request.getID(), ttlMillis, holder), reply);
+    }
   }
 
   /** Answers a grant, and counts refusals and failures. */

@@ -7,7 +7,6 @@ import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.command.Alarm;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.command.Outcome;
@@ -55,21 +54,6 @@ public final class LockProposer {
     this.quota = quota;
     this.settings = settings;
     this.random = random;
-  }
-
-  /** Continues if all members can apply the commands; at once if this member knows that. */
-  void ifAvailable(Runnable available, Consumer<EtcdError> refused) {
-    router.hasVersion(
-        ClusterVersion.LOCKS,
-        Reply.of(
-            isReached -> {
-              if (isReached) {
-                available.run();
-              } else {
-                refused.accept(EtcdError.NO_LOCKS_YET);
-              }
-            },
-            failure -> refused.accept(EtcdError.of(failure))));
   }
 
   /**

@@ -166,10 +166,6 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
                 });
   }
 
-  boolean isClosed() {
-    return isClosed;
-  }
-
   /** Returns whether the client reads its responses. Any thread. */
   boolean hasRoom() {
     return writer.hasRoom();

@@ -1,8 +1,6 @@
 package io.leasehold.server.lock;
 
-import io.grpc.Context;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.v1.AcquireRequest;
@@ -28,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -68,10 +65,6 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
   @Override
   public void acquire(AcquireRequest request, StreamObserver<LockStatus> observer) {
     PendingCall<LockStatus> call = pending(observer);
-    ifAvailable(() -> acquireOrRelay(request, call), call);
-  }
-
-  private void acquireOrRelay(AcquireRequest request, PendingCall<LockStatus> call) {
     if (isElsewhere(request.getStream())) {
       relay.acquire(request, call);
     } else {
@@ -112,16 +105,12 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
   @Override
   public void release(ReleaseRequest request, StreamObserver<LockStatus> observer) {
     Call<LockStatus> call = new Call<>(pending(observer), Function.identity());
-    ifAvailable(() -> context.proposer().release(Caller.current(), request, call), call.pending);
+    context.proposer().release(Caller.current(), request, call);
   }
 
   @Override
   public void batch(LockRequests batch, StreamObserver<LockResponses> observer) {
     PendingCall<LockResponses> call = pending(observer);
-    ifAvailable(() -> batchOrRelay(batch, call), call);
-  }
-
-  private void batchOrRelay(LockRequests batch, PendingCall<LockResponses> call) {
     long stream =
         batch.getRequestsList().stream()
             .filter(LockRequest::hasAcquire)
@@ -183,8 +172,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
 
   @Override
   public void handOver(HandOverRequest request, StreamObserver<HandOverResponse> observer) {
-    PendingCall<HandOverResponse> call = pending(observer);
-    ifAvailable(new HandOverCall(context, Caller.current(), request, call)::begin, call);
+    new HandOverCall(context, Caller.current(), request, pending(observer)).begin();
   }
 
   @Override
@@ -195,15 +183,11 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
       stream.end(EtcdError.BAD_LOCK_REQUEST.because("the stream needs an ID"));
       return;
     }
-    Runnable follow =
-        () -> {
-          LockStream former = followers.put(name, stream);
-          if (former != null) {
-            former.end(REPLACED);
-          }
-          stream.follow(request);
-        };
-    ifAvailable(follow, stream);
+    LockStream former = followers.put(name, stream);
+    if (former != null) {
+      former.end(REPLACED);
+    }
+    stream.follow(request);
   }
 
   @Override
@@ -212,7 +196,7 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
         (ServerCallStreamObserver<LockResponses>) observer;
     call.disableAutoRequest();
     LockStream stream = open(call, closed -> {});
-    ifAvailable(() -> call.request(1), stream);
+    call.request(1);
     return stream;
   }
 
@@ -222,35 +206,6 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
             context, (ServerCallStreamObserver<LockResponses>) observer, loops.current(), closed);
     stream.open();
     return stream;
-  }
-
-  private void ifAvailable(Runnable serve, PendingCall<?> call) {
-    ifAvailable(serve, call::isOver, call::cut);
-  }
-
-  private void ifAvailable(Runnable serve, LockStream stream) {
-    ifAvailable(serve, stream::isClosed, stream::cut);
-  }
-
-  /** Serves a call on its event loop and in its context, unless it has ended by then. */
-  private void ifAvailable(Runnable serve, BooleanSupplier hasEnded, Consumer<EtcdError> refused) {
-    Context grpc = Context.current();
-    EventExecutor loop = loops.current();
-    Runnable resume =
-        () -> {
-          if (!hasEnded.getAsBoolean()) {
-            grpc.run(serve);
-          }
-        };
-    Runnable onLoop =
-        () -> {
-          if (loop.inEventLoop()) {
-            resume.run();
-          } else {
-            loop.execute(resume);
-          }
-        };
-    context.proposer().ifAvailable(onLoop, refused);
   }
 
   /** Answers a unary call. */

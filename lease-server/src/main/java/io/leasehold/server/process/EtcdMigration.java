@@ -67,7 +67,7 @@ final class EtcdMigration {
     List<String> words =
         new ArrayList<>(List.of("leasectl", "snapshot", "restore", database.toString()));
     words.add("--skip-hash-check");
-    Path log = config.migration().etcdWalDirectory();
+    Path log = config.etcdWalDirectory();
     if (log != null) {
       words.addAll(List.of("--etcd-wal-dir", absolute(log).toString()));
     }

@@ -2,7 +2,6 @@ package io.leasehold.server.route;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.command.ClientIdentity;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.command.Outcome;
@@ -151,18 +150,6 @@ public final class RequestRouter implements AutoCloseable {
     submit(
         new RetriedQuery<>(
             this, deadline(), (leader, answer) -> leader.remaining(leaseId, answer), reply));
-  }
-
-  /**
-   * Answers whether the cluster has reached a {@link ClusterVersion}: at once if this member has
-   * applied it, otherwise after a read barrier, since this member may only be behind.
-   */
-  public void hasVersion(int version, Reply<Boolean> reply) {
-    if (state.clusterVersion() >= version) {
-      reply.answered(true);
-    } else {
-      readBarrier(() -> reply.answered(state.clusterVersion() >= version), reply::failed);
-    }
   }
 
   /** Creates a lease with an ID that no other lease has. */

@@ -68,12 +68,9 @@ public final class RaftEngineStarter implements MemberEngine.Starter {
     return RaftMember.objection(memberConfig(config));
   }
 
-  /** Data of release 0.2 stops being an exception once it runs with settings that apply in full. */
   private static void markVariables(ServerConfig config) {
     try {
-      if (config.migration().appliesEtcdVariables()) {
-        DataDirectory.markVariables(config.dataDirectory());
-      }
+      DataDirectory.markVariables(config.dataDirectory());
     } catch (IOException e) {
       LOG.warn("cannot record that this member applies ETCD_* variables: {}", e.toString());
     }

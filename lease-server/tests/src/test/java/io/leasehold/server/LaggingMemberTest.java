@@ -39,12 +39,10 @@ import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.LockStatus.State;
 import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.api.v1.ReleaseRequest;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.fake.ClientStream;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.Users;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,13 +93,11 @@ class LaggingMemberTest {
   }
 
   @Test
-  void servesEachCallOfLocksOnceItHasAppliedTheNewVersion() {
-    cluster.replicas().version(ClusterVersion.INCARNATIONS);
+  void servesEachCallOfLocks() {
     cluster.elect("n1");
     catchUpBehind(0);
     cluster.put("n2", "caught", "up");
     cluster.replica("n2").holdApply(true);
-    cluster.replicas().version(ClusterVersion.NEWEST);
     cluster.elect("n1");
     int earlier = cluster.replica("n2").barriers();
     LockStatus toRelease = hold("released");
@@ -123,27 +119,13 @@ class LaggingMemberTest {
     locks.follow(FollowRequest.newBuilder().setStream(1).addLocks(lock).build(), followed);
     locks.handOver(HandOverRequest.newBuilder().setName(copyFromUtf8("free")).build(), asked);
     Answers<LockResponses> exchanged = exchange("exchanged");
-    catchUpBehind(earlier + 4);
+    catchUpBehind(earlier);
 
     assertThat(acquired.next().getState()).isEqualTo(State.HELD);
     assertThat(released.next().getState()).isEqualTo(State.RELEASED);
     assertThat(first(followed)).isEqualTo(State.FOLLOWED);
     assertThat(asked.end().getDescription()).contains("nobody holds a lock");
     assertThat(first(exchanged)).isEqualTo(State.HELD);
-  }
-
-  @Test
-  void refusesLocksOnlyAfterTheLeaderHasConfirmedAnEarlierVersion() {
-    cluster.replicas().version(ClusterVersion.INCARNATIONS);
-    cluster.elect("n1");
-    Answers<LockStatus> acquired = new Answers<>();
-    locks.acquire(acquire("a"), acquired);
-    Answers<LockResponses> exchanged = exchange("b");
-    catchUpBehind(2);
-
-    assertThat(List.of(acquired.end(), exchanged.end()))
-        .extracting(Status::getCode)
-        .containsOnly(Status.Code.UNIMPLEMENTED);
   }
 
   @Test
@@ -155,7 +137,7 @@ class LaggingMemberTest {
         .withInterceptors(ClientStream.header("leasehold-name", "billing"))
         .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build(), granted);
     AuthGrpc.newStub(lagging).roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build(), added);
-    catchUpBehind(2);
+    catchUpBehind(0);
 
     long lease = granted.next().getID();
     assertThat(cluster.replica("n2").leases().get(lease).holder().description().name())

@@ -1,11 +1,11 @@
 package io.leasehold.conformance;
 
-import io.leasehold.client.Session;
 import static io.leasehold.conformance.Adapter.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LockOptions;
+import io.leasehold.client.Session;
 import io.leasehold.conformance.ScriptHost.Api;
 import io.leasehold.harness.Conditions;
 import java.io.IOException;

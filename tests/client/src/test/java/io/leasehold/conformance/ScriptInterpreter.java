@@ -1,6 +1,5 @@
 package io.leasehold.conformance;
 
-import io.leasehold.client.Session;
 import io.leasehold.client.HeldTask;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeadOptions;
@@ -10,6 +9,7 @@ import io.leasehold.client.Leadership;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LockOptions;
+import io.leasehold.client.Session;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,7 +3,6 @@ package io.leasehold.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.grpc.StatusRuntimeException;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
@@ -94,27 +93,19 @@ final class SmallDiskIT {
         () -> HostPrograms.run("du", "-sm", snapshots).matches("(?s)[0-4]\\s.*"));
   }
 
-  /** Releases before 0.5 do not limit the size of their log. */
   @Test
-  void memberThatRelease03HasFilledFreesItself() {
-    Server.RELEASE_0_3.assumeBuilt();
-    MemberProcess member = start(Server.RELEASE_0_3, 1, "400m", "--quota-backend-bytes", "64MiB");
+  void memberWhoseLogIsAboveItsLimitFreesAFullDisk() {
+    MemberProcess member = start(Server.LEASEHOLD, 1, "2g", "--quota-backend-bytes", "1GiB");
     long lease = member.grant(0, 3600).getID();
-    int puts = 0;
-    while (member.isRunning() && disk.toFile().getUsableSpace() > 24 * MIB) {
-      try {
-        LargeValues.put(member, "large", VALUE_BYTES);
-        puts++;
-      } catch (StatusRuntimeException e) {
-        // History is being compacted, or the disk is full.
-      }
-    }
+    int puts = 300;
+    LargeValues.overwrite(member, VALUE_BYTES, puts);
+    assertThat(LargeValues.logBytes(member)).isGreaterThan((64 / 4 + 96) * MIB);
     member.kill();
     HostPrograms.run("rm", "-f", member.dataDirectory().resolve("reserve").toString());
     boolean unused = HostPrograms.works("cp", "/dev/zero", disk.resolve("ballast").toString());
     assertThat(disk.toFile().getUsableSpace()).isZero();
 
-    member.runBy(Server.LEASEHOLD);
+    member.set("--quota-backend-bytes", "64MiB");
     member.start();
     cluster.awaitReady();
 

@@ -1,15 +1,13 @@
 package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
-import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
-import io.leasehold.api.etcdserverpb.StatusRequest;
-import io.leasehold.api.incarnation.ClusterIncarnation;
-import io.leasehold.api.incarnation.IncarnationHeaders;
-import io.leasehold.api.incarnation.IncarnationReport;
+import com.google.protobuf.ByteString;
+import io.leasehold.api.v1.AcquireRequest;
+import io.leasehold.api.v1.LockStatus;
+import io.leasehold.api.v1.LockStatus.State;
+import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.api.v1.ReplaceRequest;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Hold;
 import io.leasehold.client.KeyRange;
@@ -24,7 +22,6 @@ import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MetricsPage;
 import io.leasehold.harness.RenewalLoad;
 import io.leasehold.harness.Server;
-import io.leasehold.sockets.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,66 +34,32 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests a rolling upgrade from each earlier release, and a rollback, under load. */
+/** Tests a rolling upgrade from the last release, and a rollback, under load. */
 @Tag("tools")
 @Timeout(600)
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class UpgradeIT {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration SOON = Duration.ofSeconds(60);
-  private static final int VERSION_OF_0_2 = 3;
+  private static final Path OF_ETCD =
+      Distribution.ROOT.resolve("lease-backup/src/test/resources/etcd-3.5.db");
+  private static final List<String> RESTORE_FLAGS =
+      List.of(
+          "--name",
+          "--data-dir",
+          "--initial-cluster",
+          "--initial-cluster-token",
+          "--initial-advertise-peer-urls");
   private static final int NEWEST_VERSION = 5;
   private static final int LEASES = 1000;
   private static final String CLUSTER_VERSION = "leasehold_cluster_version";
 
   @TempDir Path home;
 
+  /** Fails if a newer RocksDB writes files that the RocksDB of the last release cannot read. */
   @Test
-  @Tag("long")
-  void aMemberOfRelease02GoesOnWithoutEtcdsVariables() {
-    Server.RELEASE_0_2.assumeBuilt();
-    int port = FreePorts.run(2);
-    Path data = home.resolve("data");
-    List<String> flags =
-        List.of(
-            "--data-dir=" + data,
-            "--listen-client-urls=http://127.0.0.1:" + port,
-            "--listen-peer-urls=http://127.0.0.1:" + (port + 1),
-            "--listen-metrics-urls=");
-    Map<String, String> variables = Map.of("ETCD_NAME", "other", "ETCD_CLIENT_CERT_AUTH", "true");
-    assertThat(
-            logUntilReady(variables, Distribution.command(Distribution.RELEASE_0_2, "256m", flags)))
-        .contains("name=default");
-    for (int start = 0; start < 2; start++) {
-      assertThat(logUntilReady(variables, Distribution.command("256m", flags)))
-          .contains("ignoring ETCD_CLIENT_CERT_AUTH, ETCD_NAME", "name=default");
-    }
-    assertThat(logUntilReady(Map.of(), Distribution.command("256m", flags)))
-        .doesNotContain("ETCD_");
-    assertThat(
-            logUntilReady(
-                Map.of("ETCD_SNAPSHOT_COUNT", "500"), Distribution.command("256m", flags)))
-        .contains("using ETCD_SNAPSHOT_COUNT");
-  }
-
-  private static String logUntilReady(Map<String, String> variables, List<String> command) {
-    try (ChildProcess member = ChildProcess.start(variables, command)) {
-      Conditions.await(
-          "it is ready", SOON, () -> !member.isRunning() || member.output().contains(" ready "));
-      member.kill();
-      assertThat(member.output()).contains(" ready ");
-      return member.output();
-    }
-  }
-
-  /** Fails if a newer RocksDB writes files that the RocksDB of an earlier release cannot read. */
-  @ParameterizedTest
-  @EnumSource(names = {"FORMER", "RELEASE_0_3"})
-  void earlierReleaseReopensOurDataAndLoadsOurSnapshot(Server release) throws Exception {
-    release.assumeBuilt();
+  void lastReleaseReopensOurDataAndLoadsOurSnapshot() throws Exception {
+    Server.FORMER.assumeBuilt();
     try (LoopbackCluster cluster = LoopbackCluster.start(home, "--snapshot-count=100")) {
       MemberProcess leader = cluster.leader();
       MemberProcess reopens = cluster.othersThan(leader).get(0);
@@ -110,11 +73,11 @@ final class UpgradeIT {
         }
       }
 
-      lags.runBy(release);
+      lags.runBy(Server.FORMER);
       cluster.startAgain(lags);
       assertThat(MetricsPage.value(lags, "leasehold_engine_snapshots_loaded")).isPositive();
       assertThat(reopens.stop()).isZero();
-      reopens.runBy(release);
+      reopens.runBy(Server.FORMER);
       cluster.startAgain(reopens);
 
       cluster.awaitEqualStates(SOON);
@@ -123,11 +86,10 @@ final class UpgradeIT {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"FORMER", "RELEASE_0_3"})
-  void earlierReleaseIsUpgradedWhileMembersAreBeingReplaced(Server release) throws Exception {
-    release.assumeBuilt();
-    try (LoopbackCluster cluster = LoopbackCluster.start(release, home);
+  @Test
+  void lastReleaseIsUpgradedWhileMembersAreBeingReplaced() throws Exception {
+    Server.FORMER.assumeBuilt();
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
         KeyWriter writer = new KeyWriter(cluster.members())) {
       List<Long> leases =
@@ -138,10 +100,10 @@ final class UpgradeIT {
       }
 
       replace(cluster, cluster.member(0), Server.LEASEHOLD, Server.LEASEHOLD);
-      replace(cluster, cluster.member(1), release, Server.LEASEHOLD);
-      replace(cluster, last, Server.LEASEHOLD, release);
+      replace(cluster, cluster.member(1), Server.FORMER, Server.LEASEHOLD);
+      replace(cluster, last, Server.LEASEHOLD, Server.FORMER);
       move(cluster, load, Server.LEASEHOLD, last);
-      move(cluster, load, release, cluster.leader());
+      move(cluster, load, Server.FORMER, cluster.leader());
 
       assertThat(writer.stop()).isGreaterThan(100);
       for (MemberProcess member : cluster.members()) {
@@ -150,18 +112,6 @@ final class UpgradeIT {
         assertThat(member.logText()).doesNotContain(StateHashesIT.DIFFERS);
       }
     }
-  }
-
-  @Test
-  @Tag("long")
-  void release04ReopensOurDataAndLoadsOurSnapshot() throws Exception {
-    earlierReleaseReopensOurDataAndLoadsOurSnapshot(Server.RELEASE_0_4);
-  }
-
-  @Test
-  @Tag("long")
-  void release04IsUpgradedWhileMembersAreBeingReplaced() throws Exception {
-    earlierReleaseIsUpgradedWhileMembersAreBeingReplaced(Server.RELEASE_0_4);
   }
 
   /** Replaces a member after the loss of its disk, and restarts it in the middle of that. */
@@ -180,65 +130,87 @@ final class UpgradeIT {
   }
 
   @Test
-  @Tag("long")
-  void upgradeCanBeRolledBackUntilAllMembersAreUpgraded() throws Exception {
-    Server.RELEASE_0_2.assumeBuilt();
-    try (LoopbackCluster cluster = LoopbackCluster.start(Server.RELEASE_0_2, home);
-        RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
-        KeyWriter writer = new KeyWriter(cluster.members())) {
-      List<Long> leases =
-          BulkGrants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
-      MemberProcess first = cluster.member(0);
-      MemberProcess second = cluster.member(1);
-      for (MemberProcess member : cluster.members()) {
-        awaitVersion(member, VERSION_OF_0_2);
+  void twoOfThreeMembersThatWereRestoredFromEtcdTakeLocksAndReplaceTheThird() {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
+      MemberProcess absent = restoreFromEtcd(cluster, Distribution.ROOT);
+      for (MemberProcess member : cluster.running()) {
+        assertThat(acquire(member, member.name()).getState()).isEqualTo(State.HELD);
       }
 
-      move(cluster, load, Server.LEASEHOLD, first, second);
-      assertThat(MetricsPage.value(first, CLUSTER_VERSION)).isEqualTo(VERSION_OF_0_2);
-      assertThat(incarnation(first).id())
-          .as("an incarnation ID while a member may go back")
-          .isZero();
-
-      move(cluster, load, Server.RELEASE_0_2, second, first);
-      move(cluster, load, Server.LEASEHOLD, first, second, cluster.member(2));
-
-      for (MemberProcess member : cluster.members()) {
-        awaitVersion(member, NEWEST_VERSION);
-        Conditions.await(
-            member.name() + " has the incarnation ID",
-            SOON,
-            () -> incarnation(member).id() != 0 && incarnation(member).equals(incarnation(first)));
-      }
       MemberRequests requests = new MemberRequests(cluster);
       MemberProcess joiner = cluster.prepare("n4");
-      joiner.runBy(Server.LEASEHOLD);
-      requests.add(joiner);
+      ReplaceRequest request = requests.beginToReplace(absent, joiner);
       joiner.start();
-      requests.awaitVote(joiner);
+      requests.awaitReplaced(absent, request);
+      cluster.awaitEqualStates(SOON);
+    }
+  }
 
-      assertThat(first.stop()).isZero();
-      first.runBy(Server.RELEASE_0_2);
-      first.start();
-      assertThat(first.awaitExit()).as("exit code where it is too late to go back").isNotZero();
-      first.runBy(Server.LEASEHOLD);
-      cluster.startAgain(first);
+  /** The last release keeps such a cluster at version 1 while a member is absent. */
+  @Test
+  void clusterThatTheLastReleaseHasRestoredFromEtcdIsUpgradedUnderLoad() throws Exception {
+    Server.FORMER.assumeBuilt();
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home, "256m", 5)) {
+      MemberProcess absent = restoreFromEtcd(cluster, Distribution.FORMER);
+      List<MemberProcess> present = cluster.running();
+      try (RenewalLoad load = new RenewalLoad(present, TTL, Duration.ofSeconds(2));
+          KeyWriter writer = new KeyWriter(present)) {
+        List<Long> leases = BulkGrants.many(present, LEASES, TTL.toSeconds(), 64, load::add);
+        MemberProcess first = cluster.follower();
+        move(cluster, load, Server.LEASEHOLD, first);
+        LockStatus held = acquire(first, "job");
+        assertThat(held.getState()).isEqualTo(State.HELD);
+        assertThat(MetricsPage.value(first, CLUSTER_VERSION)).isEqualTo(1);
 
-      assertThat(load.ended()).isEmpty();
-      assertThat(writer.stop()).isGreaterThan(100);
-      for (MemberProcess member : cluster.members()) {
-        assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases);
-        writer.assertAllAreIn(member);
-        assertThat(member.logText()).doesNotContain(StateHashesIT.DIFFERS);
+        // The first member reads the lock's rows from its disk, while the others have them cached.
+        move(cluster, load, Server.LEASEHOLD, present.toArray(MemberProcess[]::new));
+        awaitVersion(first, NEWEST_VERSION);
+        absent.runBy(Server.LEASEHOLD);
+        cluster.startAgain(absent);
+
+        assertThat(writer.stop()).isGreaterThan(100);
+        cluster.awaitEqualStates(SOON);
+        for (MemberProcess member : cluster.members()) {
+          assertThat(LoopbackCluster.leaseIds(member))
+              .containsAll(leases)
+              .contains(held.getLease());
+          writer.assertAllAreIn(member);
+          assertThat(member.logText()).doesNotContain(StateHashesIT.DIFFERS);
+        }
       }
     }
+  }
+
+  /** Restores all members with a build's leasectl, and returns the one that it does not start. */
+  private static MemberProcess restoreFromEtcd(LoopbackCluster cluster, Path build) {
+    cluster.members().forEach(MemberProcess::kill);
+    for (MemberProcess member : cluster.members()) {
+      member.wipe();
+      List<String> words = new ArrayList<>(List.of("snapshot", "restore", OF_ETCD.toString()));
+      for (String flag : RESTORE_FLAGS) {
+        words.add(flag + "=" + member.setting(flag));
+      }
+      try (ChildProcess restore = leasectl(build, words.toArray(String[]::new))) {
+        assertThat(restore.awaitExit(SOON)).as(restore::output).isZero();
+      }
+    }
+    MemberProcess absent = cluster.member(0);
+    cluster.members().stream().skip(1).forEach(MemberProcess::start);
+    cluster.awaitReady();
+    return absent;
+  }
+
+  private static LockStatus acquire(MemberProcess member, String name) {
+    AcquireRequest request =
+        AcquireRequest.newBuilder().setName(ByteString.copyFromUtf8(name)).setTtl(600).build();
+    return member.ask(LocksGrpc.getAcquireMethod(), request);
   }
 
   @Test
   @Tag("long")
   void holdersAndWaitersOfBothReleasesKeepTheirPositionsThroughAnUpgrade() throws Exception {
-    Server.RELEASE_0_2.assumeBuilt();
-    try (LoopbackCluster cluster = LoopbackCluster.start(Server.RELEASE_0_2, home);
+    Server.FORMER.assumeBuilt();
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
         LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
       Hold holder = client.tryHold("job", Duration.ZERO, SOON).orElseThrow();
       List<CompletableFuture<Optional<Hold>>> waiters = new ArrayList<>();
@@ -247,7 +219,6 @@ final class UpgradeIT {
         awaitQueue(client, i + 2);
       }
       long lastToken = client.keys().put(Bytes.of("later"), Bytes.of(""));
-      assertThat(entriesOfALock(cluster, client)).isGreaterThanOrEqualTo(4);
 
       for (MemberProcess member : cluster.members()) {
         assertThat(member.stop()).isZero();
@@ -258,12 +229,13 @@ final class UpgradeIT {
         holder = waiters.remove(0).get().orElseThrow();
         assertThat(holder.fencingToken()).isLessThan(lastToken);
       }
-      Conditions.await("the client uses Locks", SOON, () -> entriesOfALock(cluster, client) == 2);
 
-      // The queue: two of the recipe, one of the service, the released client, the service again.
+      // The queue: three of this client, the released leasectl, and this client again.
       waiters.add(client.tryHoldAsync("job", Duration.ofMinutes(10), SOON));
       awaitQueue(client, 3);
-      try (ChildProcess released = formerLeasectl(cluster, "lock", "--ttl=60", "job")) {
+      String endpoints = "--endpoints=" + cluster.endpoints();
+      try (ChildProcess released =
+          leasectl(Distribution.FORMER, endpoints, "lock", "--ttl=60", "job")) {
         Conditions.await("4 keys", SOON, () -> queued(client) == 4 || !released.isRunning());
         assertThat(released.isRunning()).as(released::output).isTrue();
         var last = client.tryHoldAsync("job", Duration.ofMinutes(10), SOON);
@@ -291,19 +263,10 @@ final class UpgradeIT {
     return client.keys().read(Read.of(KeyRange.prefix(Bytes.of("job/")))).entries().size();
   }
 
-  /** Takes and releases a lock with its own lease, and counts the log entries. */
-  private static long entriesOfALock(LoopbackCluster cluster, LeaseClient client) throws Exception {
-    long before = cluster.awaitEqualStates(SOON).appliedIndex();
-    client.tryHold("counted", Duration.ZERO, SOON).orElseThrow().close();
-    // The recipe revokes its lease in the background.
-    Conditions.await("the lease ends", SOON, () -> client.leases().list().size() == queued(client));
-    return cluster.awaitEqualStates(SOON).appliedIndex() - before;
-  }
-
   /** Its default timeouts are too short for a JVM that starts on a busy machine. */
-  private static ChildProcess formerLeasectl(LoopbackCluster cluster, String... arguments) {
+  private static ChildProcess leasectl(Path build, String... arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String jars = Distribution.RELEASE_0_2 + "/lease-cli/target/dist/lib/*";
+    String jars = build + "/clients/leasectl/target/dist/lib/*";
     return ChildProcess.start(
         Map.of(),
         List.of(
@@ -311,7 +274,6 @@ final class UpgradeIT {
             "-cp",
             jars,
             "io.leasehold.cli.Main",
-            "--endpoints=" + cluster.endpoints(),
             "--dial-timeout=30s",
             "--command-timeout=30s"),
         arguments);
@@ -333,18 +295,5 @@ final class UpgradeIT {
         member.name() + " has cluster version " + version,
         SOON,
         () -> MetricsPage.value(member, CLUSTER_VERSION) == version);
-  }
-
-  private static ClusterIncarnation incarnation(MemberProcess member) {
-    StatusRuntimeException refusal =
-        assertThrows(
-            StatusRuntimeException.class,
-            () ->
-                MaintenanceGrpc.newBlockingStub(member.channel())
-                    .withInterceptors(
-                        MetadataUtils.newAttachHeadersInterceptor(
-                            IncarnationHeaders.expecting(IncarnationHeaders.NONE)))
-                    .status(StatusRequest.getDefaultInstance()));
-    return IncarnationReport.of(refusal.getTrailers()).orElseThrow().incarnation();
   }
 }

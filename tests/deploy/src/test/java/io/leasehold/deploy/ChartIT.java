@@ -37,11 +37,8 @@ final class ChartIT extends ChartFixture {
   }
 
   @Test
-  void anUpgradeFromRelease02IsRefusedWhileAMemberIsDown() throws Exception {
-    assumeTrue(
-        Files.isDirectory(Distribution.RELEASE_0_2),
-        "release 0.2 is not built (tools/former-release --all)");
-    helm(Distribution.RELEASE_0_2.resolve("deploy/helm/leasehold"));
+  void anUpgradeWithoutAnInstalledGuardIsRefusedWhileAMemberIsDown() throws Exception {
+    helm(Chart.DIRECTORY, "rolloutGuard", "none");
     awaitRollout(3);
     leasectl("put key kept");
 
@@ -51,7 +48,6 @@ final class ChartIT extends ChartFixture {
     awaitRollout(3);
     helm(Chart.DIRECTORY);
     awaitRollout(3);
-    awaitLog("leasehold-", "all members support cluster version");
     loseVolume("leasehold-1");
     assertServes(3);
   }

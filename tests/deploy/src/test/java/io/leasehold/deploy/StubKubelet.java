@@ -255,10 +255,7 @@ final class StubKubelet implements AutoCloseable {
   }
 
   private static Path build(String image) {
-    if (image.endsWith(":" + Packages.VERSION)) {
-      return Distribution.ROOT;
-    }
-    return image.endsWith(":0.2.0") ? Distribution.RELEASE_0_2 : Distribution.FORMER;
+    return image.endsWith(":" + Packages.VERSION) ? Distribution.ROOT : Distribution.FORMER;
   }
 
   /** Writes a script that runs its arguments with a pod's working directory and variables. */

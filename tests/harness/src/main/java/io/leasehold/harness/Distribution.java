@@ -21,15 +21,6 @@ public final class Distribution {
   /** Where {@code tools/former-release} builds the last release. */
   public static final Path FORMER = ROOT.resolve("target/former-release");
 
-  /** Where it builds the last release that does not preallocate its Raft log. */
-  public static final Path RELEASE_0_4 = ROOT.resolve("target/release-0.4");
-
-  /** Where it builds the last release without the call {@code Locks.Batch}. */
-  public static final Path RELEASE_0_3 = ROOT.resolve("target/release-0.3");
-
-  /** Where it builds the last release with a lower cluster version. */
-  public static final Path RELEASE_0_2 = ROOT.resolve("target/release-0.2");
-
   /** The backups and the clients' records that earlier releases have written. */
   public static final Path RELEASED_DATA = ROOT.resolve("tests/client/src/test/resources/released");
 

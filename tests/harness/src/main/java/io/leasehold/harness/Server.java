@@ -20,15 +20,6 @@ public enum Server implements Backend {
   /** Our last release, where {@code tools/former-release} has built it. No suite runs on it. */
   FORMER(Distribution.FORMER),
 
-  /** Release 0.4, which that script builds for the long tests. */
-  RELEASE_0_4(Distribution.RELEASE_0_4),
-
-  /** Release 0.3, which that script builds too. */
-  RELEASE_0_3(Distribution.RELEASE_0_3),
-
-  /** Release 0.2, which that script builds for the long tests. */
-  RELEASE_0_2(Distribution.RELEASE_0_2),
-
   /** Debian's {@code etcd-server}; the service of that name need not run. */
   ETCD(null);
 
@@ -51,11 +42,11 @@ public enum Server implements Backend {
     return Backend.processes(command, Map.of()).start(member, flags);
   }
 
-  /** Skips the test unless this earlier release has been built. */
+  /** Skips the test unless this release has been built. */
   public void assumeBuilt() {
     assumeTrue(
         build != null && Files.exists(build.resolve("commit")),
-        "the earlier release is not built (tools/former-release --all)");
+        "the last release is not built (tools/former-release)");
   }
 
   /** Returns the installed servers among those in {@code -Dleasehold.servers}; by default ours. */

@@ -120,7 +120,7 @@ public final class SimulatedMember {
     store.restored(new RestoreMarker(0, 0));
     machine = new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE);
     machine.reload();
-    apply(new Command.SetClusterVersion(ClusterVersion.LOCKS));
+    apply(new Command.SetClusterVersion(ClusterVersion.NEWEST));
     apply(new Command.CompleteRestore(revision));
     deadlines.clear();
     machine.leases().forEach(this::renew);

@@ -85,7 +85,8 @@ public final class DiskSpaceGuard {
           CHANGE_AUTH,
           COMPLETE_RESTORE,
           BIND_INCARNATION,
-          SET_CLUSTER_VERSION ->
+          SET_CLUSTER_VERSION,
+          NO_OP ->
           false;
     };
   }

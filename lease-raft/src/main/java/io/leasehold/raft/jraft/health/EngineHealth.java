@@ -1,7 +1,6 @@
 package io.leasehold.raft.jraft.health;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
@@ -137,10 +136,9 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
     RaftLinkService inbound = links;
     Set<PeerAddress> heard = inbound == null ? Set.of() : inbound.takeSenders();
     List<PeerId> others = voters.others();
-    // A member of an earlier release sends no pings, and one that is down has no version.
     List<PeerId> silent =
         others.stream()
-            .filter(peer -> replicators.version(peer) >= ClusterVersion.INCARNATIONS)
+            .filter(replicators::isConnected)
             .filter(peer -> !heard.contains(RaftSettings.address(peer)))
             .toList();
     return silent.size() >= majority() ? silent : List.of();

@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.raft.jraft.rpc.DiskReport;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import java.time.Duration;
@@ -142,8 +141,7 @@ public final class LeadershipTransfer {
   }
 
   private boolean hasQuorumWith(List<PeerId> others) {
-    long connected =
-        others.stream().filter(peer -> replicators.version(peer) != ClusterVersion.NONE).count();
+    long connected = others.stream().filter(replicators::isConnected).count();
     return connected + 1 > (others.size() + 1) / 2;
   }
 
@@ -197,7 +195,7 @@ public final class LeadershipTransfer {
               @Override
               public void run(Status status) {
                 // JRaft may hold its locks here.
-                execute(() -> answered(candidate, status.isOk() ? getResponse() : null));
+                execute(() -> answered(candidate, status.isOk()));
               }
             });
       } catch (RuntimeException e) {
@@ -205,17 +203,14 @@ public final class LeadershipTransfer {
       }
     }
 
-    private void answered(PeerId candidate, @Nullable AppendEntriesResponse response) {
-      if (response == null) {
+    private void answered(PeerId candidate, boolean isOk) {
+      if (!isOk) {
         durableIndexes.remove(candidate);
         return;
       }
-      // Release 0.2 reports no durable index.
       durableIndexes.put(
           candidate,
-          replicators.version(candidate) < ClusterVersion.INCARNATIONS
-              ? response.getLastLogIndex()
-              : replicators.disks(List.of(candidate)).mapToLong(DiskReport::durableIndex).sum());
+          replicators.disks(List.of(candidate)).mapToLong(DiskReport::durableIndex).sum());
       if (reached(newIndex).size() >= needed) {
         // JRaft stops renewals while the successor catches up, and gives it only an election
         // timeout.

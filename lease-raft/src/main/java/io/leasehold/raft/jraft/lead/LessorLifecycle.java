@@ -1,6 +1,5 @@
 package io.leasehold.raft.jraft.lead;
 
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
@@ -14,7 +13,6 @@ import io.leasehold.raft.ReplicaObserver;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class LessorLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(LessorLifecycle.class);
 
-  private static final Command NO_OP = Command.SetClusterVersion.noOp();
+  private static final Command NO_OP = new Command.NoOp();
   private static final long NO_OP_PAUSE_MILLIS = 50;
 
   private final LessorConfig config;
@@ -35,7 +33,6 @@ public final class LessorLifecycle {
   private final LeaseChangeForwarder changes;
   private final CommandLog log;
   private final Supplier<@Nullable Command> firstCommand;
-  private final IntSupplier clusterVersion;
   private final LeadershipTracker leadership;
   private final NanoClock clock;
   private final ScheduledExecutorService timer;
@@ -62,10 +59,7 @@ public final class LessorLifecycle {
    *     is none
    */
   public record State(
-      LeaseTable leases,
-      LeaseChangeForwarder changes,
-      IntSupplier clusterVersion,
-      Supplier<@Nullable Command> firstCommand) {}
+      LeaseTable leases, LeaseChangeForwarder changes, Supplier<@Nullable Command> firstCommand) {}
 
   public LessorLifecycle(
       LessorConfig config,
@@ -81,7 +75,6 @@ public final class LessorLifecycle {
     this.changes = state.changes();
     this.log = log;
     this.firstCommand = state.firstCommand();
-    this.clusterVersion = state.clusterVersion();
     this.leadership = leadership;
     this.clock = clock;
     this.timer = timer;
@@ -215,15 +208,13 @@ public final class LessorLifecycle {
   /**
    * Appends the first entry of a term, retrying if the log rejects it. Readers such as {@link
    * ReadBarrier} may wait for it. It also shows members which commands of earlier terms were not
-   * applied, even if their clients write nothing else. Once all members support that, it names the
-   * leader, so operators can see when leadership changed.
+   * applied, even if their clients write nothing else. It names the leader, so operators can see
+   * when leadership changed.
    */
   private void proposeFirstEntry(long term) {
     String leader = leadership.leadership().leader();
     log.propose(
-        leader == null || clusterVersion.getAsInt() < ClusterVersion.EVENTS
-            ? NO_OP
-            : Command.SetClusterVersion.beginTerm(leader),
+        leader == null ? NO_OP : new Command.NoOp(leader),
         term,
         result -> {
           Lessor promoted = leadership.lessor();

@@ -410,7 +410,6 @@ final class PeerLink {
 
     void sendOneWay(RaftFrame.Builder frame) {
       if (out != null) {
-        // Uses its own call ID, because a member of an earlier version responds to it.
         out.onNext(frame.setCallId(++lastCallId).build());
       }
     }
@@ -456,10 +455,6 @@ final class PeerLink {
           disk = DiskReport.of(frame);
         }
         if (frame.getCallId() == RaftLinkService.ACCEPTED) {
-          if (frame.getVersion() < transport.guard().requiredVersion()) {
-            ignoreEarlierRelease();
-            return;
-          }
           peerVersion = frame.getVersion();
           accepted.countDown();
           trying = false;
@@ -490,19 +485,6 @@ final class PeerLink {
         answerHere(call.callback(), answer);
       } else {
         complete(call, () -> call.callback().complete(answer, null));
-      }
-    }
-
-    /**
-     * Leaves the link unconnected: a member of an earlier release stops at the entries that this
-     * one writes, so it must neither vote for this member nor follow it. The stream stays open
-     * until that member stops; then the link is reopened.
-     */
-    private void ignoreEarlierRelease() {
-      if (companion == null) { // the other link meets the same member
-        LOG.warn(
-            "member {} runs an earlier release: stop all members running it, then restart them on this release",
-            peer);
       }
     }
 

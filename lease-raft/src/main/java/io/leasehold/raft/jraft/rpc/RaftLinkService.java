@@ -58,10 +58,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   /** Call ID of the frame that confirms to the caller that its stream was accepted. */
   static final long ACCEPTED = 0;
 
-  /**
-   * Call ID of the frames which report that a request is still arriving. Earlier releases take them
-   * for late responses, and ignore them.
-   */
+  /** Call ID of the frames which report that a request is still arriving. */
   static final long ARRIVING = -2;
 
   /** The call ID used when no response is wanted. */

@@ -110,6 +110,11 @@ public final class Replicators {
     return peers.stream().flatMap(peer -> Stream.ofNullable(links.disk(peer.getEndpoint())));
   }
 
+  /** Returns whether the link to a follower is connected. */
+  public boolean isConnected(PeerId follower) {
+    return version(follower) != ClusterVersion.NONE;
+  }
+
   /** As {@link Links#version}. */
   public int version(PeerId follower) {
     return links.version(follower.getEndpoint());

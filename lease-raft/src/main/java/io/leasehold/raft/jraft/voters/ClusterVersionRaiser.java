@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Raises the cluster version to this release's version once every member supports it. Until then
- * any member can be downgraded to the previous release. Then it gives the incarnation its ID.
+ * any member can be downgraded to the previous release.
+ *
+ * <p>Before a leader serves, its state gets the required version and an incarnation ID. That waits
+ * for no member, since none is admitted without that version.
  *
  * <p>Runs only on the leader. A disconnected member counts as not supporting the version. A timer
  * checks; the executor proposes.
@@ -70,27 +73,21 @@ public final class ClusterVersionRaiser {
       // A cluster formed by this release has no earlier release to downgrade to.
       return new Command.SetClusterVersion(ClusterVersion.NEWEST);
     }
-    return state.clusterVersion() >= ClusterVersion.INCARNATIONS && !state.incarnation().isBound()
-        ? new Command.BindIncarnation(random.nextLong() | 1)
-        : null;
+    if (state.clusterVersion() < ClusterVersion.REQUIRED) {
+      return new Command.SetClusterVersion(ClusterVersion.REQUIRED);
+    }
+    return state.incarnation().isBound()
+        ? null
+        : new Command.BindIncarnation(random.nextLong() | 1);
   }
 
   private boolean isDue() {
-    Applied state = applied.get();
-    return (state.clusterVersion() < ClusterVersion.NEWEST || !state.incarnation().isBound())
-        && leadership.lessor() != null;
+    return applied.get().clusterVersion() < ClusterVersion.NEWEST && leadership.lessor() != null;
   }
 
   private void check() {
     Lessor led = leadership.lessor();
-    if (led == null) {
-      return;
-    }
-    Command first = firstCommand();
-    if (first != null) {
-      log.propose(first, led.term(), result -> {});
-    } else if (applied.get().clusterVersion() < ClusterVersion.NEWEST
-        && roster.present().stream().allMatch(this::understandsNewest)) {
+    if (led != null && isDue() && roster.present().stream().allMatch(this::understandsNewest)) {
       LOG.info("all members support cluster version {}", ClusterVersion.NEWEST);
       log.propose(new Command.SetClusterVersion(ClusterVersion.NEWEST), led.term(), result -> {});
     }

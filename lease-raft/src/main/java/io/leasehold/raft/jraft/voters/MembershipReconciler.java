@@ -2,7 +2,6 @@ package io.leasehold.raft.jraft.voters;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.log.CommandLog;
@@ -127,9 +126,7 @@ final class MembershipReconciler {
       return;
     }
     if (applied.get().memberships().isEmpty()) {
-      if (applied.get().clusterVersion() >= ClusterVersion.MEMBER_CHANGES) {
-        propose(new MemberChange.Bootstrap(roster.present()), led.term());
-      }
+      propose(new MemberChange.Bootstrap(roster.present()), led.term());
       return;
     }
     List<PeerId> learners;
@@ -167,15 +164,14 @@ final class MembershipReconciler {
    * change would never finish.
    */
   private void proposeNoOp(long term) {
-    log.propose(Command.SetClusterVersion.noOp(), term, result -> {});
+    log.propose(new Command.NoOp(), term, result -> {});
   }
 
   /** Returns whether all members are recorded as voters, in which case JRaft is not queried. */
   private boolean isSteady() {
     List<Membership> members = applied.get().memberships();
-    return members.isEmpty()
-        ? applied.get().clusterVersion() < ClusterVersion.MEMBER_CHANGES
-        : members.stream()
+    return !members.isEmpty()
+        && members.stream()
             .allMatch(member -> !member.isPresent() || member.role() == Membership.Role.VOTER);
   }
 

@@ -140,7 +140,7 @@ public final class RestoredStateWriter {
 
   /** Writes what follows from the current rows. */
   private void completeKeys() {
-    CurrentRows currentRows = new CurrentRows(() -> true, CurrentRows.REPEATED_BYTES_MAX);
+    CurrentRows currentRows = CurrentRows.DEFAULT;
     new StoredKeys(database)
         .forEachCurrent(
             ALL_KEYS,
@@ -174,7 +174,7 @@ public final class RestoredStateWriter {
     put(KeyCodec.purgedKey(), KeyCodec.purged(new Purged(revision, revision + 1, 0)));
     put(
         StateCodec.clusterVersionKey(),
-        StateCodec.clusterVersion(Math.max(summary.clusterVersion(), ClusterVersion.REQUEST_IDS)));
+        StateCodec.clusterVersion(Math.max(summary.clusterVersion(), ClusterVersion.FIRST)));
     put(StateCodec.restorationKey(), StateCodec.restoration(restoration));
     put(StateCodec.appliedKey(), StateCodec.applied(index, term));
     commit();

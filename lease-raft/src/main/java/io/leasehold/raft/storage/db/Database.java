@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
@@ -193,13 +192,6 @@ public final class Database implements DatabaseView, AutoCloseable {
             }
             change.written();
           });
-    }
-  }
-
-  /** Reads a number while commits are blocked. Any thread. */
-  public long betweenCommits(LongSupplier number) {
-    synchronized (commits) {
-      return number.getAsLong();
     }
   }
 

@@ -4,7 +4,7 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.db.DamagedValueException;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -16,8 +16,8 @@ import org.rocksdb.RocksDBException;
  *
  * <p>A row of layout 1 holds a key's metadata and value. A row of layout 3 holds only the metadata,
  * and the mod revision leads to the version row with the value. {@link HistoryCompactor} never
- * deletes that row while the key exists. A row uses the layout in effect when its key is put; both
- * are always readable, and nothing that members compare depends on the layout (rule S10).
+ * deletes that row while the key exists. Nothing that members compare depends on the layout (rule
+ * S10).
  *
  * <p>Encoding: apply thread. Reading: any thread.
  */
@@ -28,24 +28,22 @@ public final class CurrentRows {
    */
   public static final int REPEATED_BYTES_MAX = 128;
 
+  public static final CurrentRows DEFAULT = new CurrentRows(bytes -> bytes <= REPEATED_BYTES_MAX);
+
   private static final byte LAYOUT_WITHOUT_VALUE = 3;
 
-  private final BooleanSupplier writesLayout3;
-  private final int repeatedBytesMax;
+  private final IntPredicate isRepeated;
 
   /**
-   * @param writesLayout3 returns whether all members can read layout 3
-   * @param repeatedBytesMax {@link #REPEATED_BYTES_MAX} except in tests
+   * @param isRepeated returns whether a value of this length is stored in both rows
    */
-  public CurrentRows(BooleanSupplier writesLayout3, int repeatedBytesMax) {
-    this.writesLayout3 = writesLayout3;
-    this.repeatedBytesMax = repeatedBytesMax;
+  public CurrentRows(IntPredicate isRepeated) {
+    this.isRepeated = isRepeated;
   }
 
   /** Returns the current row of a key. Its version row is written with the same batch. */
   public byte[] encode(VersionedKeyValue keyValue) {
-    boolean isRepeated = keyValue.value().length() <= repeatedBytesMax;
-    return isRepeated || !writesLayout3.getAsBoolean()
+    return isRepeated.test(keyValue.value().length())
         ? KeyCodec.record(keyValue)
         : withoutValue(keyValue);
   }

@@ -127,18 +127,6 @@ public final class RevokedKeyCleaner {
     urgent = null;
   }
 
-  /** Completes the range deletions listed in the committed metadata. Any thread. */
-  public void completeRanges() {
-    for (EndedLease ended : stored.numbers().ended().inOrder()) {
-      boolean goesOn = ended.isRange();
-      while (goesOn) {
-        Batch piece = new Batch(ended);
-        database.changeBetweenCommits(piece);
-        goesOn = piece.isCleaned();
-      }
-    }
-  }
-
   /** One cleanup batch. Runs between commits, since a commit may reuse the lease's ID. */
   private final class Batch implements Database.Change {
     private final @Nullable EndedLease asked;

@@ -52,11 +52,6 @@ public final class RocksKeyStore implements KeyStore {
   private Numbers numbers = Numbers.FIRST;
   private DeletedRanges deletedRanges = DeletedRanges.NONE;
 
-  /** Deletions of whole ranges that were committed. Changes with a commit. */
-  private long committedRanges;
-
-  private volatile boolean deletesRangesAtOnce = true;
-
   /**
    * @param batchKeys keys per cleanup batch
    * @param cacheBytes the size of the {@link ApplyCache}
@@ -114,20 +109,6 @@ public final class RocksKeyStore implements KeyStore {
   /** The batch was written, and nothing was committed since. */
   public void written() {
     counter.committed(changes, numbers);
-    committedRanges += changes.deletedRanges().size();
-  }
-
-  /** Returns how many deletions of whole ranges were committed. Any thread, between two commits. */
-  public long committedRanges() {
-    return committedRanges;
-  }
-
-  /**
-   * Allows or forbids {@link #deleteRange} to leave versions to the background. Uncommitted
-   * deletions are not affected. Any thread.
-   */
-  public void deleteRangesAtOnce(boolean isAllowed) {
-    deletesRangesAtOnce = isAllowed;
   }
 
   /** The batch was committed; returns whether there is background work. */
@@ -166,9 +147,7 @@ public final class RocksKeyStore implements KeyStore {
    */
   @Override
   public void deleteRange(long revision, KeyBounds range, List<KeyEvent> deletions) {
-    if (deletions.size() < rangeKeysMin
-        || numbers.ended().size() >= EndedLeases.PENDING_MAX
-        || !deletesRangesAtOnce) {
+    if (deletions.size() < rangeKeysMin || numbers.ended().size() >= EndedLeases.PENDING_MAX) {
       write(revision, deletions);
       return;
     }

@@ -128,7 +128,8 @@ class EntryCodecTest {
         "v4-set-alarm",
         new Command.SetAlarm(-3, Alarm.NO_SPACE, true),
         new Command.SetAlarm(0, Alarm.CORRUPT, false));
-    written("v4-set-cluster-version", new Command.SetClusterVersion(1));
+    written("v4-set-cluster-version", new Command.NoOp());
+    written("v8-raised-version", new Command.SetClusterVersion(5));
     written("v7-bind-history", new Command.BindIncarnation(0x0102_0304_0506_0708L));
     QueueRule permits = new QueueRule(ByteArray.utf8("n"), QueueRule.Mode.PERMIT, 3);
     written(
@@ -149,7 +150,7 @@ class EntryCodecTest {
             permits, 4, ByteArray.EMPTY, 5, null, 7, 0, new AcquireOptions(true, true, 9)),
         new Command.HandOver(ByteArray.utf8("n"), -5, 6, 7, "why", 8),
         new Command.StopRenewals(-5, ByteArray.utf8("k"), 6));
-    written("v6-begun-term", new Command.SetClusterVersion(1, "n1"));
+    written("v6-begun-term", new Command.NoOp("n1"));
     written(
         "v6-described-grant",
         new Command.Grant(
@@ -251,25 +252,20 @@ class EntryCodecTest {
       assertThat(EntryCodec.decode(ByteBuffer.wrap(bytes)))
           .as(golden.getKey())
           .isEqualTo(golden.getValue());
+      EntryRecord ofTodaysSchema = EntryRecord.parseFrom(bytes).toBuilder().setSchema(8).build();
       assertThat(HexFormat.of().formatHex(bytes(EntryCodec.encode(golden.getValue()))))
           .as(golden.getKey())
-          .isEqualTo(HexFormat.of().formatHex(bytes));
+          .isEqualTo(HexFormat.of().formatHex(ofTodaysSchema.toByteArray()));
     }
   }
 
-  /**
-   * An entry with a timestamp needs the newest schema; one without stays readable by earlier
-   * releases.
-   */
   @Test
   void entryCarriesItsAppendTime() throws Exception {
     List<LoggedCommand> commands = LoggedCommand.of(List.of(new Command.Grant(3, 2_000)));
     ByteBuffer entry = EntryCodec.encode(1_800_000_000_000L, commands);
     assertThat(EntryCodec.read(entry))
         .isEqualTo(new EntryCodec.LoggedEntry(1_800_000_000_000L, commands));
-    assertThat(EntryRecord.parseFrom(entry.duplicate()).getSchema()).isEqualTo(6);
     assertThat(EntryCodec.read(EntryCodec.encode(commands)).timeMillis()).isZero();
-    assertThat(EntryRecord.parseFrom(EntryCodec.encode(commands)).getSchema()).isEqualTo(4);
   }
 
   @Test
@@ -497,7 +493,7 @@ class EntryCodecTest {
       case 6 ->
           new Command.SetAlarm(
               random.nextLong() | 1, any(random, Alarm.values()), random.nextBoolean());
-      case 7 -> new Command.SetClusterVersion(1 + random.nextInt(ClusterVersion.NEWEST));
+      case 7 -> new Command.SetClusterVersion(2 + random.nextInt(ClusterVersion.NEWEST - 1));
       case 0 -> new Command.Grant(random.nextLong() | 1, 1L + random.nextInt(100_000));
       case 1 ->
           random.nextBoolean()

@@ -86,9 +86,7 @@ final class EndingSoonQuery {
     BiConsumer<MemberEndingSoonResponse, ClusterLastRenewals> respond =
         (found, seen) ->
             scans.read(
-                view -> new Listing(view, visibility, request, seen).response(found, limit),
-                done,
-                failed);
+                view -> new Listing(view, visibility, request, seen).response(found), done, failed);
     if (!request.getAtRisk()) {
       leader.ask(
           question.build(), found -> respond.accept(found, ClusterLastRenewals.NONE), noLeader);
@@ -129,13 +127,11 @@ final class EndingSoonQuery {
       this.seen = seen;
     }
 
-    EndingSoonResponse.Builder response(MemberEndingSoonResponse found, int limit) {
-      // A leader of an earlier release reports neither the total nor what it left out.
-      boolean mayBeCut = found.getTotal() == 0 && found.getLeaseIdsCount() == limit;
+    EndingSoonResponse.Builder response(MemberEndingSoonResponse found) {
       EndingSoonResponse.Builder response =
           EndingSoonResponse.newBuilder()
               .setTotal(found.getTotal())
-              .setMore(found.getMore() || mayBeCut)
+              .setMore(found.getMore())
               .setIsFiltered(!visibility.seesAllLeases());
       for (int i = 0; i < found.getLeaseIdsCount(); i++) {
         Lease lease = leases.get(found.getLeaseIds(i));

@@ -156,35 +156,31 @@ final class EtcdSettingsTest {
   }
 
   @Test
-  void dataDirectoryOfAnOldReleaseStillIgnoresEtcdVariables() throws IOException {
+  void usedDirectoryWithoutItsMarkerRefusesVariablesThatChangeSettings() throws IOException {
     write("old/started", "");
-    String line = "--data-dir DIR/old ETCD_NAME=x ETCD_PROXY=on ETCD_CONFIG_FILE=missing";
-    ServerConfig config = valid(line);
-    assertThat(config.name()).isEqualTo("default");
-    assertThat(config.migration().appliesEtcdVariables()).isFalse();
-    assertThat(report.warnings())
+    var unused = read("--data-dir DIR/old ETCD_NAME=x ETCD_PROXY=on ETCD_CONFIG_FILE=missing");
+    assertThat(report.errors())
         .singleElement()
         .asString()
-        .startsWith("ignoring ETCD_CONFIG_FILE, ETCD_NAME, ETCD_PROXY: release 0.2 did not");
-    assertThat(valid("LEASEHOLD_DEFAULT_DATA_DIR=DIR/old ETCD_DATA_DIR=DIR/new").dataDirectory())
-        .as("its directory stays")
-        .endsWithRaw(Path.of("old"));
+        .startsWith("ETCD_CONFIG_FILE, ETCD_NAME, ETCD_PROXY: the member's data in")
+        .endsWith("old/reads-etcd-variables");
+    unused = read("LEASEHOLD_DEFAULT_DATA_DIR=DIR/old ETCD_DATA_DIR=DIR/new");
+    assertThat(report.errors()).singleElement().asString().startsWith("ETCD_DATA_DIR: ");
     assertThat(valid("ETCD_DATA_DIR=DIR/old ETCD_NAME=x").name())
         .as("found through them")
         .isEqualTo("x");
-    assertThat(valid("--data-dir DIR/old ETCD_VERSION=1").migration().appliesEtcdVariables())
-        .isTrue();
+    assertThat(valid("--data-dir DIR/old ETCD_VERSION=1").name()).isEqualTo("default");
 
     write("old/reads-etcd-variables", "");
     assertThat(valid("--data-dir DIR/old ETCD_NAME=x").name()).isEqualTo("x");
   }
 
   @Test
-  void unenforcedSecurityFlagIsAnErrorUnlessTheMemberRanWithIt() throws IOException {
+  void unenforcedSecurityFlagIsAnErrorAlsoAfterTheFirstStart() throws IOException {
     write("d/started", "");
     write("d/reads-etcd-variables", "");
-    var unused = valid("--data-dir DIR/d --client-cert-auth");
-    assertThat(report.doubts()).hasSize(1);
+    var unused = read("--data-dir DIR/d --client-cert-auth");
+    assertThat(report.errors()).singleElement().asString().contains("protects nothing");
     unused = read("--data-dir DIR/d ETCD_CLIENT_CERT_AUTH=true");
     assertThat(report.errors())
         .singleElement()

@@ -48,7 +48,6 @@ public final class FakeCluster implements AutoCloseable {
   private final List<Entry> log = new ArrayList<>();
   private final List<Held> held = new ArrayList<>();
   private Commits commits = Commits.AT_ONCE;
-  private int version = ClusterVersion.NEWEST;
   private long term;
   private @Nullable String leader;
   private boolean isTermClosed;
@@ -76,14 +75,13 @@ public final class FakeCluster implements AutoCloseable {
           return true;
         });
     if (name != null) {
-      log.add(new Entry(term, LoggedCommand.of(new Command.SetClusterVersion(version, name))));
+      Command first =
+          log.isEmpty()
+              ? new Command.SetClusterVersion(ClusterVersion.NEWEST)
+              : new Command.NoOp(name);
+      log.add(new Entry(term, LoggedCommand.of(first)));
     }
     replicas.values().forEach(replica -> replica.termBegan(term, name));
-  }
-
-  /** Sets the cluster version that the next leader records. */
-  public synchronized void version(int next) {
-    version = next;
   }
 
   public synchronized void commits(Commits mode) {

@@ -30,8 +30,7 @@ final class FakeStateCopy implements StateCopy {
     leases.sort((one, other) -> Long.compareUnsigned(one.id(), other.id()));
     copied.forEach(new KeyBounds(ByteArray.EMPTY, null), copied.revision(), keys::add);
     keys.sort(Comparator.comparingLong(VersionedKeyValue::modRevision));
-    summary =
-        new Summary(CLUSTER_ID, copied.revision(), copied.keysHash(), ClusterVersion.REQUEST_IDS);
+    summary = new Summary(CLUSTER_ID, copied.revision(), copied.keysHash(), ClusterVersion.FIRST);
   }
 
   @Override

@@ -29,7 +29,7 @@ public final class IncarnationHeaders {
   /** Accepts no incarnation. The refusal describes the member, and needs no login. */
   public static final String NONE = "none";
 
-  /** Clients of release 0.3 recognise the refusal by this text. */
+  /** Clients recognise the refusal by this text. */
   private static final String REFUSAL = "leasehold: not the expected history: ";
 
   private IncarnationHeaders() {}

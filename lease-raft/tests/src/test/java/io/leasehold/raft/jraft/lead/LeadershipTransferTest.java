@@ -78,14 +78,6 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void followerOfRelease02IsChosenByItsLastIndex() {
-    group.version = ClusterVersion.EVENTS;
-    transfer().start(List.of(FIRST));
-    answer(0);
-    assertThat(fake.asked).containsExactly("transferLeadershipTo " + FIRST);
-  }
-
-  @Test
   void oneFollowerIsNotEnoughIfAMajorityIsNeeded() {
     transfer().start(List.of(FIRST, SECOND), 2);
     answer(LAST + 1);

@@ -3,7 +3,6 @@ package io.leasehold.raft.jraft.lead;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.lease.Lease;
@@ -55,8 +54,7 @@ class LessorLifecycleTest {
   private final LessorLifecycle lessors =
       new LessorLifecycle(
           LessorConfig.of(TimeUnit.MILLISECONDS.toNanos(ELECTION_MILLIS), 1),
-          new LessorLifecycle.State(
-              leases, changes, () -> ClusterVersion.NEWEST, () -> firstCommand),
+          new LessorLifecycle.State(leases, changes, () -> firstCommand),
           (command, term, callback) -> proposed.add(callback),
           leadership,
           () -> 0,

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests undocumented behaviour of JRaft that no other test reaches; see "Upgrading libraries". */
 @Tag("cluster")
 final class JraftContractTest {
-  private static final Command COMMAND = Command.SetClusterVersion.noOp();
+  private static final Command COMMAND = new Command.NoOp();
 
   @AutoClose private final LocalCluster cluster;
   private final String leader;

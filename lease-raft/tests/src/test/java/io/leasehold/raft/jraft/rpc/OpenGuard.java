@@ -1,6 +1,5 @@
 package io.leasehold.raft.jraft.rpc;
 
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.member.Peer;
 import io.leasehold.raft.member.PeerGuard;
@@ -26,11 +25,6 @@ public class OpenGuard implements PeerGuard {
   @Override
   public String objection(Peer peer) {
     return null;
-  }
-
-  @Override
-  public int requiredVersion() {
-    return ClusterVersion.REQUEST_IDS;
   }
 
   @Override

@@ -17,17 +17,11 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.NettyEventLoops;
@@ -45,7 +39,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -87,7 +80,6 @@ class PeerLinksTest {
   private volatile boolean lacksSpace;
   private volatile boolean hasNoWaiters;
   private final BlockingQueue<Integer> awaiting = new LinkedBlockingQueue<>();
-  private volatile int peerVersion = ClusterVersion.NEWEST;
   private final EventLoopGroup loops = NettyEventLoops.group(LOOP, 1);
   private Server peer;
   private PeerLinks links;
@@ -102,9 +94,7 @@ class PeerLinksTest {
             .start();
     links =
         new PeerLinks(
-            new PeerAddress("127.0.0.1", peer.getPort()),
-            transport(PeerRoutes.DIRECT, new CountDownLatch(0)),
-            () -> {});
+            new PeerAddress("127.0.0.1", peer.getPort()), transport(PeerRoutes.DIRECT), () -> {});
     assertThat(links.awaitConnected(LONG_MILLIS)).isTrue();
   }
 
@@ -150,7 +140,7 @@ class PeerLinksTest {
     call(ENTRIES).get(WAIT_SECONDS, TimeUnit.SECONDS);
     assertThat(awaiting).isEmpty();
 
-    hasNoWaiters = false; // as from release 0.4
+    hasNoWaiters = false;
     call(ENTRIES).get(WAIT_SECONDS, TimeUnit.SECONDS);
     assertThat(awaiting).containsExactly(peer.getPort());
   }
@@ -262,7 +252,7 @@ class PeerLinksTest {
             way.set(new PeerAddress("127.0.0.1", peer.getPort()));
           }
         };
-    PeerLinks moved = new PeerLinks(known, transport(routes, new CountDownLatch(0)), () -> {});
+    PeerLinks moved = new PeerLinks(known, transport(routes), () -> {});
     try {
       await()
           .until(
@@ -273,31 +263,6 @@ class PeerLinksTest {
     } finally {
       moved.close();
     }
-  }
-
-  @Test
-  void peerOfAnEarlierReleaseIsSentNothing() throws Exception {
-    peerVersion = ClusterVersion.NONE;
-    CountDownLatch answered = new CountDownLatch(2); // a frame on each of the two links
-    PeerLinks outdated =
-        new PeerLinks(
-            new PeerAddress("127.0.0.1", peer.getPort()),
-            transport(PeerRoutes.DIRECT, answered),
-            () -> received.add("connected"));
-    try {
-      assertThat(outdated.isConnected()).isFalse();
-      assertThat(answered.await(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
-      assertThat(outdated.isConnected()).isFalse();
-      assertThat(outdated.space()).isEqualTo(Replicators.Space.UNKNOWN);
-      for (Message request : List.of(PING, ENTRIES)) {
-        assertThatThrownBy(() -> outdated.call(request, false, onAnswer(() -> {}), LONG_MILLIS))
-            .isInstanceOf(RemotingException.class);
-      }
-      outdated.sendOneWay(ENTRIES);
-    } finally {
-      outdated.close();
-    }
-    assertThat(received).isEmpty();
   }
 
   /** A probe goes out only when the one before was answered, so this waits for that, too. */
@@ -383,25 +348,9 @@ class PeerLinksTest {
     return answer;
   }
 
-  /**
-   * Makes the transport of a member.
-   *
-   * @param answered counts down after each frame that the member has taken in
-   */
-  private PeerLinkContext transport(PeerRoutes routes, CountDownLatch answered) {
+  private PeerLinkContext transport(PeerRoutes routes) {
     return new PeerLinkContext(
-        new ClientInterceptor() {
-          @Override
-          public <Q, A> ClientCall<Q, A> interceptCall(
-              MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
-              @Override
-              public void start(Listener<A> listener, Metadata headers) {
-                super.start(new CountingListener<>(listener, answered), headers);
-              }
-            };
-          }
-        },
+        MetadataUtils.newAttachHeadersInterceptor(new Metadata()),
         new OpenGuard(),
         PeerTls.plainText(),
         List.of(),
@@ -423,21 +372,6 @@ class PeerLinksTest {
         Runnable::run,
         SILENCE_NANOS,
         () -> (int) (3 * SILENCE_NANOS / 1_000_000));
-  }
-
-  private static final class CountingListener<A> extends SimpleForwardingClientCallListener<A> {
-    private final CountDownLatch answered;
-
-    CountingListener(ClientCall.Listener<A> listener, CountDownLatch answered) {
-      super(listener);
-      this.answered = answered;
-    }
-
-    @Override
-    public void onMessage(A message) {
-      super.onMessage(message);
-      answered.countDown();
-    }
   }
 
   static class IgnoredAppends implements AppendListener {
@@ -466,7 +400,7 @@ class PeerLinksTest {
       answers.onNext(
           RaftFrame.newBuilder()
               .setCallId(RaftLinkService.ACCEPTED)
-              .setVersion(peerVersion)
+              .setVersion(ClusterVersion.NEWEST)
               .build());
       return new StreamObserver<>() {
         @Override

@@ -75,7 +75,7 @@ class RaftLinkServiceTest {
   }
 
   @Test
-  void leaderOfAnEarlierReleaseHasTheLongWindow() throws Exception {
+  void leaderThatAnnouncesNoWindowHasTheLongOne() throws Exception {
     StreamObserver<RaftFrame> leader = open("n1");
     leader.onNext(heartbeat(0));
     handle();

@@ -41,6 +41,9 @@ import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.RocksStateStore;
+import io.leasehold.raft.storage.keys.ApplyCache;
+import io.leasehold.raft.storage.keys.CurrentRows;
+import io.leasehold.raft.storage.keys.RevokedKeyCleaner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,7 +106,11 @@ class RestoredStateWriterTest {
     for (int seed = 1; seed <= 4; seed++) {
       Random random = new Random(seed);
       Path dir = temp.resolve("state-" + seed);
-      try (RocksStateStore store = RocksStateStore.open(dir, random::nextBoolean)) {
+      CurrentRows rows =
+          new CurrentRows(
+              bytes -> bytes <= CurrentRows.REPEATED_BYTES_MAX || !random.nextBoolean());
+      try (RocksStateStore store =
+          RocksStateStore.open(dir, RevokedKeyCleaner.BATCH_KEYS, rows, ApplyCache.BYTES_MAX)) {
         LeaseStateMachine machine = machine(store);
         RandomCommands commands = new RandomCommands(random);
         for (int i = 0; i < 300; i++) {
@@ -171,7 +178,7 @@ class RestoredStateWriterTest {
         assertThat(next.members()).isEmpty();
         assertThat(next.memberships()).isEmpty();
         assertThat(next.alarms()).isEmpty();
-        assertThat(next.clusterVersion()).isEqualTo(ClusterVersion.REQUEST_IDS);
+        assertThat(next.clusterVersion()).isEqualTo(ClusterVersion.FIRST);
         assertThat(next.leases().timeMillis()).isZero();
         assertThat(next.leases().get(7).ttlMillis()).isEqualTo(60_000);
         assertThat(next.leases().get(7).endMillis()).isZero();

@@ -57,7 +57,7 @@ class ApplyCacheTest {
     machine =
         new LeaseStateMachine(store.records(), store.keys(), LessorListener.NONE, KeyListener.NONE);
     machine.reload();
-    apply(new Command.SetClusterVersion(ClusterVersion.NEWEST, "n1"));
+    apply(new Command.SetClusterVersion(ClusterVersion.NEWEST));
   }
 
   @AfterEach

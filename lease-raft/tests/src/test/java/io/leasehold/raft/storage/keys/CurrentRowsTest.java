@@ -48,7 +48,7 @@ class CurrentRowsTest {
     int[] sizes = {0, CurrentRows.REPEATED_BYTES_MAX, CurrentRows.REPEATED_BYTES_MAX + 1, LARGE};
     for (boolean writesLayout3 : new boolean[] {false, true}) {
       Path dir = temp.resolve("state-" + writesLayout3);
-      try (RocksStateStore store = RocksStateStore.open(dir, () -> writesLayout3)) {
+      try (RocksStateStore store = open(dir, writesLayout3)) {
         for (int i = 0; i < sizes.length; i++) {
           put(store, key(i), sizes[i]);
         }
@@ -164,7 +164,7 @@ class CurrentRowsTest {
   }
 
   private static HistoryHash overwriteAndCompact(Path dir, boolean writesLayout3) throws Exception {
-    try (RocksStateStore store = RocksStateStore.open(dir, () -> writesLayout3)) {
+    try (RocksStateStore store = open(dir, writesLayout3)) {
       assertThat(keys(store.keys().pending(), ALL)).hasSize(3);
       put(store, key(1), LARGE);
       long revision = store.keys().pending().revision();
@@ -215,12 +215,17 @@ class CurrentRowsTest {
     return ByteArray.utf8("k" + number);
   }
 
+  private static RocksStateStore open(Path dir, boolean writesLayout3) {
+    CurrentRows rows = writesLayout3 ? CurrentRows.DEFAULT : new CurrentRows(bytes -> true);
+    return RocksStateStore.open(dir, RevokedKeyCleaner.BATCH_KEYS, rows, ApplyCache.BYTES_MAX);
+  }
+
   /** Opens a store none of whose current rows has a value, unless it is empty. */
   private RocksStateStore openWithoutValues(String name) {
     return RocksStateStore.open(
         temp.resolve(name),
         RevokedKeyCleaner.BATCH_KEYS,
-        new CurrentRows(() -> true, 0),
+        new CurrentRows(bytes -> bytes == 0),
         ApplyCache.BYTES_MAX);
   }
 

@@ -94,16 +94,16 @@ class KeyCleanupCrashModelTest {
       this.random = new Random(seed);
       this.commands = new RandomCommands(random);
       this.dir = dir;
+      Random layouts = new Random(seed);
+      int repeatedBytesMax = REPEATED_BYTES_MAX.get((int) (seed % REPEATED_BYTES_MAX.size()));
       this.currentRows =
-          new CurrentRows(
-              new Random(seed)::nextBoolean,
-              REPEATED_BYTES_MAX.get((int) (seed % REPEATED_BYTES_MAX.size())));
+          new CurrentRows(bytes -> bytes <= repeatedBytesMax || !layouts.nextBoolean());
       this.cacheBytes = ApplyCacheTest.bytesMax(seed);
       this.named =
           RocksStateStore.open(
               dir.resolve("named"),
               RevokedKeyCleaner.BATCH_KEYS,
-              new CurrentRows(() -> false, 0),
+              new CurrentRows(bytes -> true),
               0);
       this.namedMachine = machine(named, 1_000_000);
       this.cleaned = openSwept(dir.resolve("swept"));

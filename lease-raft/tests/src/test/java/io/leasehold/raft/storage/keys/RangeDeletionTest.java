@@ -117,7 +117,7 @@ class RangeDeletionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, CurrentRows.REPEATED_BYTES_MAX})
-  void aSnapshotLacksNoVersion(int repeatedBytesMax) {
+  void cleanupResumesOnAMemberThatLoadsASnapshot(int repeatedBytesMax) {
     Path snapshot = temp.resolve("snapshot");
     try (RocksStateStore store = open(temp.resolve("state"), repeatedBytesMax)) {
       putKeys(store);
@@ -125,53 +125,21 @@ class RangeDeletionTest {
       commit(store);
       store.checkpoint(snapshot);
     }
-    checkVersions(snapshot);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, CurrentRows.REPEATED_BYTES_MAX})
-  void aSnapshotLacksNoVersionOfARangeThatIsCommittedMeanwhile(int repeatedBytesMax) {
-    Path snapshot = temp.resolve("snapshot");
-    int[] copies = {0};
-    try (RocksStateStore store = open(temp.resolve("state"), repeatedBytesMax)) {
-      putKeys(store);
-      store.checkpoint(temp.resolve("before"));
-      deleteRange(store);
-      store.checkpoint(
-          snapshot,
-          () -> {
-            if (copies[0]++ == 0) {
-              commit(store);
-            }
-          });
+    Path other = temp.resolve("other");
+    try (RocksStateStore store = open(other, repeatedBytesMax)) {
+      store.replaceWith(snapshot);
+      try (KeyReadTransaction reading = store.openKeys()) {
+        check(reading);
+      }
+      awaitCleanedUp(store);
+      commit(store);
     }
-    assertThat(copies[0]).isEqualTo(2);
-    checkVersions(snapshot);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, CurrentRows.REPEATED_BYTES_MAX})
-  void aRangeThatIsDeletedDuringASnapshotTakesNoSecondCopy(int repeatedBytesMax) {
-    Path snapshot = temp.resolve("snapshot");
-    int[] copies = {0};
-    try (RocksStateStore store = open(temp.resolve("state"), repeatedBytesMax)) {
-      putKeys(store);
-      store.checkpoint(
-          snapshot,
-          () -> {
-            copies[0]++;
-            deleteRange(store);
-            commit(store);
-          });
-      check(store.keys().pending());
-    }
-    assertThat(copies[0]).isEqualTo(1);
-    checkVersions(snapshot);
+    checkVersions(other);
   }
 
   /** Checks that the rows say by themselves when the keys ceased to be. */
-  private static void checkVersions(Path snapshot) {
-    try (Database database = Database.open(snapshot)) {
+  private static void checkVersions(Path dir) {
+    try (Database database = Database.open(dir)) {
       StoredKeys stored = new StoredKeys(database);
       assertThat(stored.countAt(ALL, PUT)).isEqualTo(KEYS + 1);
       assertThat(stored.countAt(ALL, DELETION)).isEqualTo(1);
@@ -259,7 +227,7 @@ class RangeDeletionTest {
     return RocksStateStore.open(
         dir,
         RevokedKeyCleaner.BATCH_KEYS,
-        new CurrentRows(() -> true, repeatedBytesMax),
+        new CurrentRows(bytes -> bytes <= repeatedBytesMax),
         ApplyCache.BYTES_MAX);
   }
 

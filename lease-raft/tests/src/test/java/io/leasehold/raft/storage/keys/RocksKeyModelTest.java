@@ -38,7 +38,9 @@ class RocksKeyModelTest {
     for (long seed = first; seed <= last; seed++) {
       int batchKeys = seed % 2 == 0 ? 1 : RevokedKeyCleaner.BATCH_KEYS;
       int repeatedBytesMax = REPEATED_BYTES_MAX.get((int) (seed / 2 % REPEATED_BYTES_MAX.size()));
-      CurrentRows currentRows = new CurrentRows(new Random(seed)::nextBoolean, repeatedBytesMax);
+      Random layouts = new Random(seed);
+      CurrentRows currentRows =
+          new CurrentRows(bytes -> bytes <= repeatedBytesMax || !layouts.nextBoolean());
       try (OnRocks tested =
           new OnRocks(
               root.resolve("state-" + seed),
