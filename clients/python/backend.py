@@ -27,7 +27,7 @@ WHEEL = "Wheel-Version: 1.0\nGenerator: leasehold\nRoot-Is-Purelib: true\nTag: p
 
 def _read(*patterns: str) -> dict[str, bytes]:
     paths = sorted(
-        path for pattern in ("leasehold/*.py", "leasehold/py.typed", *patterns) for path in HERE.glob(pattern)
+        path for pattern in ("leasehold/**/*.py", "leasehold/py.typed", *patterns) for path in HERE.glob(pattern)
     )
     return {path.relative_to(HERE).as_posix(): path.read_bytes() for path in paths}
 

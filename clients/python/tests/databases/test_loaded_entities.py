@@ -104,7 +104,7 @@ def test_a_loop_over_100_accounts_needs_at_most_1000_statements(database, hold, 
 @under_asyncio
 @pytest.mark.parametrize("loader", [orm.selectinload, orm.subqueryload])
 def test_equal_queries_share_batches_of_limited_size(database, hold, in_session, loader, monkeypatch):
-    monkeypatch.setattr("leasehold._sqlalchemy_reload._BATCH_MAX", 6)
+    monkeypatch.setattr("leasehold._orm_cache.reload._BATCH_MAX", 6)
     run_sql(database.admin, "INSERT INTO python_order (id) VALUES " + ", ".join(f"({it})" for it in range(2, 11)))
 
     @in_session

@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import exc, select, tuple_
 from sqlalchemy.orm import Load, Query, selectinload, undefer
 
-from ._sqlalchemy_options import key_of, loaders_of
+from .options import key_of, loaders_of
 
 # The size of SQLAlchemy's own batches.
 _BATCH_MAX = 500

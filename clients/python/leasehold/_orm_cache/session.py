@@ -7,9 +7,9 @@ from sqlalchemy import text
 from sqlalchemy.orm.attributes import set_committed_value
 from sqlalchemy.sql.expression import TableClause
 
-from ._sqlalchemy_collections import TakenCollections, track_collections
-from ._sqlalchemy_filters import FilteredRelationships
-from ._sqlalchemy_reload import reload
+from .filters import FilteredRelationships
+from .reload import reload
+from .taken_collections import TakenCollections, track_collections
 
 # These search all schemas, since the work may still select its own.
 _FIND_ON_MYSQL = "SELECT 1 FROM information_schema.tables WHERE lower(table_name) = lower(:name)"

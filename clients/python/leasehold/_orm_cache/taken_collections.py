@@ -12,8 +12,8 @@ from sqlalchemy.orm.attributes import NO_RAISE, PASSIVE_OFF
 from sqlalchemy.orm.collections import collection_adapter
 from sqlalchemy.orm.interfaces import ONETOMANY
 
-from ._errors import Error
-from ._sqlalchemy_filters import guard_of
+from .._errors import Error
+from .filters import guard_of
 
 _MUTABLE = (MutableDict, MutableList, MutableSet)
 

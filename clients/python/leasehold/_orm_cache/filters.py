@@ -9,9 +9,9 @@ from sqlalchemy import inspect
 from sqlalchemy.orm import attributes
 from sqlalchemy.orm.collections import collection_adapter
 
-from ._errors import Error
-from ._sqlalchemy_options import Path, loaders_of, path_of
-from ._sqlalchemy_reload import load_as_before
+from .._errors import Error
+from .options import Path, loaders_of, path_of
+from .reload import load_as_before
 
 # SQLAlchemy applies the filters of joinedload and lazyload again when it refreshes an entity. It drops the others.
 _LASTING_STRATEGIES = ("joined", "select")
