@@ -14,9 +14,6 @@ Kind = Literal["acquire", "release"]
 
 _REQUESTS_MAX = 128
 
-# For this long after a member has refused a batch, the client sends single calls. It may be upgraded meanwhile.
-_SINGLE_SECONDS = 60
-
 
 class _Request(NamedTuple):
     kind: Kind
@@ -32,12 +29,12 @@ class Batches:
     def __init__(self, cluster: Cluster, stream_member: Callable[[], Member | None]) -> None:
         # When a request of a refused batch was last resent as a single call. Later requests have queued behind it.
         self.resent_at = 0.0
+        # How many requests at the head of the queue need single calls.
         self._to_resend = 0
         self._cluster = cluster
         self._stream_member = stream_member
         self._queue: deque[_Request] = deque()
         self._draining: asyncio.Task[None] | None = None
-        self._single_until = 0.0
 
     async def send(self, kind: Kind, body: Callable[[], Json | None]) -> Json:
         """Send a request as Cluster.ask does. The body is made for each attempt; None withdraws the request."""
@@ -56,10 +53,10 @@ class Batches:
         queue, slots = self._queue, self._cluster.slots
         while queue:
             await slots.acquire()
-            size = 1 if clock() < self._single_until else _REQUESTS_MAX
+            size = 1 if self._to_resend else _REQUESTS_MAX
             batch = [queue.popleft() for _ in range(min(size, len(queue)))]
             if self._to_resend:
-                self._to_resend, self.resent_at = max(0, self._to_resend - len(batch)), clock()
+                self._to_resend, self.resent_at = self._to_resend - 1, clock()
             spawn(self._answer(batch)).add_done_callback(lambda _: slots.release())
 
     async def _answer(self, batch: list[_Request]) -> None:
@@ -68,7 +65,6 @@ class Batches:
         first = self._cluster.members.leader or (self._stream_member() if has_acquire else None)
         try:
             if not await self._cluster.ask(lambda member: self._attempt(member, batch), first):
-                self._single_until = clock() + _SINGLE_SECONDS
                 self._to_resend += len(batch)
                 self._queue.extendleft(reversed(batch))
                 self._drain_soon()

@@ -22,7 +22,6 @@ T = TypeVar("T")
 BATCH = "/leasehold/v1/locks/batch"
 
 NO_STREAM = "no such Follow stream"
-_NO_STREAM_HINT = " (members before 0.5 need a load balancer that sends all requests of a client to one member)"
 
 _CALLS_MAX = 4
 
@@ -32,7 +31,7 @@ _LIST_SECONDS, _RETURN_SECONDS = 60, 5
 # The gRPC codes of failures that another attempt may overcome.
 _TRANSIENT = {1, 4, 10, 13, 14}
 # After these, the same member gets the request again.
-_TRY_AGAIN = ("too many requests", "user-requests allows")
+_TRY_AGAIN = ("too many requests", "user-requests allows", NO_STREAM)
 _LOG_IN = ("invalid auth token", "user name is empty", "rights are checked from now on")
 
 
@@ -165,13 +164,11 @@ class Cluster:
         _, message = await pool.post(member, "/v3/maintenance/status", await self._authorized(), {})
         return message
 
-    async def send_batch(self, member: Member, requests: list[Json]) -> list[Json | Exception] | None:
-        """Make one attempt, and return the status or error of each request; None if the member takes no batches."""
+    async def send_batch(self, member: Member, requests: list[Json]) -> list[Json | Exception]:
+        """Make one attempt, and return the status or error of each request."""
         headers = await self._authorized()
         with self._using(member):
             _, message = await self.calls.post(member, BATCH, headers, {"requests": requests})
-            if message.get("error") == "Not Found":
-                return None
             responses = self._result(headers, message).get("responses", [])
             if len(responses) != len(requests):
                 raise ValueError("its answer does not match the batch")
@@ -262,8 +259,6 @@ class Cluster:
             if token == self._token:
                 self._login_due = 0
             return Unavailable(text)
-        if NO_STREAM in text:
-            return Unavailable(text + _NO_STREAM_HINT)
         if any(words in text for words in _TRY_AGAIN):
             return Unavailable(text)
         is_refusal = code not in _TRANSIENT and text.startswith(("etcdserver: ", "leasehold: "))

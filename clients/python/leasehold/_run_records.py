@@ -126,7 +126,7 @@ class Record:
     def add(self, run: RecordedRun, scheduled: Scheduled | None) -> list[Json]:
         line = _parse(_format(run, scheduled.job, str(scheduled.time)) if scheduled else _format(run, "kept"))
         kept, dropped = _prune([line, *self._lines])
-        # A client of 0.6 has recorded these in the list only.
+        # A line without further fields is the only record of its run.
         own = {it.run.name: it.text for it in dropped if not it.further}
         if not scheduled:
             own[run.name] = line.text

@@ -14,6 +14,7 @@ import leasehold
 import leasehold.testing
 from leasehold import _leases
 from leasehold._attempts import Attempts
+from leasehold._batches import Batches
 from leasehold._http import FAILURES, Connection, Member, Response
 from leasehold._settings import Settings
 
@@ -95,6 +96,20 @@ class SlowAnswersTest(unittest.IsolatedAsyncioTestCase):
         lease.start()
         lease.renewed(_leases.clock() - 500, "")
         self.assertEqual(lease.state, "alive")
+
+
+class BatchesTest(unittest.IsolatedAsyncioTestCase):
+    async def test_only_the_requests_of_a_refused_batch_get_single_calls(self):
+        cluster = mock.Mock(
+            slots=asyncio.Semaphore(4),
+            ask=lambda attempt, member: attempt(member),
+            send=mock.AsyncMock(return_value="single"),
+            send_batch=mock.AsyncMock(side_effect=[leasehold.Refused("too large"), ["batched"] * 3]),
+        )
+        batches = Batches(cluster, lambda: None)
+        for expected in "single", "batched":
+            answers = asyncio.gather(*(batches.send("release", lambda: {"key": "a"}) for _ in range(3)))
+            self.assertEqual(await asyncio.wait_for(answers, 30), [expected] * 3)
 
 
 class SettingsTest(unittest.TestCase):

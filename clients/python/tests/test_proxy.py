@@ -137,10 +137,10 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
     async def test_a_wait_names_the_refusal_that_it_has_repeated(self):
         client = await self.connect(self.proxy)
         await (await client.lock(self.name)).release()
-        for text, cause in ("too many requests", "too many requests"), ("no such Follow stream", "before 0.5"):
+        for text in "too many requests", "no such Follow stream":
             refusal = (400, {"error": f"leasehold: {text}", "code": 9})
             self.proxy.rule = {"acquire": refusal, "batch": refusal}.get
-            with self.assertRaisesRegex(leasehold.Unavailable, cause):
+            with self.assertRaisesRegex(leasehold.Unavailable, text):
                 await client.lock(self.name, wait=1)
 
     async def test_a_failed_acquire_leaves_the_stream_to_the_other_locks(self):

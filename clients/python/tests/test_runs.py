@@ -64,7 +64,7 @@ def test_only_the_latest_computed_names_count_as_scheduled(client, hold):
     assert [it[3] for it in lines(client)] == ["60s", "kept"]
 
 
-def test_a_run_of_a_former_client_outlasts_its_line(client, hold):
+def test_a_run_that_is_only_in_the_list_outlasts_its_line(client, hold):
     client.put(LIST, "".join(f"old-{it}\t2026-01-01T00:00:00Z\tanother\n" for it in range(64)))
     assert has_run(hold, "new")
     assert lines(client)[-1][0] == "old-62"
