@@ -12,19 +12,16 @@ const { afterInput, clock } = require("./time.js");
 
 const REQUESTS_MAX = 128;
 
-// For this long after a member has refused a batch, the client sends single calls. It may be upgraded meanwhile.
-const SINGLE_SECONDS = 60;
-
 class Batches {
   /** When a request of a refused batch was last resent as a single call. Later requests have queued behind it. */
   resentAt = 0;
+  /** How many requests at the head of the queue need single calls. */
   #toResend = 0;
   #cluster;
   #streamMember;
   /** @type {Waiting[]} */
   #queue = [];
   #isDraining = false;
-  #singleUntil = 0;
 
   /**
    * @param {import("./cluster.js").Cluster} cluster
@@ -50,9 +47,9 @@ class Batches {
     this.#isDraining = true;
     for (await afterInput(); this.#queue.length;) {
       await slots.take();
-      const size = clock() < this.#singleUntil ? 1 : REQUESTS_MAX;
+      const size = this.#toResend ? 1 : REQUESTS_MAX;
       if (this.#toResend) {
-        this.#toResend = Math.max(0, this.#toResend - size);
+        this.#toResend--;
         this.resentAt = clock();
       }
       void this.#answer(this.#queue.splice(0, size)).finally(() => slots.free());
@@ -67,7 +64,6 @@ class Batches {
     const member = this.#cluster.members.leader ?? (hasAcquire ? this.#streamMember() : undefined);
     try {
       if (await this.#cluster.ask((target) => this.#attempt(target, batch), { member })) return;
-      this.#singleUntil = clock() + SINGLE_SECONDS;
       this.#toResend += batch.length;
       this.#queue.unshift(...batch);
       if (!this.#isDraining) void this.#drain();

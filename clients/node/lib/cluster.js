@@ -23,7 +23,6 @@ const { clock, keepProcess, sleep, Slots, within } = require("./time.js");
 const BATCH = "/leasehold/v1/locks/batch";
 
 const NO_STREAM = "no such Follow stream";
-const NO_STREAM_HINT = " (members before 0.5 need a load balancer that sends all requests of a client to one member)";
 
 const CALLS_MAX = 4;
 
@@ -170,7 +169,7 @@ class Cluster {
   }
 
   /**
-   * Makes one attempt, and returns the status or error of each request; null if the member takes no batches.
+   * Makes one attempt, and returns the status or error of each request.
    * @param {Target} target
    * @param {object[]} requests
    */
@@ -178,7 +177,6 @@ class Cluster {
     const headers = await this.#authorized();
     try {
       const [message] = await this.calls.call(target, BATCH, headers, { requests });
-      if (message.error === "Not Found") return null;
       const { responses } = this.#result(headers, message);
       if (responses?.length !== requests.length) throw new Error("its answer does not match the batch");
       return responses.map(({ status = {}, error = "", error_code }) =>
@@ -277,8 +275,7 @@ class Cluster {
       if (token === this.#token) this.#loginDue = 0;
       return new Unavailable(text);
     }
-    if (text.includes(NO_STREAM)) return new Unavailable(text + NO_STREAM_HINT);
-    if (TRY_AGAIN.test(text)) return new Unavailable(text);
+    if (TRY_AGAIN.test(text) || text.includes(NO_STREAM)) return new Unavailable(text);
     return !TRANSIENT.includes(code) && /^(etcdserver|leasehold): /.test(text) ? new Refused(text) : new Error(text);
   }
 

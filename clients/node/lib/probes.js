@@ -66,8 +66,7 @@ class Probes {
       });
       this.#delays.set(member.text, clock() - sent);
       const incarnation = String(headers[INCARNATION] ?? "-0");
-      if (incarnation.endsWith("-0"))
-        throw new Error("has no leader yet, or not all members run Leasehold 0.3 or newer");
+      if (incarnation.endsWith("-0")) throw new Error("has no leader yet, or is not a Leasehold member");
       const hasLeader = headers["grpc-metadata-leasehold-has-leader"] === "true";
       if (!hasLeader) this.#note(member, "has no leader");
       const predecessors = String(headers["grpc-metadata-leasehold-predecessors"] ?? "").split(",");

@@ -127,7 +127,7 @@ class RunRecord {
   async addition(line, lines) {
     if (this.#keep) return [put(this.#ownKey(), [line], await this.#grant(this.#keep))];
     const { staying, dropped } = prune([line, ...lines]);
-    // A line of release 0.6 has no own key yet.
+    // A line without further fields is the only record of its run.
     const owners = [...dropped.filter(({ further }) => !further.length), ...(this.#schedule ? [] : [line])];
     const ownPuts = new Map(owners.map((it) => [it.name, put(this.#ownKey(it.name), [it])]));
     return [put(this.listKey, staying), ...ownPuts.values()];

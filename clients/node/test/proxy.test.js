@@ -8,10 +8,11 @@ import { json } from "node:stream/consumers";
 import { describe, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { Attempts } from "../lib/attempts.js";
-import { connect, LockLost, NotAcquired, OutcomeUnknown, Unavailable } from "../lib/index.js";
+import { Batches } from "../lib/batches.js";
+import { connect, LockLost, NotAcquired, OutcomeUnknown, Refused, Unavailable } from "../lib/index.js";
 import { Lease } from "../lib/leases.js";
 import { Settings } from "../lib/settings.js";
-import { clock, keepProcess } from "../lib/time.js";
+import { clock, keepProcess, Slots } from "../lib/time.js";
 import { until, warningsOf } from "./support.js";
 
 const [{ host, port }] = new Settings(undefined, {}).endpoints;
@@ -73,6 +74,17 @@ test("the answer to an older renewal shortens no lease", () => {
   const lease = new Lease(600).start({ add() {} });
   lease.renewed(clock() - 500, "");
   assert.equal(lease.state(), "alive");
+});
+
+test("only the requests of a refused batch get single calls", async (t) => {
+  const sendBatch = t.mock.fn(async (_, requests) => requests.map(() => "batched"));
+  sendBatch.mock.mockImplementationOnce(() => Promise.reject(new Refused("too large")));
+  const cluster = { slots: new Slots(4), members: {}, ask: (attempt) => attempt(), send: () => "single", sendBatch };
+  const batches = new Batches(cluster, () => undefined);
+  const release = () => batches.send({ kind: "release", body: () => ({ key: "a" }) });
+  for (const expected of ["single", "batched"]) {
+    assert.deepEqual(await Promise.all([release(), release(), release()]), [expected, expected, expected]);
+  }
 });
 
 describe("behind a proxy", { concurrency: 4 }, () => {
@@ -204,12 +216,9 @@ describe("behind a proxy", { concurrency: 4 }, () => {
 
   withProxy("a wait names the refusal that it has repeated", {}, async (proxy, client, name) => {
     await client.withLock(name, () => {});
-    for (const [text, cause] of [
-      ["too many requests", /too many requests/],
-      ["no such Follow stream", /before 0.5/],
-    ]) {
+    for (const text of ["too many requests", "no such Follow stream"]) {
       proxy.rule = (call) => /acquire|batch/.test(call) && [400, { error: `leasehold: ${text}`, code: 9 }];
-      await assert.rejects(client.lock(name, { wait: 1 }), cause);
+      await assert.rejects(client.lock(name, { wait: 1 }), new RegExp(`^Unavailable.*${text}`));
     }
   });
 

@@ -65,7 +65,7 @@ withSandbox("a run with a time to keep is forgotten after that time", async ({ c
   }
 });
 
-withSandbox("a line of release 0.6 gets its own key when it drops out", async ({ client }) => {
+withSandbox("a run that is only in the list gets its own key when it drops out", async ({ client }) => {
   const lines = numbers(64).map((i) => `old-${i}\t2026-01-01T00:00:00Z\tanother`);
   await client.put(LIST, lines.join("\n"));
   const hold = await client.lock("job");
