@@ -6,8 +6,8 @@ from collections import deque
 from collections.abc import Callable
 from functools import partial
 
+from ._claims import leave_scopes
 from ._metrics import LockEvent
-from ._scopes import leave_scopes
 from ._threads import Result, start_thread
 
 _EVENTS_MAX = 10_000

@@ -1,4 +1,4 @@
-"""Tracks whether work may go on under a lease, and writes keys on that work's behalf.
+"""Tracks which work encloses the caller, and whether that work may go on under its lease.
 
 Guarded work is a with block, a decorated call, a term or a run. A risk of enclosing work counts as the work's own.
 
@@ -12,32 +12,95 @@ Guarded work is a with block, a decorated call, a term or a run. A risk of enclo
 A request to stop, such as a close, also fails require(). It fails a run only if the run may have learned of it.
 """
 
+from __future__ import annotations
+
 import asyncio
+import os
 from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Iterator, Sequence
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator, Sequence
+from contextvars import ContextVar
+from typing import NamedTuple, Protocol
 
 from ._attempts import SILENCE_SECONDS
-from ._cluster import encode, to_bytes
+from ._cluster import Cluster
 from ._errors import LockLost
-from ._http import Json
 from ._leases import Lease, State
 from ._members import log
-from ._scopes import Scope, Stop, open_scopes
 from ._tasks import spawn
-from ._threads import Result
-from ._writes import check_entry
+from ._threads import Result, caller
 
-if TYPE_CHECKING:
-    from ._locks import Locks
-    from ._runs import NamedRun
+# The outermost first. A generator may end its block in another context, so a scope is closed instead of removed.
+_scopes: ContextVar[tuple[Scope, ...]] = ContextVar("leasehold.scopes", default=())
+
+
+class Stop(NamedTuple):
+    """Describes why the work under a claim must stop: for a risk or loss, or on request."""
+
+    claim: BaseClaim
+    reason: str
+    is_risk: bool = False
+
+
+class Run(Protocol):
+    """Describes a run of a job, which is not recorded once its work has learned of a stop."""
+
+    name: str
+    reported_stop: str
+
+    def require_recordable(self) -> None: ...
+
+
+class Scope:
+    """Encloses one with block, term or run, from its creation to its close. Any thread may call its listeners."""
+
+    def __init__(self, claim: BaseClaim, run: Run | None = None) -> None:
+        self.claim = claim
+        self.run = run
+        self.owner = caller()
+        # Any risk of the claim after this mark stops the work for good.
+        self.mark: int = claim.mark_of_work()
+        self.listeners: set[Callable[[Stop], object]] = set()
+        self.stop_at_close: Stop | None = None
+        self._process = os.getpid()
+        self._is_closed = False
+        _scopes.set((*(scope for scope in _scopes.get() if not scope._is_closed), self))
+        claim.add_work(self)
+
+    @property
+    def is_open(self) -> bool:
+        return not self._is_closed and not self.claim.is_released and self._process == os.getpid()
+
+    @property
+    def stop(self) -> Stop | None:
+        stop = self.claim.own_stop()
+        return stop if stop and self.is_open else None
+
+    def deliver(self, stop: Stop) -> None:
+        if self.is_open:
+            for listener in list(self.listeners):
+                listener(stop)
+
+    def close(self) -> None:
+        self.stop_at_close = self.stop
+        self._is_closed = True
+        self.listeners.clear()
+        self.claim.scopes.remove(self)
+
+
+def open_scopes() -> list[Scope]:
+    return [scope for scope in _scopes.get() if scope.is_open]
+
+
+def leave_scopes() -> None:
+    """Make the current context independent of the work from which it was copied."""
+    _scopes.set(())
 
 
 class BaseClaim(ABC):
     """Holds locks or a plain lease. Any thread may create it and read it; its coroutines run on the client's."""
 
-    def __init__(self, locks: "Locks", subject: str) -> None:
-        self.locks = locks
+    def __init__(self, cluster: Cluster, subject: str) -> None:
+        self.cluster = cluster
         # Names it in messages, such as "lock nightly".
         self.subject = subject
         # The work that it guards; a list needs no lock.
@@ -47,7 +110,7 @@ class BaseClaim(ABC):
         # All locks of its group, if it has one.
         self.group: Sequence[BaseClaim] = ()
         # The runs that its stop can reach: its own, and those of holds within its work.
-        self.reachable_runs: set[NamedRun] = set()
+        self.reachable_runs: set[Run] = set()
         self.is_released = False
         # Whether it is a lock or a group of locks, unlike a permit, a leadership or a plain lease.
         self.is_lock = False
@@ -63,7 +126,6 @@ class BaseClaim(ABC):
         self.risk: Result[None] = Result()
         # Notifies the group of locks that it belongs to.
         self.on_stop: Callable[[], object] = lambda: None
-        self._cluster = locks.cluster
         self._lease: Lease | None = None
         self._is_request_reported = False
         self._has_warned_of_refusal = False
@@ -123,7 +185,7 @@ class BaseClaim(ABC):
     def _inherited_stop(self) -> Stop | None:
         return next(self._inherited_stops(), None)
 
-    def _lost_in_group(self) -> "BaseClaim | None":
+    def _lost_in_group(self) -> BaseClaim | None:
         return next((it for it in self.group if it.state == "lost" and not it.is_released), None)
 
     def risk_of_work(self) -> Stop | None:
@@ -246,58 +308,3 @@ class BaseClaim(ABC):
     @abstractmethod
     async def _leave(self) -> None:
         """Delete the lease and its keys."""
-
-
-class WritingClaim(BaseClaim):
-    """Writes keys while its lease lasts."""
-
-    def __init__(self, locks: "Locks", subject: str) -> None:
-        super().__init__(locks, subject)
-        self._putting = asyncio.Lock()
-
-    async def put(self, key: str, value: str) -> None:
-        """Write a key, after all earlier puts. Retry through outages until the lease is lost."""
-        check_entry(key, value)
-        self._check_key(key)
-        self._cluster.refuse_kept_key(key)
-        target = {"key": encode(self._cluster.key(key))}
-
-        async def write() -> None:
-            while True:
-                stored = (await self._cluster.call("/v3/kv/range", {**target, "keys_only": True})).get("kvs", [{}])[0]
-                # This comparison keeps a delayed attempt from overwriting a later put.
-                unchanged = {**target, "target": "MOD", "mod_revision": stored.get("mod_revision", "0")}
-                self._require_group()
-                if await self._put_if(unchanged, {**target, "value": encode(to_bytes(value))}):
-                    return
-
-        async with self._putting:
-            await self._until_lost(write)
-
-    def _check_key(self, key: str) -> None:
-        """Fail for a key that this claim must not write."""
-
-    def _require_group(self) -> None:
-        if lost := self._lost_in_group():
-            raise self.report(str(lost.risk_error()))
-
-    async def _until_lost(self, work: Callable[[], Awaitable[None]]) -> None:
-        lease = self._lease
-        if self.is_released:
-            raise LockLost(f"{self.subject} is lost: it was released")
-        if not lease or self.state == "lost":
-            raise self.report()
-        task = asyncio.ensure_future(work())
-        task.add_done_callback(lambda _: lease.changed.notify())
-        try:
-            while not task.done():
-                if lease.state == "lost":
-                    raise self.report()
-                await lease.wait()
-            task.result()
-        finally:
-            task.cancel()
-
-    @abstractmethod
-    async def _put_if(self, condition: Json, put: Json) -> bool:
-        """Return whether the condition was met, or raise LockLost."""

@@ -6,23 +6,19 @@ import os
 import sys
 from collections.abc import Callable, Coroutine, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Generic, NoReturn, Protocol, TypeVar
+from typing import Generic, NoReturn, Protocol, TypeVar
 
 from ._attempts import SILENCE_SECONDS
-from ._claims import BaseClaim
+from ._claims import BaseClaim, leave_scopes, open_scopes
 from ._cluster import Cluster
 from ._errors import Error
 from ._http import Json
 from ._leases import Leases
 from ._locks import Locks
-from ._scopes import leave_scopes, open_scopes
 from ._settings import Duration, Options, Settings
 from ._tasks import clock, spawn
 from ._threads import Inbox, Loop, Result, is_last_thread, require_background, start_thread
 from ._views import Observer, Registrar, service_prefix
-
-if TYPE_CHECKING:
-    from ._leadership import BaseLeadership
 
 T = TypeVar("T")
 
@@ -55,7 +51,6 @@ class Core:
         self.is_lazy = is_lazy
         self.is_closing = False
         self.is_stopped = False
-        self.leaderships: set[BaseLeadership] = set()
         self._resources: set[Resource] = set()
         self._closed: Result[None] | None = None
         self._process = os.getpid()
@@ -143,7 +138,7 @@ class Core:
     def report_close(self) -> None:
         """Note that the caller's work learns of the close, if there is one."""
         for scope in open_scopes():
-            if self.is_closing and scope.claim.locks is self.locks:
+            if self.is_closing and scope.claim.cluster is self.cluster:
                 scope.claim.mark_runs("the client is closed")
 
     def require_open(self) -> None:
@@ -175,15 +170,16 @@ class Core:
         self._resources.discard(resource)
         return self._end(resource.close)
 
+    def begin_close(self) -> None:
+        """Refuse new views, registrations and leaderships."""
+        self.is_closing = True
+
     def stop_work(self) -> None:
-        """Begin the close: ask all work to stop, and end all views and all waits for locks."""
+        """Ask all work to stop, and end all views and all waits for locks."""
 
         async def stop() -> None:
             self.locks.stop_work()
 
-        self.is_closing = True
-        for leadership in list(self.leaderships):
-            leadership._stop()
         self._end(stop)
         for resource in list(self._resources):
             if isinstance(resource, Observer):

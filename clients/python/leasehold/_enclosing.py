@@ -6,7 +6,7 @@ from typing import Literal
 
 from ._claims import BaseClaim
 from ._django import open_transaction, open_transaction_of_task
-from ._scopes import caller
+from ._threads import caller
 
 Step = Literal["lock", "run"]
 

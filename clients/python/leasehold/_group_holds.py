@@ -3,12 +3,12 @@
 from collections.abc import Callable, Iterator
 from typing import Generic, TypeVar
 
+from ._claims import Scope
 from ._core import Core
 from ._groups import GroupClaim
 from ._guards import AsyncGuard, BlockingGuard
 from ._holds import AsyncHold, BaseHold, FencingGuard, Hold
 from ._locks import Claim
-from ._scopes import Scope
 from ._threads import Result
 
 H = TypeVar("H", bound=BaseHold)

@@ -3,13 +3,12 @@
 import asyncio
 from collections.abc import Iterable
 
-from ._claims import BaseClaim
+from ._claims import BaseClaim, Stop
 from ._cluster import to_bytes
 from ._errors import Error, LockLost, NotAcquired
 from ._leases import CLOSED, State
 from ._locks import Claim, Locks, wait_seconds
 from ._metrics import Meter
-from ._scopes import Stop
 from ._settings import Duration
 from ._tasks import clock, spawn
 
@@ -38,7 +37,8 @@ class GroupClaim(BaseClaim):
         self, locks: Locks, names: Iterable[str], ttl: Duration, max_hold: Duration | None, guards_database: bool
     ) -> None:
         self._names = _in_lock_order(names)
-        super().__init__(locks, f"the group of locks {', '.join(self._names)}")
+        super().__init__(locks.cluster, f"the group of locks {', '.join(self._names)}")
+        self.locks = locks
         self.is_lock = True
         self.guards_database = guards_database
         self._ttl = ttl
@@ -89,7 +89,7 @@ class GroupClaim(BaseClaim):
                     self._begin_again(limit, meter.begun)
         except NotAcquired:
             # The caller's next try must not find these locks taken. An outage must not extend the wait, however.
-            if not self._cluster.members.is_failing:
+            if not self.cluster.members.is_failing:
                 await self.release()
             raise
         self.locks.claims.add(self)
@@ -125,8 +125,8 @@ class GroupClaim(BaseClaim):
 
     def _begin_again(self, limit: float, begun: float) -> None:
         if clock() >= begun + limit:
-            if self._cluster.members.is_failing:
-                raise self._cluster.unavailable()
+            if self.cluster.members.is_failing:
+                raise self.cluster.unavailable()
             raise NotAcquired(f"{self.subject} was not acquired within {limit:g} s: {self.risk_error()}")
         for part in self.parts:
             spawn(part.release())

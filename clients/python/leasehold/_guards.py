@@ -6,14 +6,15 @@ import asyncio
 import warnings
 from typing import TYPE_CHECKING, Any, cast
 
-from ._claims import BaseClaim, WritingClaim
+from ._claims import BaseClaim, Scope
 from ._core import END_SECONDS, Core
 from ._enclosing import refuse_in_transaction
 from ._errors import LockLost
+from ._guarded_writes import WritingClaim
 from ._leases import State
-from ._scopes import Scope, TaskScope, caller, stopped_task_scopes
 from ._settings import Duration, seconds_of
-from ._threads import Result
+from ._stops import TaskScope, stopped_task_scopes
+from ._threads import Result, caller
 
 if TYPE_CHECKING:
     from typing_extensions import Self

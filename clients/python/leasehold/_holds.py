@@ -13,11 +13,11 @@ from ._guards import AsyncWriter, BlockingWriter, Guard, Writer
 from ._locks import Claim, HandOver
 from ._run_records import RecordedRun
 from ._runs import NamedRun, current_run
-from ._scopes import unless_stopped, unless_stopped_async
 from ._settings import Duration, seconds_of
 from ._shield import finish_despite_stops
 from ._sql import Connection
 from ._stacks import TransactionAdapter
+from ._stops import unless_stopped, unless_stopped_async
 from ._transactions import Engine, Pool, Session, Transaction
 from ._work import await_finished, require_finished
 

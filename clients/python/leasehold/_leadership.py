@@ -15,14 +15,15 @@ from collections.abc import Awaitable, Callable, Coroutine, Generator
 from contextlib import closing, suppress
 from typing import TYPE_CHECKING, Any
 
+from ._claims import Scope, leave_scopes
 from ._core import END_SECONDS, Core, Cores
 from ._django import configured_connections
 from ._errors import Error, LockLost
 from ._holds import AsyncHold, Hold
 from ._locks import Claim
 from ._members import log
-from ._scopes import Scope, TaskScope, leave_scopes
 from ._settings import Duration, seconds_of
+from ._stops import TaskScope
 from ._tasks import clock, run_blocking, spawn, within
 from ._threads import Result, require_background
 from ._work import await_finished, require_finished
@@ -43,6 +44,9 @@ Wait = Callable[[Result[None], float], Awaitable[None]]
 
 # The claim of the leadership under which the calling code runs.
 _term: contextvars.ContextVar[Claim] = contextvars.ContextVar("leasehold.term")
+
+# The leaderships of all clients, until they have ended.
+_running: set[BaseLeadership] = set()
 
 
 def candidate(
@@ -92,7 +96,7 @@ class BaseLeadership(ABC):
         # Wakes callers that wait without a timeout, so that the process can exit after a close has timed out.
         self._ended_or_timed_out: Result[None] = Result()
         self._has_closed_client = False
-        core.leaderships.add(self)
+        _running.add(self)
 
     @property
     def is_leader(self) -> bool:
@@ -159,7 +163,7 @@ class BaseLeadership(ABC):
             self._finish()
 
     def _finish(self) -> None:
-        self._core.leaderships.discard(self)
+        _running.discard(self)
         self._ended.finish(lambda: None)
         self._ended_or_timed_out.finish(lambda: None)
 
@@ -227,7 +231,10 @@ async def close_client(cores: Cores, timeout: Duration | None, wait: Wait) -> No
     deadline = _deadline_of(timeout)
     if not (core := cores.close()):
         return
-    leaderships = list(core.leaderships)
+    core.begin_close()
+    leaderships = [it for it in list(_running) if it._core is core]
+    for leadership in leaderships:
+        leadership._stop()
     core.stop_work()
     for leadership in leaderships:
         leadership._limit_waits(deadline)

@@ -12,18 +12,18 @@ from typing import Literal
 from ._attempts import LEADER_SILENCE_SECONDS, SILENCE_SECONDS
 from ._batches import Batches
 from ._callbacks import Callbacks
-from ._claims import BaseClaim, WritingClaim
+from ._claims import BaseClaim, Stop, open_scopes
 from ._cluster import NO_STREAM, Cluster, Origin, encode, to_bytes
 from ._errors import Error, NotAcquired, Refused, Unavailable
+from ._guarded_writes import WritingClaim
 from ._http import Json, Member
 from ._leader_search import LeaderSearch
 from ._leases import CLOSED, MAX_HOLD_ENDED, RELEASED, Lease, Leases
 from ._members import log
 from ._metrics import Meter
-from ._scopes import Stop, caller, open_scopes
 from ._settings import Duration, millis, seconds_of, ttl_seconds
 from ._tasks import Latch, Signal, clock, spawn, within
-from ._threads import Result
+from ._threads import Result, caller
 
 Mode = Literal["EXCLUSIVE", "READ", "WRITE", "PERMIT", "CANDIDATE"]
 
@@ -260,7 +260,8 @@ class Claim(WritingClaim):
     def __init__(self, locks: "Locks", mode: Mode, name: str, ttl: Duration, value: str = "", permits: int = 0) -> None:
         if not name:
             raise ValueError("a lock needs a name")
-        super().__init__(locks, f"lock {name}")
+        super().__init__(locks.cluster, f"lock {name}")
+        self.locks = locks
         self.name = name
         self.is_lock = mode not in ("PERMIT", "CANDIDATE")
         self.runs: dict[str, object] = {}
@@ -326,8 +327,8 @@ class Claim(WritingClaim):
 
     def _has_name_of(self, other: "Claim") -> bool:
         return (
-            self._cluster.key(self.name) == other._cluster.key(other.name)
-            and set(self._cluster.settings.endpoints) == set(other._cluster.settings.endpoints)
+            self.cluster.key(self.name) == other.cluster.key(other.name)
+            and set(self.cluster.settings.endpoints) == set(other.cluster.settings.endpoints)
             and other.state != "lost"
         )
 
@@ -387,7 +388,7 @@ class Claim(WritingClaim):
         # Stopped work that retries in a loop must not flood the cluster.
         if any(scope.claim.risk.done() for scope in self.enclosing) and (stop := self._inherited_stop()):
             raise self.report(stop.reason)
-        cluster = self._cluster
+        cluster = self.cluster
         if not cluster.is_connected:
             await self._connect(limit)
         connected = clock()
@@ -434,14 +435,14 @@ class Claim(WritingClaim):
 
     def _answer_seconds(self, wait: float) -> float:
         """Return how long even a short wait allows for an answer. A client's first acquire also opens connections."""
-        timeout = self._cluster.settings.timeout
+        timeout = self.cluster.settings.timeout
         if not wait:
             return timeout
         return _ANSWER_SECONDS_MIN if self.locks.has_answer else max(_ANSWER_SECONDS_MIN, timeout)
 
     async def _connect(self, wait: float) -> None:
         """Connect for as long as the caller waits, and at least for the timeout. Warn if that takes long."""
-        cluster = self._cluster
+        cluster = self.cluster
         deadline = clock() + max(wait, cluster.settings.timeout)
         if not wait:
             return await cluster.connect()

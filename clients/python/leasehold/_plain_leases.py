@@ -2,8 +2,8 @@
 
 from contextlib import suppress
 
-from ._claims import WritingClaim
 from ._errors import Error, Refused
+from ._guarded_writes import WritingClaim
 from ._guards import AsyncWriter, BlockingWriter, Guard
 from ._http import Json
 from ._leases import Lease as RenewedLease
@@ -16,20 +16,21 @@ class LeaseClaim(WritingClaim):
     """Grants a plain lease, and revokes it at the release."""
 
     def __init__(self, locks: Locks, ttl: Duration) -> None:
-        super().__init__(locks, "the lease")
+        super().__init__(locks.cluster, "the lease")
+        self.locks = locks
         self._requested_ttl = ttl_seconds(ttl)
 
     async def grant(self) -> None:
         """Grant the lease. If this fails or is cancelled, the caller must release."""
-        await self._cluster.connect()
-        spawn(self._guard(await self._cluster.in_time(self._grant())))
+        await self.cluster.connect()
+        spawn(self._guard(await self.cluster.in_time(self._grant())))
 
     async def _grant(self) -> RenewedLease:
         while not self.locks.is_closed and not self.is_released:
             self.locks.claims.add(self)
             lease = self._lease = RenewedLease(self.locks.leases, self._requested_ttl)
             # A restore may keep the lease without its keys, so the lease is lost in another incarnation.
-            await self.locks.leases.grant(lease, self._cluster.members.incarnation)
+            await self.locks.leases.grant(lease, self.cluster.members.incarnation)
             while lease.state == "at_risk":
                 await lease.wait()
             if lease.state == "alive":
@@ -39,7 +40,7 @@ class LeaseClaim(WritingClaim):
     async def _put_if(self, condition: Json, put: Json) -> bool:
         request = {"compare": [condition], "success": [{"request_put": {**put, "lease": str(self.lease_id)}}]}
         try:
-            return bool((await self._cluster.call("/v3/kv/txn", request)).get("succeeded"))
+            return bool((await self.cluster.call("/v3/kv/txn", request)).get("succeeded"))
         except Refused as e:
             if "lease not found" not in str(e):
                 raise

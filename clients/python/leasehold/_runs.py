@@ -9,7 +9,7 @@ from contextlib import closing, contextmanager
 from datetime import datetime, timezone
 from functools import partial
 
-from ._claims import BaseClaim
+from ._claims import BaseClaim, Scope, open_scopes
 from ._cluster import Cluster, to_text
 from ._errors import LockLost, Refused, Unavailable
 from ._http import Json
@@ -17,9 +17,9 @@ from ._locks import Claim
 from ._members import log
 from ._run_records import Record, RecordedRun
 from ._schedules import schedule_of
-from ._scopes import Scope, caller, open_scopes
 from ._settings import Duration, whole_seconds
 from ._tasks import clock
+from ._threads import caller
 
 _RETRY_SECONDS = 0.25
 _DENIED = "permission denied"

@@ -4,7 +4,8 @@ import asyncio
 from collections.abc import Awaitable, Generator
 from typing import Any
 
-from ._scopes import TaskScope, caller, open_task_scopes
+from ._stops import TaskScope, open_task_scopes
+from ._threads import caller
 
 
 async def finish_despite_stops(step: Awaitable[object]) -> None:

@@ -14,10 +14,10 @@ from ._errors import Error
 from ._fence import ENDED_EARLY
 from ._members import log
 from ._orm_cache.session import SessionCache
-from ._scopes import caller
 from ._sql import execute
 from ._sqlalchemy_writes import has_written, query, track_writes
 from ._stacks import DISCARDED, EARLY_COMMIT, ENCLOSING, LATE_CALL, Stack
+from ._threads import caller
 
 T = TypeVar("T")
 

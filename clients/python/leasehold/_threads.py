@@ -20,6 +20,11 @@ from ._tasks import clock
 T = TypeVar("T")
 
 
+def caller() -> object:
+    """Return the current task, or else the ID of the thread or greenlet."""
+    return (asyncio._get_running_loop() and asyncio.current_task()) or threading.get_ident()
+
+
 def _has_gevent() -> bool:
     monkey = sys.modules.get("gevent.monkey")
     return bool(monkey and monkey.is_module_patched("threading"))

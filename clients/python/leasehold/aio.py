@@ -19,8 +19,8 @@ from ._leadership import candidate, close_client, wait_in_task
 from ._locks import Claim, Locks
 from ._plain_leases import AsyncLease as Lease
 from ._plain_leases import LeaseClaim
-from ._scopes import unless_stopped_async
 from ._settings import Duration, Options
+from ._stops import unless_stopped_async
 from ._views import (
     Holder,
     Leader,

@@ -14,8 +14,8 @@ from ._holds import Hold, acquire, take
 from ._leadership import Leadership, candidate, close_client, wait_in_thread
 from ._locks import Claim, Locks
 from ._plain_leases import Lease, LeaseClaim
-from ._scopes import unless_stopped
 from ._settings import Duration, Options
+from ._stops import unless_stopped
 from ._tasks import run_blocking
 from ._views import (
     Holder,

@@ -1,76 +1,17 @@
-"""Tracks which work encloses the caller, and delivers that work's stop to its waits, inner holds and task."""
+"""Delivers a stop of the enclosing work to its task and its waits."""
 
 from __future__ import annotations
 
 import asyncio
-import os
-import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
-from contextvars import ContextVar
-from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from typing import TypeVar
 
+from ._claims import BaseClaim, Scope, Stop, open_scopes
 from ._errors import Error, LockLost
 from ._threads import Inbox, Result, inbox_of
 
-if TYPE_CHECKING:
-    from ._claims import BaseClaim
-    from ._runs import NamedRun
-
 T = TypeVar("T")
-
-# The outermost first. A generator may end its block in another context, so a scope is closed instead of removed.
-_scopes: ContextVar[tuple[Scope, ...]] = ContextVar("leasehold.scopes", default=())
-
-
-class Stop(NamedTuple):
-    """Describes why the work under a claim must stop: for a risk or loss, or on request."""
-
-    claim: BaseClaim
-    reason: str
-    is_risk: bool = False
-
-
-def caller() -> object:
-    """Return the current task, or else the ID of the thread or greenlet."""
-    return (asyncio._get_running_loop() and asyncio.current_task()) or threading.get_ident()
-
-
-class Scope:
-    """Encloses one with block, term or run, from its creation to its close. Any thread may call its listeners."""
-
-    def __init__(self, claim: BaseClaim, run: NamedRun | None = None) -> None:
-        self.claim = claim
-        self.run = run
-        self.owner = caller()
-        # Any risk of the claim after this mark stops the work for good.
-        self.mark: int = claim.mark_of_work()
-        self.listeners: set[Callable[[Stop], object]] = set()
-        self.stop_at_close: Stop | None = None
-        self._process = os.getpid()
-        self._is_closed = False
-        _scopes.set((*(scope for scope in _scopes.get() if not scope._is_closed), self))
-        claim.add_work(self)
-
-    @property
-    def is_open(self) -> bool:
-        return not self._is_closed and not self.claim.is_released and self._process == os.getpid()
-
-    @property
-    def stop(self) -> Stop | None:
-        stop = self.claim.own_stop()
-        return stop if stop and self.is_open else None
-
-    def deliver(self, stop: Stop) -> None:
-        if self.is_open:
-            for listener in list(self.listeners):
-                listener(stop)
-
-    def close(self) -> None:
-        self.stop_at_close = self.stop
-        self._is_closed = True
-        self.listeners.clear()
-        self.claim.scopes.remove(self)
 
 
 class TaskScope(Scope):
@@ -82,7 +23,7 @@ class TaskScope(Scope):
         self._outer: list[TaskScope] = [
             it
             for it in open_task_scopes()
-            if it.claim.locks is claim.locks and it._inbox.loop is loop and not it.cancellations
+            if it.claim.cluster is claim.cluster and it._inbox.loop is loop and not it.cancellations
         ]
         self._inner: set[TaskScope] = set()
         for outer in self._outer:
@@ -136,15 +77,6 @@ class TaskScope(Scope):
     def uncancel(self) -> bool:
         """Undo this scope's cancellations, and return whether none remains. Python 3.10 cannot detect other ones."""
         return 0 in [getattr(self._task, "uncancel", int)() for _ in range(self.cancellations)]
-
-
-def open_scopes() -> list[Scope]:
-    return [scope for scope in _scopes.get() if scope.is_open]
-
-
-def leave_scopes() -> None:
-    """Make the current context independent of the work from which it was copied."""
-    _scopes.set(())
 
 
 def open_task_scopes() -> list[TaskScope]:
