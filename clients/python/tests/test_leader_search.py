@@ -2,17 +2,17 @@
 
 import asyncio
 import json
-import re
 import time
 import unittest
 from collections import Counter
 from contextlib import closing, suppress
 from unittest import mock
 
+from servers import DROP, HANG, listen, read_request
+
 import leasehold.aio
 from leasehold import _leader_search
 
-HANG, DROP = "hang", "drop"
 DENIED = {"error": "etcdserver: permission denied", "code": 7}
 LOCK_CALLS = ("follow", "acquire", "release")
 BUSY = 10
@@ -38,9 +38,9 @@ class FakeMember:
     async def serve(self, reader, writer):
         with closing(writer), suppress(OSError, EOFError, asyncio.CancelledError):
             while True:
-                head = await reader.readuntil(b"\r\n\r\n")
-                body = json.loads(await reader.readexactly(int(re.search(rb"Content-Length: (\d+)", head)[1])))
-                call = "probe" if b"history: none" in head else head.split()[1].decode().rpartition("/")[2]
+                path_end, head, content = await read_request(reader)
+                call = "probe" if b"history: none" in head else path_end
+                body = json.loads(content)
                 # Timing decides which requests share a batch, so each counts as a call, and gets its rule.
                 calls = [kind for request in body["requests"] for kind in request] if call == "batch" else [call]
                 self.seen.update(calls)
@@ -101,11 +101,7 @@ class LeaderSearchTest(unittest.IsolatedAsyncioTestCase):
                     member.beat()
 
     async def connect(self, members=None, **options):
-        endpoints = []
-        for member in members or self.members:
-            server = await asyncio.start_server(member.serve, "127.0.0.1", 0)
-            self.addCleanup(server.close)
-            endpoints.append(f"127.0.0.1:{server.sockets[0].getsockname()[1]}")
+        endpoints = [f"127.0.0.1:{await listen(self, member.serve)}" for member in members or self.members]
         self.client = await leasehold.aio.connect(endpoints, discover_members=False, **options)
         self.addAsyncCleanup(self.client.close)
         # A held lock keeps the stream open.

@@ -10,6 +10,8 @@ import tempfile
 import unittest
 from unittest import mock
 
+from servers import listen
+
 import leasehold
 import leasehold.testing
 from leasehold import _leases
@@ -67,9 +69,7 @@ class TlsTest(unittest.IsolatedAsyncioTestCase):
             await asyncio.to_thread(subprocess.run, ["openssl", "req", *options.split()], cwd=home, check=True)
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(f"{home}/cert", f"{home}/key")
-            server = await asyncio.start_server(lambda _, writer: writer.close(), "127.0.0.1", 0, ssl=context)
-            self.addCleanup(server.close)
-            port = server.sockets[0].getsockname()[1]
+            port = await listen(self, lambda _, writer: writer.close(), ssl=context)
             settings = Settings(f"n1.test.:{port},n2.test.:{port}", {"cacert": f"{home}/cert"})
             right, wrong = (Member(it, "127.0.0.1") for it in settings.endpoints)
             (await Connection.open(right, settings)).close()

@@ -3,20 +3,19 @@
 import asyncio
 import json
 import os
-import re
 import time
 import unittest
 import uuid
 from collections import Counter
 from contextlib import closing, suppress
 
+from servers import DROP, HANG, listen, read_request
+
 import leasehold
 import leasehold.aio
 from leasehold._settings import parse_endpoints
 
 MEMBER = parse_endpoints(os.environ["LEASE_CLIENT_ENDPOINTS"])[0][0]
-HANG = "hang"
-DROP = "drop"
 BAD_GATEWAY = (502, {"message": "no upstream"})
 
 
@@ -38,9 +37,7 @@ class Proxy:
         self._writers.append(writer)
         with closing(writer), suppress(OSError, EOFError, asyncio.CancelledError):
             while True:
-                head = await reader.readuntil(b"\r\n\r\n")
-                body = await reader.readexactly(int(re.search(rb"Content-Length: (\d+)", head)[1]))
-                call = head.split()[1].decode().rpartition("/")[2]
+                call, head, body = await read_request(reader)
                 self.seen[call] += 1
                 action = self.rule(call) or 0
                 if action == DROP:
@@ -69,9 +66,7 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
         self.name, self.proxy = f"python-{uuid.uuid4()}", Proxy()
 
     async def endpoint(self, proxy):
-        server = await asyncio.start_server(proxy.serve, "127.0.0.1", 0)
-        self.addCleanup(server.close)
-        return f"127.0.0.1:{server.sockets[0].getsockname()[1]}"
+        return f"127.0.0.1:{await listen(self, proxy.serve)}"
 
     async def connect(self, proxy, ports=1, **options):
         endpoints = [await self.endpoint(proxy) for _ in range(ports)]
