@@ -1,6 +1,8 @@
 // Defines the errors of this package; index.d.ts describes them.
 "use strict";
 
+/** @typedef {{reason?: string, by?: string, within_millis?: string}} PendingHandOver */
+
 const CAUSES_MAX = 8;
 
 class LeaseholdError extends Error {
@@ -21,7 +23,7 @@ class LockLost extends LeaseholdError {
 class HandOver extends LockLost {
   /**
    * @param {string} lock
-   * @param {import("./http.js").PendingHandOver} request
+   * @param {PendingHandOver} request
    */
   constructor(lock, { reason = "", by = "", within_millis }) {
     super(`lock ${lock} is to be handed over${reason && `: ${reason}`}`);

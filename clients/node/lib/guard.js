@@ -8,6 +8,8 @@ const { openScopes, reportStops, Scope } = require("./scopes.js");
 const { StopSignal } = require("./signals.js");
 const { keepProcess, within } = require("./time.js");
 
+/** @typedef {import("./scopes.js").Run} Run */
+
 /**
  * @typedef {object} Subject
  * @property {() => string} title names it in errors
@@ -38,7 +40,7 @@ class Guard {
   scopes = new Set();
   /** The work within which it was taken. */
   enclosing = openScopes();
-  /** @type {Set<import("./runs.js").NamedRun>} its own runs, and those of holds within its work */
+  /** @type {Set<Run>} its own runs, and those of holds within its work */
   reachableRuns = new Set();
   /** Whether it belongs to `lead`. */
   isTerm = false;
@@ -181,7 +183,7 @@ class Guard {
     for (const run of this.reachableRuns) run.reportedStop ??= stop;
   }
 
-  /** @param {import("./runs.js").NamedRun} run */
+  /** @param {Run} run */
   addRun(run) {
     if (!this.reachableRuns.size) for (const signal of [this.stopped, this.askedToHandOver]) signal.beginRun();
     this.reachableRuns.add(run);

@@ -8,7 +8,7 @@ const { timeout } = require("./time.js");
  * @typedef {{member: Member, signal?: AbortSignal}} Target where an attempt goes, and what ends it
  * @typedef {Record<string, string>} Headers
  * @typedef {{key: string, value?: string, create_revision: string, mod_revision: string, lease?: string}} Entry
- * @typedef {{reason?: string, by?: string, within_millis?: string}} PendingHandOver
+ * @typedef {import("./errors.js").PendingHandOver} PendingHandOver
  * @typedef {{state?: string, token?: string, ttl?: string, attempt?: string, hand_over?: PendingHandOver,
  *   warning?: string}} LockStatus
  * @typedef {LockStatus & Partial<{

@@ -152,7 +152,7 @@ class Entry {
   #stream;
   /** @type {unknown} */
   refusal;
-  /** @type {import("./http.js").PendingHandOver | undefined} */
+  /** @type {import("./errors.js").PendingHandOver | undefined} */
   handOver;
   #queues;
   #request;

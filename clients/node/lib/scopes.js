@@ -3,6 +3,22 @@
 const { asyncHooks } = require("./node.js");
 const { afterInput } = require("./time.js");
 
+/** @typedef {{reportedStop: Error | undefined}} Run a run of a job, with the stop that its work has learned of */
+
+/**
+ * @typedef {object} StopSource what enclosed work needs of the guard that stops it
+ * @property {boolean} isReleased
+ * @property {boolean} isTerm
+ * @property {(import("./queue.js").Request & {cluster: string})[]} locks
+ * @property {Set<Scope>} scopes
+ * @property {Set<Run>} reachableRuns
+ * @property {() => Error | undefined} ownStop
+ * @property {() => Error | undefined} ownRisk
+ * @property {(run: Run) => void} addRun
+ * @property {(stop: Error) => void} markRuns
+ * @property {(title: string) => void} warnOfRefusal
+ */
+
 /** @type {import("node:async_hooks").AsyncLocalStorage<Scope[]>} the innermost first */
 const storage = new asyncHooks.AsyncLocalStorage();
 
@@ -20,7 +36,7 @@ class Scope {
 
   /**
    * @param {object} owner
-   * @param {import("./guard.js").Guard} [guard] stops the work
+   * @param {StopSource} [guard] stops the work
    */
   constructor(owner, guard) {
     this.owner = owner;
