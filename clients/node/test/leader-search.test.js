@@ -1,14 +1,13 @@
 // Tests when the lock requests of a client move to the leader, and when they return, on fake members.
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import http from "node:http";
 import { json } from "node:stream/consumers";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { connect } from "../lib/index.js";
+import { DROP, HANG, listen } from "./servers.js";
 import { skipSeconds, until, warningsOf } from "./support.js";
 
-const [HANG, DROP] = ["hang", "drop"];
 const DENIED = { error: "etcdserver: permission denied", code: 7 };
 const INCARNATION = "grpc-metadata-leasehold-history";
 const BUSY = 10;
@@ -73,7 +72,7 @@ class FakeCluster {
 
   async connect(options = {}, members = this.members) {
     // The client begins with its last endpoint.
-    const endpoints = members.map(({ server }) => `127.0.0.1:${server.address().port}`).reverse();
+    const endpoints = members.map(({ endpoint }) => endpoint).reverse();
     this.client = await connect(endpoints, { discoverMembers: false, ...options });
     // A held lock keeps the stream open.
     this.kept = await this.client.lock("kept", { ttl });
@@ -124,7 +123,7 @@ class FakeCluster {
 function withMembers(title, body) {
   test(title, { timeout: 60_000 }, async (t) => {
     const cluster = new FakeCluster();
-    await Promise.all(cluster.members.map(({ server }) => once(server.listen(0, "127.0.0.1"), "listening")));
+    for (const member of cluster.members) member.endpoint = await listen(member.server);
     const heartbeats = setInterval(() => cluster.members.forEach((it) => it.rule("beat") === HANG || it.beat()), 50);
     // The search then begins almost at once. Lease IDs have another source.
     t.mock.method(Math, "random", () => 0);

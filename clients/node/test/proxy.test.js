@@ -2,8 +2,6 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import http from "node:http";
-import { pipeline } from "node:stream";
 import { json } from "node:stream/consumers";
 import { describe, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
@@ -11,31 +9,12 @@ import { Attempts } from "../lib/attempts.js";
 import { Batches } from "../lib/batches.js";
 import { connect, LockLost, NotAcquired, OutcomeUnknown, Refused, Unavailable } from "../lib/index.js";
 import { Lease } from "../lib/leases.js";
-import { Settings } from "../lib/settings.js";
 import { clock, keepProcess, Slots } from "../lib/time.js";
+import { HANG, startProxy } from "./servers.js";
 import { until, warningsOf } from "./support.js";
 
-const [{ host, port }] = new Settings(undefined, {}).endpoints;
-const HANG = "hang";
-
-/** Passes a request on. The proxy's rule may give a delay of the answer in seconds, HANG, or a status and a body. */
-function serve(proxy, request, response) {
-  const { url: path, method, headers } = request;
-  const call = path.split("/").at(-1);
-  proxy.seen[call] = (proxy.seen[call] ?? 0) + 1;
-  const action = proxy.rule(call, request) || 0;
-  if (action === HANG) return;
-  if (Array.isArray(action)) return response.writeHead(action[0]).end(JSON.stringify(action[1]));
-  const passed = http.request({ host, port, path, method, headers }, async (answer) => {
-    await setTimeout(action * 1000);
-    if (!response.destroyed) pipeline(answer, response.writeHead(answer.statusCode, answer.headers), () => {});
-  });
-  response.on("close", () => response.writableEnded || passed.destroy());
-  request.pipe(passed).on("error", () => response.destroy());
-}
-
-async function callMember(path, body) {
-  const answer = await fetch(`http://${host}:${port}${path}`, { method: "POST", body: JSON.stringify(body) });
+async function callMember(proxy, path, body) {
+  const answer = await fetch(`http://${proxy.member.text}${path}`, { method: "POST", body: JSON.stringify(body) });
   assert.equal(answer.status, 200);
   return answer.json();
 }
@@ -43,13 +22,9 @@ async function callMember(path, body) {
 /** Runs a test with a proxy, a client behind it, and a name of its own. */
 function withProxy(title, { ports = 1, rule = () => 0, ...options }, body) {
   test(title, async (t) => {
-    const proxy = { rule, seen: {} };
-    const servers = Array.from({ length: ports }, () => http.createServer(serve.bind(null, proxy)));
-    await Promise.all(servers.map((server) => once(server.listen(0, "127.0.0.1"), "listening")));
-    proxy.disconnect = () => servers.forEach((server) => server.closeAllConnections());
-    t.after(() => servers.forEach((server) => server.close().closeAllConnections()));
-    const endpoints = servers.map((server) => `127.0.0.1:${server.address().port}`);
-    const client = await connect(endpoints, { discoverMembers: false, ...options });
+    const proxy = await startProxy(t, ports);
+    proxy.rule = rule;
+    const client = await connect(proxy.endpoints, { discoverMembers: false, ...options });
     try {
       await body(proxy, client, `node-${randomUUID()}`, t);
     } finally {
@@ -157,7 +132,7 @@ describe("behind a proxy", { concurrency: 4 }, () => {
         return HANG;
       };
       await Promise.all([writer.put(name, "first"), writer.put(name, "second")]);
-      await callMember("/v3/kv/txn", await delayed);
+      await callMember(proxy, "/v3/kv/txn", await delayed);
       assert.equal(await client.get(name), "second");
     });
 
@@ -167,8 +142,8 @@ describe("behind a proxy", { concurrency: 4 }, () => {
       proxy.rule = (call) => call === "txn" && [503, "down"];
       const refused = assert.rejects(writer.put(name, "late"), LockLost);
       await until(() => proxy.seen.txn);
-      if (kind === "hold") await callMember("/v3/kv/deleterange", queue);
-      else await callMember("/v3/lease/revoke", { ID: `${writer.id}` });
+      if (kind === "hold") await callMember(proxy, "/v3/kv/deleterange", queue);
+      else await callMember(proxy, "/v3/lease/revoke", { ID: `${writer.id}` });
       proxy.rule = () => 0;
       await refused;
       assert.equal(await client.get(name), null);

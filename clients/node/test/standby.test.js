@@ -2,15 +2,12 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import net from "node:net";
 import { describe, test } from "node:test";
 import { newBlock, slotsOf } from "../lib/lease-slots.js";
 import { Lease } from "../lib/leases.js";
-import { Settings } from "../lib/settings.js";
 import { clock } from "../lib/time.js";
+import { startProxy } from "./servers.js";
 import { until, withSandbox } from "./support.js";
-
-const [{ host, port }] = new Settings(undefined, {}).endpoints;
 
 /** Runs a program in which `block()` blocks the event loop until `resume()`. The program never closes its client. */
 function start(t, env, program) {
@@ -30,25 +27,6 @@ function start(t, env, program) {
   holder.says = (text) => until(() => holder.output.includes(text));
   holder.outcome = () => closed.then(() => holder.output.trim().split("\n").at(-1));
   return holder;
-}
-
-/** Forwards connections to the member. While it is cut, it drops them. */
-async function openLink(t, env) {
-  const [link, sockets] = [{ isCut: false }, new Set()];
-  const server = net.createServer((near) => {
-    if (link.isCut) return near.destroy();
-    const far = net.connect(port, host);
-    for (const socket of [near, far]) sockets.add(socket.on("error", () => {}));
-    near.pipe(far).pipe(near);
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  link.env = { ...env, LEASE_CLIENT_ENDPOINTS: `127.0.0.1:${server.address().port}` };
-  link.cut = () => {
-    link.isCut = true;
-    for (const socket of sockets) socket.destroy();
-  };
-  t.after(() => link.cut() ?? server.close());
-  return link;
 }
 
 test("the thread's code is generated from the present sources", () => {
@@ -111,15 +89,15 @@ describe("while the event loop is blocked", { concurrency: 3 }, () => {
 
   for (const fault of ["cut off", "paused"]) {
     withSandbox(`a holder that is ${fault} has lost its lock when the successor starts`, async ({ client, env }, t) => {
-      const link = await openLink(t, env);
+      const proxy = await startProxy(t);
       const holder = start(
         t,
-        link.env,
+        { ...env, LEASE_CLIENT_ENDPOINTS: proxy.endpoints[0] },
         `await client.withLock("a", { ttl: 3 }, (hold) => block() && say(hold.state));`,
       );
       await until(() => holder.log.includes("a worker thread renews"));
       if (fault === "paused") holder.child.kill("SIGSTOP");
-      else link.cut();
+      else proxy.cutOff();
       await client.lock("a", { wait: 30 });
       holder.resume();
       holder.child.kill("SIGCONT");
@@ -129,7 +107,7 @@ describe("while the event loop is blocked", { concurrency: 3 }, () => {
   }
 
   withSandbox("a risk that only the thread has seen fails the work", async ({ env }, t) => {
-    const link = await openLink(t, env);
+    const proxy = await startProxy(t);
     // The second lock shows the risk of the first, which the work never looks at.
     const program = `await client.withLock("a", { ttl: 9 }, async () => {
       const witness = await client.lock("b", { ttl: 9 });
@@ -139,11 +117,11 @@ describe("while the event loop is blocked", { concurrency: 3 }, () => {
       spinUntil(() => witness.state !== "at_risk");
       void witness.release();
     });`;
-    const holder = start(t, link.env, program);
+    const holder = start(t, { ...env, LEASE_CLIENT_ENDPOINTS: proxy.endpoints[0] }, program);
     await holder.says("blocked");
-    link.cut();
+    proxy.cutOff();
     await holder.says("at risk");
-    link.isCut = false;
+    proxy.rule = () => 0;
     assert.match(await holder.outcome(), /^LockLost: lock a was at risk/);
   });
 });
