@@ -10,10 +10,13 @@ import tempfile
 import unittest
 from unittest import mock
 
+from servers import listen
+
 import leasehold
 import leasehold.testing
 from leasehold import _leases
 from leasehold._attempts import Attempts
+from leasehold._batches import Batches
 from leasehold._http import FAILURES, Connection, Member, Response
 from leasehold._settings import Settings
 
@@ -66,9 +69,7 @@ class TlsTest(unittest.IsolatedAsyncioTestCase):
             await asyncio.to_thread(subprocess.run, ["openssl", "req", *options.split()], cwd=home, check=True)
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(f"{home}/cert", f"{home}/key")
-            server = await asyncio.start_server(lambda _, writer: writer.close(), "127.0.0.1", 0, ssl=context)
-            self.addCleanup(server.close)
-            port = server.sockets[0].getsockname()[1]
+            port = await listen(self, lambda _, writer: writer.close(), ssl=context)
             settings = Settings(f"n1.test.:{port},n2.test.:{port}", {"cacert": f"{home}/cert"})
             right, wrong = (Member(it, "127.0.0.1") for it in settings.endpoints)
             (await Connection.open(right, settings)).close()
@@ -95,6 +96,20 @@ class SlowAnswersTest(unittest.IsolatedAsyncioTestCase):
         lease.start()
         lease.renewed(_leases.clock() - 500, "")
         self.assertEqual(lease.state, "alive")
+
+
+class BatchesTest(unittest.IsolatedAsyncioTestCase):
+    async def test_only_the_requests_of_a_refused_batch_get_single_calls(self):
+        cluster = mock.Mock(
+            slots=asyncio.Semaphore(4),
+            ask=lambda attempt, member: attempt(member),
+            send=mock.AsyncMock(return_value="single"),
+            send_batch=mock.AsyncMock(side_effect=[leasehold.Refused("too large"), ["batched"] * 3]),
+        )
+        batches = Batches(cluster, lambda: None)
+        for expected in "single", "batched":
+            answers = asyncio.gather(*(batches.send("release", lambda: {"key": "a"}) for _ in range(3)))
+            self.assertEqual(await asyncio.wait_for(answers, 30), [expected] * 3)
 
 
 class SettingsTest(unittest.TestCase):
