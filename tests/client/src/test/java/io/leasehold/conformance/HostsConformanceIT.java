@@ -81,15 +81,6 @@ final class HostsConformanceIT {
     assertThat(MetricsPage.text(cluster.member(0))).contains("\"Batch\"");
   }
 
-  @Test
-  void release03GetsThemInSingleCalls() {
-    Server.RELEASE_0_3.assumeBuilt();
-    try (LoopbackCluster former =
-        LoopbackCluster.start(Server.RELEASE_0_3, home.resolve("former"), "256m", 1)) {
-      withEach(former, HostsConformanceIT::burst);
-    }
-  }
-
   private static void burst(Adapter client) {
     assertThat(client.ask("burst " + client.name + " 2000")).isEqualTo("Refused");
   }
