@@ -50,6 +50,28 @@
               <include>io.leasehold.client</include>
             </includes>
             <includeExclusively>true</includeExclusively>
+            <!-- Removed in this release. Delete these lines once the baseline lacks them. -->
+            <excludes combine.children="append">
+              <exclude>io.leasehold.client.LeaderElection</exclude>
+              <exclude>io.leasehold.client.ElectionListener</exclude>
+              <exclude>io.leasehold.client.ElectionEvent</exclude>
+              <exclude>io.leasehold.client.ElectionEvent$Elected</exclude>
+              <exclude>io.leasehold.client.ElectionEvent$AtRisk</exclude>
+              <exclude>io.leasehold.client.ElectionEvent$Recovered</exclude>
+              <exclude>io.leasehold.client.ElectionEvent$Deposed</exclude>
+              <exclude>io.leasehold.client.ElectionOperations#campaign(java.lang.String,java.lang.String,java.time.Duration,io.leasehold.client.Priority,io.leasehold.client.ElectionListener)</exclude>
+              <exclude>io.leasehold.client.LeaseClient#campaign(java.lang.String,java.lang.String,java.time.Duration,io.leasehold.client.Priority,io.leasehold.client.ElectionListener)</exclude>
+              <exclude>io.leasehold.client.ElectionOperations#campaign(java.lang.String,java.lang.String,java.time.Duration,io.leasehold.client.ElectionListener)</exclude>
+              <exclude>io.leasehold.client.LockOperations#tryHoldAsync(java.lang.String,java.time.Duration,java.time.Duration)</exclude>
+              <exclude>io.leasehold.client.LeaseClient#tryHoldAsync(java.lang.String,java.time.Duration,java.time.Duration)</exclude>
+              <exclude>io.leasehold.client.DistributedLock#runWhileHeld(java.util.concurrent.Callable)</exclude>
+              <exclude>io.leasehold.client.Hold#runWhileHeld(java.util.concurrent.Callable)</exclude>
+              <exclude>io.leasehold.client.Hold#runOnce(java.lang.String,io.leasehold.client.HeldWork)</exclude>
+              <exclude>io.leasehold.client.DistributedLock#beginRun(java.lang.String)</exclude>
+              <exclude>io.leasehold.client.NamedRun#earlier()</exclude>
+              <exclude>io.leasehold.client.NamedRun#record()</exclude>
+              <exclude>io.leasehold.client.NamedRun#record(java.time.Duration)</exclude>
+            </excludes>
             <overrideCompatibilityChangeParameters>
               <!-- Only the client implements its interfaces. -->
               <overrideCompatibilityChangeParameter>

@@ -1,12 +1,10 @@
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Condition;
 import io.leasehold.client.DistributedLock;
-import io.leasehold.client.ElectionEvent;
 import io.leasehold.client.GrantedLease;
 import io.leasehold.client.Hold;
 import io.leasehold.client.KeptLease;
 import io.leasehold.client.KeyRange;
-import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaderView;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseEvent;
@@ -126,7 +124,7 @@ public final class ReleasedProgram {
     } finally {
       lock.unlock();
     }
-    require("done".equals(lock.runWhileHeld(() -> "done")), "work returns its result");
+    require("done".equals(lock.runWhileHeld(hold -> "done")), "work returns its result");
     require(!lock.isHeld(), "the lock is given back");
   }
 
@@ -139,22 +137,24 @@ public final class ReleasedProgram {
           "a writer waits for readers");
     }
     try (Hold permit = session.semaphore("released-permits", 2).acquire()) {
-      require(permit.runWhileHeld(() -> permit.fencingToken() > 0), "work runs under a permit");
+      require(permit.runWhileHeld(hold -> permit.fencingToken() > 0), "work runs under a permit");
     }
   }
 
   private static void standForElection(LeaseClient client) throws Exception {
-    BlockingQueue<ElectionEvent> heard = new LinkedBlockingQueue<>();
-    try (LeaderElection election =
-            client.campaign("released-election", "me", TTL, event -> heard.add(event));
+    BlockingQueue<Hold> terms = new LinkedBlockingQueue<>();
+    HeldTask<Exception> work =
+        hold -> {
+          terms.add(hold);
+          Thread.sleep(Long.MAX_VALUE);
+        };
+    try (Leadership leadership =
+            client.lead("released-election", LeadOptions.defaults().ttl(TTL).value("me"), work);
         LeaderView view = client.observe("released-election", leader -> {})) {
-      ElectionEvent elected = await(heard, event -> event instanceof ElectionEvent.Elected);
-      require(
-          election.isLeader() && elected.equals(new ElectionEvent.Elected(election.fencingToken())),
-          "the candidate leads");
-      election.resign();
-      ElectionEvent unused = await(heard, event -> event instanceof ElectionEvent.Deposed);
-      ElectionEvent unusedNext = await(heard, event -> event instanceof ElectionEvent.Elected);
+      Hold first = await(terms, any -> true);
+      require(leadership.isLeader(), "the candidate leads");
+      first.close();
+      require(await(terms, any -> true).fencingToken() > first.fencingToken(), "it leads again");
       require(view.leader().isEmpty() || view.leader().get().value().equals("me"), "it leads");
     }
   }

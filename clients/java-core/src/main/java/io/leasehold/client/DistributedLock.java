@@ -12,7 +12,6 @@ import io.leasehold.client.internal.lock.WorkScope;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -63,7 +62,7 @@ public final class DistributedLock implements Lock {
    * Acquires the lock for this thread, waiting indefinitely. An interrupt does not end the wait.
    *
    * <p>Your code is not interrupted if the lock is lost afterwards. For that, use {@link
-   * #runWhileHeld(HeldWork)} or {@link LeaseClient#withLock}.
+   * #runWhileHeld} or {@link LeaseClient#withLock}.
    *
    * @throws LeaseLostException when the session's lease is lost, or the guarded work that calls
    *     this must stop
@@ -289,7 +288,7 @@ public final class DistributedLock implements Lock {
   /**
    * Returns the fencing token, a number that is larger for every later holder. Send it with each
    * write, so that the resource can reject tokens smaller than the largest it has seen. To use the
-   * token on other threads, pass them the {@link Hold} from {@link #runWhileHeld(HeldWork)}.
+   * token on other threads, pass them the {@link Hold} from {@link #runWhileHeld}.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
@@ -323,19 +322,6 @@ public final class DistributedLock implements Lock {
   public boolean isHandOverRequested() {
     HeldKey key = held;
     return key != null && key.handOvers().poll();
-  }
-
-  /**
-   * Checks whether the named run of a job is already done, and that its completion can be recorded.
-   *
-   * @throws IllegalMonitorStateException if this thread does not have the lock
-   * @throws RefusedException if the record cannot be written
-   * @deprecated Use {@link Hold#once}, which also runs the job, and records it only if it was not
-   *     stopped.
-   */
-  @Deprecated(since = "0.6")
-  public NamedRun beginRun(String name) {
-    return new NamedRun(ownKey(), name, null);
   }
 
   private HeldKey ownKey() {
@@ -387,19 +373,8 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Runs work like {@link #runWhileHeld(HeldWork)}, without passing the hold to it.
-   *
-   * @deprecated Use {@link #runWhileHeld(HeldWork)}, whose work can check its hold.
-   */
-  @Deprecated(since = "0.6")
-  @SuppressWarnings("InlineMeSuggester")
-  public <T> T runWhileHeld(Callable<T> work) throws Exception {
-    return runWhileHeld(hold -> work.call());
-  }
-
-  /**
-   * Returns the hold of the work that this thread runs in {@link #runWhileHeld(HeldWork)}; empty
-   * outside such work.
+   * Returns the hold of the work that this thread runs in {@link #runWhileHeld}; empty outside such
+   * work.
    */
   public Optional<Hold> currentHold() {
     return Optional.ofNullable(local.isHeldByCurrentThread() ? workHold : null);

@@ -17,7 +17,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -132,8 +131,8 @@ public final class Hold implements AutoCloseable {
    * Limits how much longer the hold lasts, regardless of renewals. Call it again to extend the
    * limit.
    *
-   * <p>At the limit, the hold counts as lost, and work in {@link #runWhileHeld(HeldWork)} is
-   * interrupted. The lock is released when that work ends, or one TTL later at the latest.
+   * <p>At the limit, the hold counts as lost, and work in {@link #runWhileHeld} is interrupted. The
+   * lock is released when that work ends, or one TTL later at the latest.
    *
    * @return this
    * @throws LeaseLostException if this is not held any more
@@ -174,7 +173,7 @@ public final class Hold implements AutoCloseable {
    *
    * @return this
    * @throws UnsupportedOperationException if this is a term of an election, or the lock of {@link
-   *     DistributedLock#runWhileHeld(HeldWork)}
+   *     DistributedLock#runWhileHeld}
    */
   @CanIgnoreReturnValue
   public Hold closeNotBefore(Duration least) {
@@ -207,9 +206,7 @@ public final class Hold implements AutoCloseable {
    * step then, and release the hold. A later request may add a deadline; call this method again to
    * get the latest request.
    *
-   * <p>A {@link LeaderElection} normally resigns as soon as it is asked. Once you have called this
-   * method or {@link #isHandOverRequested}, resigning is up to you. {@link LeaseClient#lead} always
-   * stops its work on a request.
+   * <p>{@link LeaseClient#lead} always stops its work on a request.
    */
   public CompletableFuture<HandOverRequest> handOverRequested() {
     return held.core().told(held.handOvers().heed());
@@ -343,17 +340,6 @@ public final class Hold implements AutoCloseable {
     return guard(GuardedWork.Kind.BORROWS_HOLD, work);
   }
 
-  /**
-   * Runs work like {@link #runWhileHeld(HeldWork)}, without passing the hold to it.
-   *
-   * @deprecated Use {@link #runWhileHeld(HeldWork)}, whose work can check its hold.
-   */
-  @Deprecated(since = "0.6")
-  @SuppressWarnings("InlineMeSuggester")
-  public <T> T runWhileHeld(Callable<T> work) throws Exception {
-    return runWhileHeld(hold -> work.call());
-  }
-
   @CanIgnoreReturnValue
   <T> T guard(GuardedWork.Kind workKind, HeldWork<T> work) throws Exception {
     if (givenBack.isDone()) {
@@ -364,7 +350,7 @@ public final class Hold implements AutoCloseable {
 
   /**
    * Runs a job unless the named run is already recorded as done, and records the run when the job
-   * returns. The job is interrupted as in {@link #runWhileHeld(HeldWork)}.
+   * returns. The job is interrupted as in {@link #runWhileHeld}.
    *
    * <p>If the process dies after the job's last step but before the run is recorded, the job can
    * run again.
@@ -393,16 +379,6 @@ public final class Hold implements AutoCloseable {
   public Optional<RecordedRun> once(String run, Duration keep, HeldTask<Exception> work)
       throws Exception {
     return NamedRun.perform(this, run, keep, work);
-  }
-
-  /**
-   * Runs a job like {@link #once}, and ignores its result.
-   *
-   * @deprecated Use {@link #once}.
-   */
-  @Deprecated(since = "0.6")
-  public Optional<RecordedRun> runOnce(String run, HeldWork<?> work) throws Exception {
-    return NamedRun.perform(this, run, null, work::run);
   }
 
   /** Returns the name of the run in progress under {@link #once}; empty if there is none. */

@@ -190,20 +190,6 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
     return LeasedLocks.take(clusters.ofName(lock), lock, options);
   }
 
-  @Deprecated(since = "0.6")
-  @Override
-  public CompletableFuture<Optional<Hold>> tryHoldAsync(String lock, Duration wait, Duration ttl) {
-    return LeasedLocks.takeAsync(clusters.ofName(lock), lock, wait, ttl);
-  }
-
-  @Deprecated(since = "0.6")
-  @Override
-  public LeaderElection campaign(
-      String name, String value, Duration ttl, Priority priority, ElectionListener listener) {
-    return LeaderElection.start(
-        clusters.ofName(name), name, Bytes.of(value), ttl, priority, listener);
-  }
-
   @Override
   public HandOver handOver(String name) {
     return new HandOver(clusters.ofName(name).handOvers(), Bytes.of(name));

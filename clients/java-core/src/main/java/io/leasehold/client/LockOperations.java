@@ -50,16 +50,6 @@ public interface LockOperations extends LockCalls {
   Optional<Hold> tryHold(String lock, Duration wait, Duration ttl) throws InterruptedException;
 
   /**
-   * Acquires a lock like {@link #tryHold}, without blocking. The future completes on a client
-   * thread, where callbacks may block. Cancelling the future before it completes gives up the lock.
-   *
-   * @deprecated Use {@link #withLockAsync}. Here, a cancellation that arrives just after the future
-   *     completes leaves a hold that is never closed.
-   */
-  @Deprecated(since = "0.6")
-  CompletableFuture<Optional<Hold>> tryHoldAsync(String lock, Duration wait, Duration ttl);
-
-  /**
    * Builds a request that asks a lock's holder to release it, or an election's leader to resign.
    * Nothing is sent until you call {@link HandOver#request}.
    */

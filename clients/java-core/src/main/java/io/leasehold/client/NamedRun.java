@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks and records one run of a job under its lock, so that other hosts skip it. Prefer {@link
- * Hold#once}, which checks, runs the job and records it in one call. Not thread-safe.
+ * Names the runs of a job, and checks and records one run for {@link Hold#once}, so that other
+ * hosts skip it. Not thread-safe.
  */
 public final class NamedRun {
   private static final Logger LOG = LoggerFactory.getLogger(NamedRun.class);
@@ -45,7 +45,7 @@ public final class NamedRun {
   private final Optional<Origin> origin;
 
   /** Null to keep the record for ever, or by its schedule. */
-  private @Nullable Duration keep;
+  private final @Nullable Duration keep;
 
   private final Optional<RecordedRun> earlier;
 
@@ -65,7 +65,7 @@ public final class NamedRun {
     }
   }
 
-  NamedRun(HeldKey held, String name, @Nullable Duration keep) {
+  private NamedRun(HeldKey held, String name, @Nullable Duration keep) {
     if (keep != null) {
       DeadlineRule.requireTtl(keep);
     }
@@ -176,32 +176,6 @@ public final class NamedRun {
           "the name of a run needs 1 to 200 characters, and no control character");
     }
     return name;
-  }
-
-  /** Returns the record of this run if it was done already. Skip the work then. */
-  public Optional<RecordedRun> earlier() {
-    return earlier;
-  }
-
-  /**
-   * Records that the job has succeeded. During an outage, the client retries for as long as the
-   * lock is held. If the cluster rejects the write, the client retries for one TTL.
-   *
-   * @throws LeaseLostException if the lock was lost first; another host may run the job again
-   * @throws RefusedException if the cluster keeps rejecting the write; another host may run the job
-   *     again
-   */
-  public void record() {
-    if (earlier.isEmpty()) {
-      store(ownRecord());
-    }
-  }
-
-  /** Records the run like {@link #record()}, and keeps that record only for a time. */
-  public void record(Duration time) {
-    DeadlineRule.requireTtl(time);
-    keep = time;
-    record();
   }
 
   private RecordedRun ownRecord() {

@@ -78,13 +78,13 @@ final class ClientSimulationTest {
     pass(STEPS / 6, () -> {});
     // A waiter of etcd's recipe notices the deletion of its own key only at its turn.
     boolean canBeTold = users.stream().allMatch(user -> user.network.hasLockService);
-    pass(canBeTold ? 0 : users.size(), () -> users.forEach(user -> user.election.resign()));
+    pass(canBeTold ? 0 : users.size(), () -> users.forEach(SimulatedUser::resign));
     pass(20, () -> {});
 
     assertThat(member.queue("q/")).as("keys of locks, under live sessions").isEmpty();
     assertThat(member.queue("e/")).as("candidates").hasSameSizeAs(users);
     assertThat(member.leaseCount()).as("leases").isEqualTo(3L * users.size());
-    assertThat(users).filteredOn(user -> user.election.isLeader()).hasSize(1);
+    assertThat(users).filteredOn(SimulatedUser::isLeader).hasSize(1);
     assertThat(users).anyMatch(user -> user.acquired > 0);
     for (SimulatedUser user : users) {
       assertThat(user.busy).isEmpty();
@@ -155,7 +155,7 @@ final class ClientSimulationTest {
     } else if (lot < 450) {
       user.network.breakStreams();
     } else if (lot < 460) {
-      user.election.resign();
+      user.resign();
     } else if (lot < 490 && !keys.isEmpty()) {
       breakKey(keys.get(random.nextInt(keys.size())), lot < 465);
     } else if (lot < 495) {

@@ -4,8 +4,6 @@ import static io.leasehold.client.DistributedLockTest.assertLost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.client.ElectionEvent.Deposed;
-import io.leasehold.client.ElectionEvent.Elected;
 import io.leasehold.client.SimulatedCluster.Way;
 import io.leasehold.client.sim.Request;
 import io.leasehold.client.sim.Request.Kind;
@@ -13,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -215,18 +212,14 @@ final class HeldKeyTest {
 
   @Test
   void leaderWhoseKeyIsDeletedIsDeposedAndCampaignsAgain() {
-    List<ElectionEvent> heard = new CopyOnWriteArrayList<>();
-    LeaderElection leader =
-        LeaderElection.start(cluster.core, "e", Bytes.of("me"), TTL, Priority.NONE, heard::add);
-    cluster.awaitThat("it leads", leader::isLeader);
-    long token = leader.fencingToken();
-    cluster.member.delete(cluster.queue("e/").get(0).key().text());
+    TestCandidate leader = new TestCandidate(cluster, "e", "me", TTL);
+    Hold term = leader.nextTerm();
+
+    cluster.member.delete(term.key().text());
     cluster.pass(SOON);
-    cluster.awaitThat("it leads again", () -> heard.size() == 3);
-    assertThat(heard.get(1)).isInstanceOf(Deposed.class);
-    assertThat(heard.get(2)).isInstanceOf(Elected.class);
-    assertThat(leader.fencingToken()).isGreaterThan(token);
-    leader.close();
+
+    assertThat(leader.nextTerm().fencingToken()).isGreaterThan(term.fencingToken());
+    assertThat(term.isHeld()).isFalse();
   }
 
   @Test

@@ -9,9 +9,7 @@ import io.leasehold.client.sim.Request.Kind;
 import io.leasehold.core.state.MemoryStore;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -238,21 +236,18 @@ final class IncarnationChangeTest {
   }
 
   @Test
-  void aLeaderOfALaterTermIsDeposedAndElectedWithANewToken() throws Exception {
-    BlockingQueue<ElectionEvent> events = new LinkedBlockingQueue<>();
-    try (LeaderElection election =
-        LeaderElection.start(cluster.core, "e", Bytes.of("me"), TTL, Priority.NONE, events::add)) {
-      assertThat(events.take()).isInstanceOf(ElectionEvent.Elected.class);
-      MemoryStore backup = cluster.member.backup();
-      election.resign();
-      assertThat(List.of(events.take(), events.take()))
-          .last()
-          .isInstanceOf(ElectionEvent.Elected.class);
-      restore(backup);
-      assertThat(events.take()).isInstanceOf(ElectionEvent.Deposed.class);
-      assertThat(((ElectionEvent.Elected) events.take()).fencingToken()).isGreaterThan(BUMPED);
-      assertThat(cluster.queue("e/")).hasSize(1);
-    }
+  void aLeaderOfALaterTermIsDeposedAndElectedWithANewToken() {
+    TestCandidate leader = new TestCandidate(cluster, "e", "me", TTL);
+    Hold first = leader.nextTerm();
+    MemoryStore backup = cluster.member.backup();
+    first.close();
+    Hold second = leader.nextTerm();
+
+    restore(backup);
+
+    assertThat(leader.nextTerm().fencingToken()).isGreaterThan(BUMPED);
+    assertThat(second.isHeld()).isFalse();
+    assertThat(cluster.queue("e/")).hasSize(1);
   }
 
   @Test

@@ -67,7 +67,7 @@ final class LeaderPreferenceTest {
   @Test
   void onlyTheLockStreamFollowsEachLeaderAndKeepsHoldersAndWaiters() throws Exception {
     Hold held = LeasedLocks.take(cluster.core, "kept", TTL, TTL).orElseThrow();
-    var waiter = LeasedLocks.takeAsync(cluster.core, "kept", TTL, TTL);
+    var waiter = cluster.takeAsync("kept", TTL, TTL);
     cluster.settle();
     long position = cluster.queue("kept/").get(1).createRevision();
     network.latency = Duration.ofMillis(100);

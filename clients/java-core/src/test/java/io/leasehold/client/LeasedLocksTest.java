@@ -127,19 +127,28 @@ final class LeasedLocksTest {
 
   @Test
   void aLockIsWaitedForInTheBackground() throws Exception {
+    LockOptions options = LockOptions.defaults().ttl(TTL);
     Hold first = take(NOW).orElseThrow();
-    CompletableFuture<Optional<Hold>> second =
-        LeasedLocks.takeAsync(cluster.core, "l", Duration.ofMinutes(5), TTL);
+    CompletableFuture<Hold> begun = new CompletableFuture<>();
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    CompletableFuture<Boolean> second =
+        new LockedCall(cluster.core, "l", options)
+            .runAsync(
+                hold -> {
+                  begun.complete(hold);
+                  return end;
+                });
     cluster.awaitThat("it waits", () -> cluster.hasWaiterBehind(first.key()));
-    assertThat(second).isNotDone();
+    assertThat(begun).isNotDone();
+
     first.close();
-    assertThat(second).succeedsWithin(Duration.ofSeconds(20));
-    CompletableFuture<Optional<Hold>> third =
-        LeasedLocks.takeAsync(cluster.core, "l", Duration.ofMinutes(5), TTL);
-    Hold held = second.join().orElseThrow();
+    Hold held = begun.get();
+
+    var third = new LockedCall(cluster.core, "l", options).runAsync(hold -> end);
     cluster.awaitThat("the next waits", () -> cluster.hasWaiterBehind(held.key()));
     assertThat(third.cancel(false)).isTrue();
-    held.close();
+    end.complete(true);
+    assertThat(second.get()).isTrue();
     awaitFree();
   }
 

@@ -66,7 +66,7 @@ final class LockRequestsTest {
   }
 
   private CompletableFuture<Optional<Hold>> begin(Duration wait, Duration ttl) {
-    CompletableFuture<Optional<Hold>> taking = LeasedLocks.takeAsync(cluster.core, "l", wait, ttl);
+    CompletableFuture<Optional<Hold>> taking = cluster.takeAsync("l", wait, ttl);
     cluster.settle();
     return taking;
   }
@@ -151,7 +151,7 @@ final class LockRequestsTest {
     int threads = Thread.activeCount();
     List<CompletableFuture<Optional<Hold>>> all = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      all.add(LeasedLocks.takeAsync(cluster.core, "l", LONG, TTL));
+      all.add(cluster.takeAsync("l", LONG, TTL));
     }
     busy.complete(null);
     cluster.settle();
@@ -460,18 +460,18 @@ final class LockRequestsTest {
   }
 
   @Test
-  void holdsThatAreClosedFromTheirFuturesShareThreads() {
+  void holdsThatAreClosedByTheirAsynchronousWorkShareThreads() {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     network.setReady(false);
     var closed =
         IntStream.range(0, 3000)
             .mapToObj(
                 i ->
-                    LeasedLocks.takeAsync(cluster.core, "l" + i, LONG, TTL)
-                        .thenAccept(
+                    new LockedCall(cluster.core, "l" + i, LockOptions.defaults().ttl(TTL))
+                        .runAsync(
                             hold -> {
                               threads.add(Thread.currentThread());
-                              hold.orElseThrow().close();
+                              return CompletableFuture.completedFuture(hold.release());
                             }))
             .toList();
     network.setReady(true);
@@ -480,16 +480,16 @@ final class LockRequestsTest {
   }
 
   @Test
-  void futuresWhoseCallbacksBlockDoNotStopLaterOnes() {
+  void asynchronousWorkThatBlocksDoesNotStopLaterWork() {
     CountDownLatch begun = new CountDownLatch(200);
     network.setReady(false);
     for (int i = 0; i < 200; i++) {
       var unused =
-          LeasedLocks.takeAsync(cluster.core, "l" + i, LONG, TTL)
-              .thenApply(
+          new LockedCall(cluster.core, "l" + i, LockOptions.defaults().ttl(TTL))
+              .runAsync(
                   hold -> {
                     begun.countDown();
-                    return BackgroundCall.await(begun, TTL);
+                    return CompletableFuture.completedFuture(BackgroundCall.await(begun, TTL));
                   });
     }
     network.setReady(true);

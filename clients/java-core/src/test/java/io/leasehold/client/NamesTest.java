@@ -58,17 +58,12 @@ final class NamesTest {
 
   @Test
   void electionsWithNestedNamesAreIndependent() {
-    LeaderElection inner =
-        LeaderElection.start(
-            cluster.core, "e/eu", Bytes.of("inner"), TTL, Priority.NONE, event -> {});
-    cluster.awaitThat("the inner one leads", inner::isLeader);
-    LeaderElection outer =
-        LeaderElection.start(cluster.core, "e", Bytes.of("outer"), TTL, Priority.NONE, event -> {});
-    cluster.awaitThat("the outer one leads", outer::isLeader);
-    LeaderView view = LeaderView.start(cluster.core, "e", leader -> {});
-    assertThat(view.leader()).map(Leader::value).contains("outer");
-    view.close();
-    outer.close();
-    inner.close();
+    Hold inner = new TestCandidate(cluster, "e/eu", "inner", TTL).nextTerm();
+    Hold outer = new TestCandidate(cluster, "e", "outer", TTL).nextTerm();
+
+    assertThat(inner.isHeld() && outer.isHeld()).isTrue();
+    try (LeaderView view = LeaderView.start(cluster.core, "e", leader -> {})) {
+      assertThat(view.leader()).map(Leader::value).contains("outer");
+    }
   }
 }

@@ -133,9 +133,7 @@ final class RefusalTest {
   @Test
   void anOutageIsLoggedWhenItBeginsAndWhenItIsOver() {
     cluster.fallSilent();
-    LeaderElection election =
-        LeaderElection.start(
-            cluster.core, "e", KEY, Duration.ofSeconds(5), Priority.NONE, event -> {});
+    Leadership election = new TestCandidate(cluster, "e", "me", Duration.ofSeconds(5)).leadership;
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT.multipliedBy(3));
     assertThat(RecordedLogs.lines(Level.WARN, "does not answer"))
         .singleElement()

@@ -35,11 +35,11 @@ final class SilentClusterTest {
   @Test
   void onlyTheFirstLockAnswerMayOutlastAShortWait() throws Exception {
     cluster.network.latency = Duration.ofSeconds(2);
-    var first = LeasedLocks.takeAsync(cluster.core, "first", SHORT, TTL);
+    var first = cluster.takeAsync("first", SHORT, TTL);
     cluster.pass(Duration.ofSeconds(5));
     assertThat(first.get()).isPresent();
 
-    var second = LeasedLocks.takeAsync(cluster.core, "second", SHORT, TTL);
+    var second = cluster.takeAsync("second", SHORT, TTL);
     cluster.pass(Duration.ofSeconds(1));
     assertThat(second.get()).isEmpty();
   }
@@ -47,7 +47,7 @@ final class SilentClusterTest {
   @Test
   void theFirstLockAnswerIsAwaitedForTheRequestTimeout() throws Exception {
     cluster.fallSilent();
-    var first = LeasedLocks.takeAsync(cluster.core, "first", SHORT, TTL);
+    var first = cluster.takeAsync("first", SHORT, TTL);
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT.minusSeconds(1));
     assertThat(first).isNotDone();
     cluster.pass(Duration.ofSeconds(2));

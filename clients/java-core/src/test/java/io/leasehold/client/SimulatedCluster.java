@@ -4,6 +4,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.lock.Acquisition;
+import io.leasehold.client.internal.lock.LeaseSource;
+import io.leasehold.client.internal.lock.WaitTimeout;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import io.leasehold.client.sim.Request;
 import io.leasehold.client.sim.Request.Kind;
 import io.leasehold.client.sim.SimulatedMember;
@@ -131,6 +135,17 @@ final class SimulatedCluster implements AutoCloseable {
     } else {
       request.serve();
     }
+  }
+
+  /** Acquires a lock without a thread that waits, so that requests are sent in the test's order. */
+  CompletableFuture<Optional<Hold>> takeAsync(String name, Duration wait, Duration ttl) {
+    return Acquisition.start(
+            core,
+            core.lockSpec(WaitQueue.of(name), 0),
+            LeaseSource.own(core, ttl),
+            WaitTimeout.of(time, wait))
+        .future()
+        .thenApply(held -> held.map(Hold::withOwnLease));
   }
 
   /** Advances virtual time, and runs all tasks that become due. */

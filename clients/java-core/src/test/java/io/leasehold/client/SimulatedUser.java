@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.lock.Acquisition;
+import io.leasehold.client.internal.lock.Campaign;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
+import io.leasehold.client.internal.lock.Stop;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import io.leasehold.client.internal.protocol.LockSpec;
 import io.leasehold.client.internal.protocol.WaitQueue;
@@ -43,7 +45,7 @@ final class SimulatedUser {
   final SimulatedNetwork network;
   final ClientContext core;
   final Session session;
-  final LeaderElection election;
+
   final Registration registration;
   final KeyCache cache;
   final List<Use> uses = new ArrayList<>();
@@ -56,6 +58,9 @@ final class SimulatedUser {
   private final Random random;
   private final VirtualTime time;
   private final Thread simulation = Thread.currentThread();
+
+  /** The key of the latest term; null before the first. */
+  private HeldKey term;
 
   /** Until the user has started, responses come at once, since the start of a cache blocks. */
   private boolean hasStarted;
@@ -102,9 +107,8 @@ final class SimulatedUser {
     hasStarted = true;
     session = Session.start(core, ttl());
     registration = Registration.startSoon(core, Bytes.of("r/" + number), Bytes.of("up"), ttl());
-    election =
-        new LeaderElection(
-            core, new LockSpec(ELECTION, 0, Bytes.of("me"), 0, 0, true), ttl(), this::heard, time);
+    LockSpec candidate = new LockSpec(ELECTION, 0, Bytes.of("me"), 0, 0, true);
+    new Campaign(core, candidate, LeaseSource.own(core, ttl()), this::lead).start();
   }
 
   private void sent(Request request) {
@@ -121,9 +125,21 @@ final class SimulatedUser {
     return Duration.ofSeconds(List.of(2, 5, 5, 60).get(random.nextInt(4)));
   }
 
-  private void heard(ElectionEvent event) {
-    if (event instanceof ElectionEvent.Elected) {
-      election.leadership().ifPresent(hold -> uses.add(new Use(ELECTION, hold, time.nanoTime())));
+  /** Serves a term as {@link Leadership} does, but without a thread, which no seed would repeat. */
+  private CompletableFuture<Boolean> lead(HeldKey key) {
+    term = key;
+    time.execute(() -> uses.add(new Use(ELECTION, Hold.of(key, key::release), time.nanoTime())));
+    return CompletableFuture.anyOf(key.stops().signal(), key.handOvers().request())
+        .thenComposeAsync(stopped -> key.releaseAsync(false), time);
+  }
+
+  boolean isLeader() {
+    return term != null && term.isHeld();
+  }
+
+  void resign() {
+    if (term != null) {
+      term.stops().request(Stop.RESIGNED);
     }
   }
 

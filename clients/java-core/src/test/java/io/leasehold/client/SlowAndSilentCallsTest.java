@@ -35,7 +35,7 @@ final class SlowAndSilentCallsTest {
   private final List<WatchEvent> events = new CopyOnWriteArrayList<>();
 
   private CompletableFuture<Optional<Hold>> take(String name, Duration wait) {
-    var taking = LeasedLocks.takeAsync(cluster.core, name, wait, TTL);
+    var taking = cluster.takeAsync(name, wait, TTL);
     cluster.settle();
     return taking;
   }
@@ -198,7 +198,7 @@ final class SlowAndSilentCallsTest {
         request -> cluster.time.after(busyNanos.addAndGet(50_000_000), request::serve));
     var all =
         IntStream.range(0, 40)
-            .mapToObj(i -> LeasedLocks.takeAsync(cluster.core, "l" + i, Duration.ofSeconds(1), TTL))
+            .mapToObj(i -> cluster.takeAsync("l" + i, Duration.ofSeconds(1), TTL))
             .toList();
     cluster.pass(Duration.ofSeconds(3));
     for (var taking : all) {

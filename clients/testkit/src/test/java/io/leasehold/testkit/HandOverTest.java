@@ -2,15 +2,17 @@ package io.leasehold.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.client.ElectionEvent;
 import io.leasehold.client.HandOverResult;
 import io.leasehold.client.Hold;
-import io.leasehold.client.LeaderElection;
+import io.leasehold.client.LeadOptions;
+import io.leasehold.client.Leadership;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Priority;
 import io.leasehold.client.Session;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(90)
 @Tag("cluster")
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class HandOverTest {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(3);
 
@@ -53,28 +54,35 @@ final class HandOverTest {
   }
 
   @Test
-  void leaderResignsForABetterCandidateUnlessItsCodeDecides() throws Exception {
-    BlockingQueue<ElectionEvent> events = new LinkedBlockingQueue<>();
-    Duration soon = Duration.ofMillis(50);
-    try (LeaderElection worst = client.campaign("e", "worst", MINUTE, events::add)) {
-      assertThat(events.take()).isInstanceOf(ElectionEvent.Elected.class);
-      try (LeaderElection better =
-          client.campaign("e", "better", MINUTE, Priority.of(1).after(soon), event -> {})) {
-        assertThat(((ElectionEvent.Deposed) events.take()).reason())
-            .startsWith("asked to hand over");
-        assertThat(better.awaitLeadership(MINUTE)).isTrue();
-        Hold term = better.leadership().orElseThrow();
-        var request = term.handOverRequested();
-        try (LeaderElection best =
-            client.campaign("e", "best", MINUTE, Priority.of(2).after(soon), event -> {})) {
-          assertThat(request.get().reason()).contains("priority 2");
-          assertThat(better.confirmLeader()).isTrue();
-          term.close();
-          assertThat(best.awaitLeadership(MINUTE)).isTrue();
-          assertThat(best.fencingToken()).isGreaterThan(term.fencingToken());
-          assertThat(worst.isLeader()).isFalse();
-        }
-      }
-    }
+  void leaderResignsForABetterCandidateOnceItsWorkHasEnded() throws Exception {
+    BlockingQueue<Hold> terms = new LinkedBlockingQueue<>();
+    CompletableFuture<Void> workEnds = new CompletableFuture<>();
+    Leadership worse =
+        client.lead(
+            "e",
+            LeadOptions.defaults().ttl(MINUTE),
+            hold -> {
+              terms.add(hold);
+              workEnds.join();
+            });
+    Hold term = terms.take();
+    LeadOptions options =
+        LeadOptions.defaults().ttl(MINUTE).priority(Priority.of(2).after(Duration.ofMillis(50)));
+    Leadership better =
+        client.lead(
+            "e",
+            options,
+            hold -> {
+              terms.add(hold);
+              new CountDownLatch(1).await();
+            });
+
+    assertThat(term.handOverRequested().get().reason()).contains("priority 2");
+    assertThat(term.confirmHeld()).isTrue();
+    workEnds.complete(null);
+
+    assertThat(terms.take().fencingToken()).isGreaterThan(term.fencingToken());
+    assertThat(better.isLeader()).isTrue();
+    assertThat(worse.isLeader()).isFalse();
   }
 }

@@ -6,7 +6,8 @@ import io.leasehold.client.Bytes;
 import io.leasehold.client.HandOver;
 import io.leasehold.client.Hold;
 import io.leasehold.client.KeyRange;
-import io.leasehold.client.LeaderElection;
+import io.leasehold.client.LeadOptions;
+import io.leasehold.client.Leadership;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LeaseholdException;
@@ -26,7 +27,6 @@ import java.util.concurrent.locks.LockSupport;
  * Runs Java clients that share partitions, campaign with priorities, restart, and are asked to hand
  * over. Every second client knows one member only, so that a fault of that member cuts it off.
  */
-@SuppressWarnings("deprecation") // It records leaderships without any work.
 final class HandOverWorkload implements Workload {
   private static final String ELECTION = RecordedKeyRange.UNRECORDED.key() + "leader";
   private static final String NAME = RecordedKeyRange.UNRECORDED.key() + "orders";
@@ -87,11 +87,13 @@ final class HandOverWorkload implements Workload {
     long endNanos =
         context.clock().nowNanos()
             + MILLISECONDS.toNanos(client.random().nextLong(2 * LIFE_MILLIS));
-    try (LeaseClient java = connect(context, number);
-        LeaderElection election = java.campaign(ELECTION, name, TTL, priority, event -> {})) {
-      while (context.clock().nowNanos() < endNanos && !context.isOver()) {
-        if (election.awaitLeadership(TTL)) {
-          election.leadership().ifPresent(hold -> own(context, ELECTION, name, hold));
+    LeadOptions options = LeadOptions.defaults().ttl(TTL).value(name).priority(priority);
+    try (LeaseClient java = connect(context, number)) {
+      Leadership leadership =
+          java.lead(ELECTION, options, hold -> own(context, ELECTION, name, hold));
+      try (leadership) {
+        while (context.clock().nowNanos() < endNanos && !context.isOver()) {
+          client.sleepAbout(STEP_MILLIS);
         }
       }
     }

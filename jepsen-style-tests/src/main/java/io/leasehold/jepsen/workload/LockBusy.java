@@ -3,6 +3,7 @@ package io.leasehold.jepsen.workload;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseholdException;
+import io.leasehold.harness.Background;
 import io.leasehold.jepsen.trace.Entry.Counter;
 import io.leasehold.jepsen.trace.Entry.Held;
 import io.leasehold.jepsen.trace.RecordedKeyRange;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
  * Runs Java clients that take so many locks that they follow each new leader. Meanwhile each client
  * holds or awaits one shared lock, which a move must neither lose nor give to a second client.
  */
-@SuppressWarnings("deprecation") // One thread must wait for a lock while it takes others.
 final class LockBusy implements Workload {
   private static final String SHARED = RecordedKeyRange.UNRECORDED.key() + "shared";
   private static final int CLIENTS = 3;
@@ -38,7 +38,8 @@ final class LockBusy implements Workload {
       while (!context.isOver()) {
         // Shows that the cluster serves.
         client.put(name, 0);
-        CompletableFuture<Optional<Hold>> turn = java.tryHoldAsync(SHARED, WAIT_MAX, TTL);
+        CompletableFuture<Optional<Hold>> turn =
+            Background.call(() -> java.tryHold(SHARED, WAIT_MAX, TTL));
         while (!turn.isDone()) {
           takeOwnLock(client, java, name);
         }

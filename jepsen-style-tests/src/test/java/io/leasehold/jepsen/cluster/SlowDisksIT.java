@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.jepsen.client.RunClock;
@@ -31,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests members with default settings whose disks are slow or pause together. */
 @Timeout(240)
 @Tag("tools")
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class SlowDisksIT {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration SOON = Duration.ofSeconds(60);
@@ -77,7 +77,10 @@ final class SlowDisksIT {
     List<Hold> holds = new ArrayList<>();
     for (MemberProcess member : cluster.members()) {
       if (member.isRunning()) {
-        holds.add(client(member).tryHoldAsync(member.name(), SOON, TTL).join().orElseThrow());
+        holds.add(
+            Background.call(() -> client(member).tryHold(member.name(), SOON, TTL))
+                .join()
+                .orElseThrow());
       }
     }
     LeaseClient writer = client(leader);
@@ -88,7 +91,7 @@ final class SlowDisksIT {
       writer.keys().put(Bytes.of("last"), Bytes.empty());
     }
     paused.forEach(member -> Syncs.of(member).delay(SOON));
-    var pending = writer.tryHoldAsync("pending", SOON, SOON);
+    var pending = Background.call(() -> writer.tryHold("pending", SOON, SOON));
 
     await("all locks stay held")
         .during(Duration.ofSeconds(30))
@@ -137,7 +140,8 @@ final class SlowDisksIT {
       writer.keys().put(Bytes.of("before"), Bytes.empty());
       long term = dying.status().getRaftTerm();
       others.forEach(member -> Syncs.of(member).hang());
-      var unused = writer.tryHoldAsync("pending" + trial, SOON, SOON);
+      String pending = "pending" + trial;
+      var unused = Background.call(() -> writer.tryHold(pending, SOON, SOON));
       Conditions.letPass(Duration.ofMillis(300));
       dying.kill();
       Conditions.letPass(Duration.ofMillis(2700));
@@ -166,7 +170,9 @@ final class SlowDisksIT {
         .atMost(SOON)
         .until(
             () -> {
-              var unused = writer.tryHoldAsync("load" + writes.incrementAndGet(), SOON, SOON);
+              var unused =
+                  Background.call(
+                      () -> writer.tryHold("load" + writes.incrementAndGet(), SOON, SOON));
               return followers.stream()
                   .map(MemberProcess::status)
                   .anyMatch(status -> status.getLeader() == status.getHeader().getMemberId());

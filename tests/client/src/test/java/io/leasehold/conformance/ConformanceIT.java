@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.leasehold.cli.it.Operator;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
-import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
+import io.leasehold.client.it.Candidate;
 import io.leasehold.conformance.Adapter.Language;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
@@ -46,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(600)
 @Tag("tools")
-@SuppressWarnings("deprecation") // the deprecated calls must keep working
 class ConformanceIT {
   private static final Duration TTL = Duration.ofSeconds(5);
 
@@ -376,15 +375,14 @@ class ConformanceIT {
           pair.client.acquire("lock", lock, SAFE_TTL);
           awaitKeys(lock, 2);
           long second;
-          try (LeaderElection chosen = observer.campaign(lock, "chosen", SAFE_TTL, event -> {})) {
+          try (Candidate chosen = new Candidate(observer, lock, "chosen", SAFE_TTL)) {
             awaitKeys(lock, 3);
             assertThat(pair.rival.ask("asked " + lock)).isEmpty();
             assertThat(pair.client.ask("ask " + lock + " 0 chosen")).isEqualTo("told");
             pair.rival.await("asked " + lock, pair.client.name + " 0");
             assertThat(pair.rival.state(lock)).isEqualTo("alive " + first);
             pair.rival.run("release " + lock);
-            assertThat(chosen.awaitLeadership(SOON)).isTrue();
-            second = chosen.fencingToken();
+            second = chosen.nextTerm(SOON).orElseThrow().fencingToken();
             assertThat(pair.client.state(lock)).isEqualTo("waiting");
           }
           assertThat(pair.client.awaitHeld(lock))

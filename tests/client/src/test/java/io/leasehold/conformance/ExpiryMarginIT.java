@@ -3,6 +3,7 @@ package io.leasehold.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.LeaseClient;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.LoopbackCluster;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests whether {@code etcdctl lock} on a cut link gives up before its successor starts. */
 @Timeout(180)
 @Tag("tools")
-@SuppressWarnings("deprecation") // the deprecated calls must keep working
 final class ExpiryMarginIT {
   private static final int TRIALS = 40;
 
@@ -45,12 +45,13 @@ final class ExpiryMarginIT {
         LeaseClient successor = LeaseClient.connect(cluster.endpoints())) {
       List<CompletableFuture<Boolean>> overlaps = new ArrayList<>();
       for (int i = 0; i < TRIALS; i++) {
-        ChildProcess holder = Etcdctl.start(network.endpoints(), "lock", "--ttl=5", "trial-" + i);
+        String lock = "trial-" + i;
+        ChildProcess holder = Etcdctl.start(network.endpoints(), "lock", "--ttl=5", lock);
         holders.add(holder);
         holder.awaitOutput("trial-");
         overlaps.add(
-            successor
-                .tryHoldAsync("trial-" + i, Duration.ofMinutes(2), Duration.ofMinutes(1))
+            Background.call(
+                    () -> successor.tryHold(lock, Duration.ofMinutes(2), Duration.ofMinutes(1)))
                 .thenApply(hold -> hold.orElseThrow().isHeld() && holder.isRunning()));
       }
       assertThat(holders).allMatch(ChildProcess::isRunning);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.leasehold.client.HeldWork;
+import io.leasehold.client.HeldTask;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
@@ -46,7 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnumSource(Kind.class)
 @Timeout(180)
 @Tag("tools")
-@SuppressWarnings("deprecation") // the deprecated calls must keep working
 final class FenceConformanceIT {
   private static final Duration TTL = Duration.ofMinutes(1);
 
@@ -361,7 +360,7 @@ final class FenceConformanceIT {
     String job = kind + "-payout";
     AtomicInteger attempts = new AtomicInteger();
     try (HikariDataSource pool = Databases.pool(database.url())) {
-      HeldWork<Boolean> payOut =
+      HeldTask<Exception> payOut =
           hold -> {
             hold.transaction(
                 pool,
@@ -374,12 +373,14 @@ final class FenceConformanceIT {
                     }
                   }
                 });
-            return attempts.incrementAndGet() == 1 && rival.breakLock(job);
+            if (attempts.incrementAndGet() == 1) {
+              assertThat(rival.breakLock(job)).isTrue();
+            }
           };
-      assertThatThrownBy(() -> rival.withLock(job, hold -> hold.runOnce("monday", payOut)))
+      assertThatThrownBy(() -> rival.withLock(job, hold -> hold.once("monday", payOut)))
           .isInstanceOf(LeaseLostException.class);
       for (String run : List.of("monday", "monday", "tuesday")) {
-        rival.withLock(job, hold -> hold.runOnce(run, payOut));
+        rival.withLock(job, hold -> hold.once(run, payOut));
       }
     }
     assertThat(attempts).as("Monday's duplicate is recorded as a success").hasValue(3);

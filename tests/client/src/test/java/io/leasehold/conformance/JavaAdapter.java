@@ -2,10 +2,10 @@ package io.leasehold.conformance;
 
 import io.leasehold.client.HandOver;
 import io.leasehold.client.HandOverRequest;
-import io.leasehold.client.HeldWork;
+import io.leasehold.client.HeldTask;
 import io.leasehold.client.Hold;
+import io.leasehold.client.LeadOptions;
 import io.leasehold.client.Leader;
-import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaderView;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
@@ -15,6 +15,7 @@ import io.leasehold.client.Priority;
 import io.leasehold.client.ServiceInstance;
 import io.leasehold.client.ServiceRegistry;
 import io.leasehold.client.ServiceView;
+import io.leasehold.client.it.Candidate;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,6 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 
 /** Lets the conformance suite drive the Java client. */
-@SuppressWarnings("deprecation") // the deprecated calls must keep working
 public final class JavaAdapter {
   // The suite cuts the links that it names, so the client must not find others.
   private final LeaseClient client =
@@ -45,7 +45,7 @@ public final class JavaAdapter {
           .build();
   private final ServiceRegistry registry = client.registry();
   private final Map<String, FutureTask<Optional<Hold>>> holds = new HashMap<>();
-  private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();
+  private final Map<String, Candidate> elections = new ConcurrentHashMap<>();
   private final Map<Hold, Future<?>> risks = new HashMap<>();
   private final Map<String, LeaderView> leaders = new HashMap<>();
   private final Map<String, ServiceView> services = new HashMap<>();
@@ -92,7 +92,7 @@ public final class JavaAdapter {
         return Long.toString(hold(name).fencingToken());
       }
       case "release" -> {
-        Optional.ofNullable(elections.remove(name)).ifPresent(LeaderElection::close);
+        Optional.ofNullable(elections.remove(name)).ifPresent(Candidate::close);
         holds.remove(name).get().orElseThrow().release();
       }
       case "register" -> {
@@ -186,16 +186,18 @@ public final class JavaAdapter {
   private String once(Hold hold, String name) throws Exception {
     CompletableFuture<String> begun = new CompletableFuture<>();
     outcome = new CompletableFuture<>();
-    HeldWork<String> work =
+    HeldTask<Exception> work =
         held -> {
           begun.complete("working");
-          return Optional.of(outcome.join()).filter("success"::equals).orElseThrow();
+          if (!outcome.join().equals("success")) {
+            throw new IllegalStateException("the job has failed");
+          }
         };
     run =
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return hold.runOnce(name, work).map(it -> "skipped " + it.by()).orElse("recorded");
+                return hold.once(name, work).map(it -> "skipped " + it.by()).orElse("recorded");
               } catch (Exception e) {
                 return "error " + e;
               }
@@ -220,9 +222,11 @@ public final class JavaAdapter {
       case "write" -> client.openSession(ttl).readWriteLock(name).tryWrite(wait);
       case "permit" -> client.openSession(ttl).semaphore(name, 2).tryAcquire(wait);
       default -> {
-        LeaderElection election = client.campaign(name, client.name(), ttl, priority, event -> {});
-        elections.put(name, election);
-        yield election.awaitLeadership(wait) ? election.leadership() : Optional.empty();
+        LeadOptions options =
+            LeadOptions.defaults().ttl(ttl).value(client.name()).priority(priority);
+        Candidate candidate = new Candidate(client, name, options);
+        elections.put(name, candidate);
+        yield candidate.nextTerm(wait);
       }
     };
   }

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.ServiceInstance;
+import io.leasehold.client.it.Candidate;
 import io.leasehold.conformance.Adapter.Language;
 import io.leasehold.conformance.LoadBalancer.Balance;
 import io.leasehold.conformance.LoadBalancer.Kind;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
@@ -36,7 +38,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Timeout(600)
 @Tag("tools")
-@SuppressWarnings("deprecation") // the deprecated calls must keep working
 final class LoadBalancerConformanceIT {
   private static final Duration TTL = Duration.ofSeconds(10);
 
@@ -125,7 +126,10 @@ final class LoadBalancerConformanceIT {
       for (Adapter client : clients) {
         List<String> locks = IntStream.range(0, 1000).mapToObj(i -> client.name + "/" + i).toList();
         List<Hold> taken =
-            locks.stream().map(lock -> rival.tryHoldAsync(lock, SOON, LONG_TTL)).toList().stream()
+            locks.stream()
+                .map(lock -> Background.call(() -> rival.tryHold(lock, SOON, LONG_TTL)))
+                .toList()
+                .stream()
                 .map(hold -> hold.join().orElseThrow())
                 .toList();
         locks.forEach(lock -> client.acquire("lock", lock, LONG_TTL));
@@ -192,7 +196,7 @@ final class LoadBalancerConformanceIT {
     return () -> {
       assertThat(rival.breakLock(name + "-broken")).isTrue();
       taken.close();
-      var election = rival.campaign(office, name, LONG_TTL, event -> {});
+      var election = new Candidate(rival, office, name, LONG_TTL);
       var instance =
           rival
               .registry("services/")

@@ -15,6 +15,7 @@ import io.leasehold.client.Hold;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
@@ -43,7 +44,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests a rolling upgrade from each earlier release, and a rollback, under load. */
 @Tag("tools")
 @Timeout(600)
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class UpgradeIT {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration SOON = Duration.ofSeconds(60);
@@ -243,7 +243,7 @@ final class UpgradeIT {
       Hold holder = client.tryHold("job", Duration.ZERO, SOON).orElseThrow();
       List<CompletableFuture<Optional<Hold>>> waiters = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
-        waiters.add(client.tryHoldAsync("job", Duration.ofMinutes(10), SOON));
+        waiters.add(Background.call(() -> client.tryHold("job", Duration.ofMinutes(10), SOON)));
         awaitQueue(client, i + 2);
       }
       long lastToken = client.keys().put(Bytes.of("later"), Bytes.of(""));
@@ -261,12 +261,12 @@ final class UpgradeIT {
       Conditions.await("the client uses Locks", SOON, () -> entriesOfALock(cluster, client) == 2);
 
       // The queue: two of the recipe, one of the service, the released client, the service again.
-      waiters.add(client.tryHoldAsync("job", Duration.ofMinutes(10), SOON));
+      waiters.add(Background.call(() -> client.tryHold("job", Duration.ofMinutes(10), SOON)));
       awaitQueue(client, 3);
       try (ChildProcess released = formerLeasectl(cluster, "lock", "--ttl=60", "job")) {
         Conditions.await("4 keys", SOON, () -> queued(client) == 4 || !released.isRunning());
         assertThat(released.isRunning()).as(released::output).isTrue();
-        var last = client.tryHoldAsync("job", Duration.ofMinutes(10), SOON);
+        var last = Background.call(() -> client.tryHold("job", Duration.ofMinutes(10), SOON));
         awaitQueue(client, 5);
         for (var next : waiters) {
           assertThat(next).isNotDone();

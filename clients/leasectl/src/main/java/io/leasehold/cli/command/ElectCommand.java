@@ -14,8 +14,9 @@ import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.lock.Signals;
 import io.leasehold.cli.output.InsightPrinter;
 import io.leasehold.cli.wire.ResumingWatch;
-import io.leasehold.client.ElectionEvent;
-import io.leasehold.client.LeaderElection;
+import io.leasehold.client.Hold;
+import io.leasehold.client.LeadOptions;
+import io.leasehold.client.Leadership;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Priority;
 import io.leasehold.client.UnavailableException;
@@ -23,10 +24,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** Implements {@code elect}, which campaigns in an election or reports its leader. */
-@SuppressWarnings("deprecation") // The command prints the events of a campaign.
 final class ElectCommand {
   private ElectCommand() {}
 
@@ -77,39 +78,63 @@ final class ElectCommand {
     if (level < 0 || level > Integer.MAX_VALUE) {
       throw CommandException.badArguments("--priority must be from 0 to " + Integer.MAX_VALUE);
     }
-    // A candidate receives few events: elected, at risk, deposed. An empty value means a signal.
-    BlockingQueue<Optional<ElectionEvent>> events = new LinkedBlockingQueue<>();
-    Signals.hear(signal -> events.add(Optional.empty()));
-    try (LeaseClient client = call.client();
-        LeaderElection election =
-            reached(client)
-                .campaign(
-                    name,
-                    proposal,
-                    ttl,
-                    Priority.of((int) level),
-                    event -> events.add(Optional.of(event)))) {
-      while (true) {
-        Optional<ElectionEvent> heard = events.take();
-        if (heard.isEmpty()) {
-          return;
-        }
-        ElectionEvent event = heard.get();
-        if (event instanceof ElectionEvent.Elected elected && election.isLeader()) {
-          print(call, name, elected.fencingToken());
-        } else if (event instanceof ElectionEvent.Deposed deposed) {
-          String reason = InsightPrinter.plain(deposed.reason());
-          boolean wasAsked = reason.startsWith("asked to hand over");
-          // Scripts for etcdctl take the exit for the end of the leadership.
-          if (!wasAsked || !hasPriority) {
-            throw new CommandException(
-                ExitCode.LOST,
-                "elect: " + (wasAsked ? "resigned" : "session expired") + " (" + reason + ")");
+    LeadOptions options =
+        LeadOptions.defaults().ttl(ttl).value(proposal).priority(Priority.of((int) level));
+    CompletableFuture<Void> exiting = new CompletableFuture<>();
+    // An empty value means a signal.
+    BlockingQueue<Optional<Hold>> terms = new LinkedBlockingQueue<>();
+    Signals.hear(
+        signal -> {
+          exiting.complete(null);
+          terms.add(Optional.empty());
+        });
+    try (LeaseClient client = call.client()) {
+      Leadership leadership =
+          reached(client)
+              .lead(
+                  name,
+                  options,
+                  hold -> {
+                    terms.add(Optional.of(hold));
+                    awaitEnd(hold, exiting);
+                  });
+      try {
+        for (Optional<Hold> term = terms.take(); term.isPresent(); term = terms.take()) {
+          Hold hold = term.get();
+          if (hold.isHeld()) {
+            print(call, name, hold.fencingToken());
           }
-          call.note("Note: resigned, and campaigning again (" + reason + ")");
+          awaitEnd(hold, exiting);
+          if (!exiting.isDone()) {
+            reportEnd(call, hold, hasPriority);
+          }
         }
+      } finally {
+        exiting.complete(null);
+        leadership.close();
       }
     }
+  }
+
+  /** Ignores the interrupt of a risk: like etcdctl, the command leads until its lease is lost. */
+  private static void awaitEnd(Hold term, CompletableFuture<Void> exiting) {
+    CompletableFuture.anyOf(term.lost(), term.handOverRequested(), exiting).join();
+  }
+
+  /** Fails unless the candidate campaigns again. Scripts take the exit for the end of the term. */
+  private static void reportEnd(Invocation call, Hold term, boolean hasPriority) {
+    if (!term.isHandOverRequested()) {
+      throw new CommandException(
+          ExitCode.LOST,
+          "elect: session expired (the leadership was lost: " + term.lost().join() + ")");
+    }
+    String given = term.handOverRequested().join().reason();
+    String reason =
+        InsightPrinter.plain("asked to hand over" + (given.isEmpty() ? "" : ": " + given));
+    if (!hasPriority) {
+      throw new CommandException(ExitCode.LOST, "elect: resigned (" + reason + ")");
+    }
+    call.note("Note: resigned, and campaigning again (" + reason + ")");
   }
 
   /** Returns the client, unless its endpoints are refused: a candidate would retry in silence. */

@@ -12,10 +12,14 @@ import io.leasehold.cli.lock.Signals;
 import io.leasehold.cli.lock.Signals.Signal;
 import io.leasehold.cli.output.InsightPrinter;
 import io.leasehold.client.HandOverRequest;
+import io.leasehold.client.HeldTask;
+import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
-import io.leasehold.client.NamedRun;
+import io.leasehold.client.RecordedRun;
 import io.leasehold.client.Session;
+import io.leasehold.client.internal.lock.GuardedWork;
+import io.leasehold.client.internal.lock.WorkScope;
 import io.leasehold.core.text.Words;
 import java.io.IOException;
 import java.time.Duration;
@@ -255,24 +259,50 @@ final class LockCommand {
     return lock.remaining();
   }
 
-  @SuppressWarnings("deprecation") // The job is a child process, which has its own guard.
   private int runOnce(Session session, Claim lock, String runName) throws InterruptedException {
+    // The command's own guard ends it after a risk, so no interrupt must end the wait for it.
+    HeldTask<Exception> job =
+        hold -> requireSuccess(WorkScope.shield(() -> runUnder(session, lock)), runName);
     try {
-      NamedRun run = session.lock(name).beginRun(runName);
-      if (run.earlier().isPresent()) {
-        call.note(InsightPrinter.plain("Skipped: " + run.earlier().get()));
-        return ExitCode.OK.number();
+      // The record is retried through a risk, which would fail work that enclosed it.
+      Hold hold = session.lock(name).runWhileHeld(own -> own);
+      Duration keep = once.keep();
+      Optional<RecordedRun> earlier =
+          keep == null ? hold.once(runName, job) : hold.once(runName, keep, job);
+      earlier.ifPresent(run -> call.note(InsightPrinter.plain("Skipped: " + run)));
+      return ExitCode.OK.number();
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception e) {
+      Throwable cause = Objects.requireNonNullElse(GuardedWork.ownFailure(e), e);
+      if (cause instanceof UnsuccessfulRun run) {
+        return run.code;
+      } else if (cause instanceof LeaseLostException) {
+        throw new CommandException(
+            ExitCode.LOST, "run " + runName + " may run again: " + e.getMessage());
       }
-      int code = runUnder(session, lock);
-      if (Objects.requireNonNull(running).wasSignalled()) {
-        call.note("Note: run " + runName + " was told to stop, and is not recorded");
-      } else if (code == 0) {
-        Optional.ofNullable(once.keep()).ifPresentOrElse(run::record, run::record);
-      }
-      return code;
-    } catch (LeaseLostException e) {
-      throw new CommandException(
-          ExitCode.LOST, "run " + runName + " may run again: " + e.getMessage());
+      throw cause instanceof RuntimeException failure ? failure : new IllegalStateException(cause);
+    }
+  }
+
+  private void requireSuccess(int code, String runName) throws UnsuccessfulRun {
+    if (Objects.requireNonNull(running).wasSignalled()) {
+      call.note("Note: run " + runName + " was told to stop, and is not recorded");
+      throw new UnsuccessfulRun(code);
+    } else if (code != 0) {
+      throw new UnsuccessfulRun(code);
+    }
+  }
+
+  /** Ends a run without a record, and carries the command's exit code. */
+  private static final class UnsuccessfulRun extends Exception {
+    private static final long serialVersionUID = 1;
+
+    final int code;
+
+    UnsuccessfulRun(int code) {
+      super("the command has exited with " + code);
+      this.code = code;
     }
   }
 

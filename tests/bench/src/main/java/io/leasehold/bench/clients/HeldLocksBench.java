@@ -8,6 +8,7 @@ import io.leasehold.bench.cluster.MemberDisks;
 import io.leasehold.bench.measure.ProcessInfo;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.harness.Background;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,6 @@ import picocli.CommandLine.Parameters;
  * share of the caches.
  */
 @Command(name = "client-holds", description = "measure a member's heap for each lock of a client")
-@SuppressWarnings("deprecation") // It keeps locks without any work.
 public final class HeldLocksBench implements Runnable {
   private static final Duration TTL = Duration.ofMinutes(10);
   private static final int IN_FLIGHT = 256;
@@ -53,7 +53,8 @@ public final class HeldLocksBench implements Runnable {
     while (holds.size() < count) {
       List<CompletableFuture<Optional<Hold>>> taking = new ArrayList<>();
       for (int i = holds.size(); i < Math.min(count, holds.size() + IN_FLIGHT); i++) {
-        taking.add(client.tryHoldAsync("orders/" + i, Duration.ZERO, TTL));
+        String lock = "orders/" + i;
+        taking.add(Background.call(() -> client.tryHold(lock, Duration.ZERO, TTL)));
       }
       taking.forEach(hold -> holds.add(hold.join().orElseThrow()));
     }

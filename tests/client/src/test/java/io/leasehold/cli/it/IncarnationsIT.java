@@ -10,8 +10,8 @@ import io.leasehold.client.Bytes;
 import io.leasehold.client.Hold;
 import io.leasehold.client.KeyCache;
 import io.leasehold.client.KeyRange;
+import io.leasehold.client.LeadOptions;
 import io.leasehold.client.Leader;
-import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaderView;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseState;
@@ -22,6 +22,8 @@ import io.leasehold.client.Priority;
 import io.leasehold.client.Session;
 import io.leasehold.client.WatchEvent;
 import io.leasehold.client.Watcher;
+import io.leasehold.client.it.Candidate;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
@@ -45,7 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Tag("tools")
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class IncarnationsIT {
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final Duration TTL = Duration.ofMinutes(3);
@@ -95,7 +96,8 @@ final class IncarnationsIT {
         Session a = clientA.openSession(TTL)) {
       assertThat(a.lock("one").tryLock()).isTrue();
       assertThat(a.lock("two").tryLock()).isTrue();
-      CompletableFuture<Optional<Hold>> waiting = clientB.tryHoldAsync("two", TTL, TTL);
+      CompletableFuture<Optional<Hold>> waiting =
+          Background.call(() -> clientB.tryHold("two", TTL, TTL));
       Conditions.await("B waits", SOON, () -> count(clientA, "two/") == 2);
       Path file = save(cluster);
       a.lock("one").unlock();
@@ -215,9 +217,14 @@ final class IncarnationsIT {
     try (LoopbackCluster cluster = cluster("cluster");
         LeaseClient client = LeaseClient.connect(cluster.endpoints());
         Hold holder = client.tryHold("e", SOON, TTL).orElseThrow();
-        LeaderElection better =
-            client.campaign(
-                "e", "better", TTL, Priority.of(1).after(Duration.ofMillis(50)), event -> {})) {
+        Candidate better =
+            new Candidate(
+                client,
+                "e",
+                LeadOptions.defaults()
+                    .ttl(TTL)
+                    .value("better")
+                    .priority(Priority.of(1).after(Duration.ofMillis(50))))) {
       Conditions.await("it waits", SOON, () -> count(client, "e/") == 2);
       restoreInto(cluster, save(cluster));
       Read newest = Read.of(KeyRange.prefix(Bytes.of("e/"))).order(Operation.Order.NEWEST_FIRST);
@@ -225,7 +232,7 @@ final class IncarnationsIT {
           "it waits again",
           SOON,
           () -> client.keys().read(newest).entries().get(0).createRevision() > BUMPED);
-      var worse = client.tryHoldAsync("e", TTL, TTL);
+      var worse = Background.call(() -> client.tryHold("e", TTL, TTL));
       Conditions.await("another waits", SOON, () -> count(client, "e/") == 3);
       var unused =
           client
@@ -238,7 +245,7 @@ final class IncarnationsIT {
         assertThat(next.handOverRequested().get(SOON.toSeconds(), TimeUnit.SECONDS).reason())
             .contains("priority 1");
       }
-      assertThat(better.awaitLeadership(SOON)).isTrue();
+      assertThat(better.nextTerm(SOON)).isPresent();
     }
   }
 }

@@ -18,6 +18,7 @@ import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LossReason;
 import io.leasehold.client.Session;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.Server;
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a client's leases and locks during member failures. */
 @Tag("tools")
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class ClientFailoverIT extends WithClient {
   private static final int LEASES = 10_000;
   private static final int GRANTS_AT_ONCE = 250;
@@ -181,7 +181,7 @@ final class ClientFailoverIT extends WithClient {
     Hold holder = client.tryHold("f/pass", Duration.ZERO, SOON).orElseThrow();
     List<CompletableFuture<Optional<Hold>>> waiters = new ArrayList<>();
     for (int i = 0; i < 2 * cluster.members().size(); i++) {
-      waiters.add(client.tryHoldAsync("f/pass", Duration.ofMinutes(3), SOON));
+      waiters.add(Background.call(() -> client.tryHold("f/pass", Duration.ofMinutes(3), SOON)));
       awaitQueue("f/pass/", i + 2);
     }
     Iterator<Long> tokens =

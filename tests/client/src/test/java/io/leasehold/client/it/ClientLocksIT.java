@@ -12,6 +12,7 @@ import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LossReason;
 import io.leasehold.client.MemberStatus;
 import io.leasehold.client.Session;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Etcdctl;
@@ -33,10 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests locks through the client. */
-@SuppressWarnings({
-  "LockNotBeforeTry", // the sessions end with the test, and their locks with them
-  "deprecation" // Deprecated calls must keep working.
-})
+@SuppressWarnings("LockNotBeforeTry") // the sessions end with the test, and their locks with them
 final class ClientLocksIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
 
@@ -254,7 +252,7 @@ final class ClientLocksIT extends WithClient {
       awaitQueue("l/mixed/", 2);
       List<CompletableFuture<Optional<Hold>>> waiting = new ArrayList<>();
       for (int i = 0; i < 20; i++) {
-        waiting.add(client.tryHoldAsync("l/mixed", SOON, TTL));
+        waiting.add(Background.call(() -> client.tryHold("l/mixed", SOON, TTL)));
       }
       awaitQueue("l/mixed/", 22);
       List<Long> leases = entries("l/mixed/").stream().map(KeyEntry::leaseId).toList();
@@ -301,7 +299,7 @@ final class ClientLocksIT extends WithClient {
         LeaseClient linked = LeaseClient.builder(link.endpoint()).discoverMembers(false).build()) {
       linked.tryHold("l/unanswered", Duration.ZERO, SOON).orElseThrow().close();
       link.dropAnswers();
-      var taking = linked.tryHoldAsync("l/unanswered", Duration.ZERO, SOON);
+      var taking = Background.call(() -> linked.tryHold("l/unanswered", Duration.ZERO, SOON));
       awaitQueue("l/unanswered/", 1);
       long token = entries("l/unanswered/").get(0).createRevision();
       assertThat(taking).isNotDone();

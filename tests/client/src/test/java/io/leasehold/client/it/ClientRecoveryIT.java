@@ -12,6 +12,7 @@ import io.leasehold.client.LossReason;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Partitions;
 import io.leasehold.client.RefusedException;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.sockets.HostPort;
@@ -36,10 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 @Tag("tools")
-@SuppressWarnings({
-  "NullAway.Init",
-  "deprecation" // Deprecated calls must keep working.
-})
+@SuppressWarnings("NullAway.Init")
 final class ClientRecoveryIT {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration SHORT_TTL = Duration.ofSeconds(3);
@@ -132,7 +130,7 @@ final class ClientRecoveryIT {
   void aWaitStartsOverWhenItsLeaseEndedBeforeAnyResponseCame() throws Exception {
     client.tryHold("a/free", SOON, LONG).orElseThrow().close();
     dropsResponses = true;
-    var taking = client.tryHoldAsync("a/free", LONG, SHORT_TTL);
+    var taking = Background.call(() -> client.tryHold("a/free", LONG, SHORT_TTL));
     Conditions.await("the key is created", SOON, () -> count("a/free/") == 1);
     Conditions.await("its lease expires", SOON, () -> count("a/free/") == 0);
     heal();

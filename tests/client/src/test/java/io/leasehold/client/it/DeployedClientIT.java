@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the shaded jar in an application that is a module, or that a server loads and unloads. */
 @Tag("tools")
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class DeployedClientIT extends WithClient {
   private static final String MAIN =
       """
@@ -35,11 +34,11 @@ final class DeployedClientIT extends WithClient {
     public static void main(String[] endpoints) throws Exception {
       Duration time = Duration.ofSeconds(60);
       try (LeaseClient client = LeaseClient.builder(endpoints).requestTimeout(time).build()) {
-        client.tryHoldAsync("app", time, time).get().orElseThrow();
+        client.tryHold("app", time, time).orElseThrow();
         client.holder("app").orElseThrow();
         client.<java.sql.SQLException>withLock("app-work", hold -> {});
         client.lead("app-lead", hold -> Thread.sleep(60_000));
-        client.campaign("app-leader", "me", time, event -> {});
+        client.withLockAsync("app-async", java.util.concurrent.CompletableFuture::completedFuture).get();
         client.cache("app", entries -> {});
       }
     }

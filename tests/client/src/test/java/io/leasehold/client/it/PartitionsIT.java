@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Partitions;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Server;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests instances that share partitions, each with its own client. */
 @Tag("tools")
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class PartitionsIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration GRACE = Duration.ofSeconds(5);
@@ -128,7 +128,7 @@ final class PartitionsIT extends WithClient {
     Assumptions.assumeTrue(server == Server.LEASEHOLD);
     int unused = join("asked", 2);
     String lock = "asked/partitions/1";
-    var waiter = client.tryHoldAsync(lock, SOON, TTL);
+    var waiter = Background.call(() -> client.tryHold(lock, SOON, TTL));
     awaitQueue(lock + "/", 2);
     assertThat(client.handOver(lock).request().isTold()).isTrue();
     try (Hold hold = waiter.get().orElseThrow()) {

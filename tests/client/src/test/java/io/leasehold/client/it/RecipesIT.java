@@ -3,15 +3,13 @@ package io.leasehold.client.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.Bytes;
-import io.leasehold.client.ElectionEvent;
-import io.leasehold.client.ElectionEvent.Deposed;
-import io.leasehold.client.ElectionEvent.Elected;
+import io.leasehold.client.Hold;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.Leader;
-import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaderView;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseEvent;
+import io.leasehold.client.LossReason;
 import io.leasehold.client.OnLoss;
 import io.leasehold.client.Registration;
 import io.leasehold.client.ServiceInstance;
@@ -28,57 +26,49 @@ import org.junit.jupiter.api.Test;
 
 /** Tests sessions, elections and the service registry through the client. */
 @Tag("tools")
-@SuppressWarnings("deprecation") // Deprecated calls must keep working.
 final class RecipesIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
 
   @Test
-  void leadershipPassesFromCandidateToCandidateInOrder() {
-    List<ElectionEvent> heard = new CopyOnWriteArrayList<>();
+  void leadershipPassesFromCandidateToCandidateInOrder() throws Exception {
     List<Optional<Leader>> observed = new CopyOnWriteArrayList<>();
     try (LeaseClient other = LeaseClient.connect(cluster.endpoints());
         LeaderView view = client.observe("e/pass", observed::add)) {
-      LeaderElection first = client.campaign("e/pass", "first", TTL, heard::add);
-      Conditions.await("the first leads", SOON, first::isLeader);
-      long token = first.fencingToken();
-      LeaderElection second = other.campaign("e/pass", "second", TTL, event -> {});
+      Candidate first = new Candidate(client, "e/pass", "first", TTL);
+      Hold term = first.nextTerm(SOON).orElseThrow();
+      Candidate second = new Candidate(other, "e/pass", "second", TTL);
       awaitQueue("e/pass/", 2);
       assertThat(second.isLeader()).isFalse();
-      first.resign();
-      Conditions.await("the second leads", SOON, second::isLeader);
-      assertThat(second.fencingToken()).isGreaterThan(token);
+
+      term.close();
+      long token = second.nextTerm(SOON).orElseThrow().fencingToken();
+      assertThat(token).isGreaterThan(term.fencingToken());
       assertThat(first.isLeader()).isFalse();
-      assertThat(heard).containsExactly(new Elected(token), new Deposed("resigned"));
       Conditions.await(
           "the observer knows",
           SOON,
-          () -> view.leader().equals(Optional.of(new Leader("second", second.fencingToken()))));
-      second.close();
-      Conditions.await("the first leads again", SOON, first::isLeader);
-      assertThat(first.fencingToken()).isGreaterThan(token);
-      first.close();
-      Conditions.await("nobody leads", SOON, () -> view.leader().isEmpty());
-      Conditions.await("the end is told", SOON, () -> heard.size() == 4);
-      assertThat(heard.get(3)).isEqualTo(new Deposed("closed"));
-    }
-    assertThat(observed).contains(Optional.of(new Leader("first", firstToken(heard))));
-  }
+          () -> view.leader().equals(Optional.of(new Leader("second", token))));
 
-  private static long firstToken(List<ElectionEvent> heard) {
-    return ((Elected) heard.get(0)).fencingToken();
+      second.close();
+      Hold last = first.nextTerm(SOON).orElseThrow();
+      assertThat(last.fencingToken()).isGreaterThan(token);
+      first.close();
+      assertThat(last.isHeld()).isFalse();
+      Conditions.await("nobody leads", SOON, () -> view.leader().isEmpty());
+      assertThat(observed).contains(Optional.of(new Leader("first", term.fencingToken())));
+    }
   }
 
   @Test
-  void leaderWhoseLeaseIsRevokedIsDeposedAndCampaignsAgain() {
-    List<ElectionEvent> heard = new CopyOnWriteArrayList<>();
-    try (LeaderElection candidate = client.campaign("e/revoked", "me", TTL, heard::add)) {
-      Conditions.await("it leads", SOON, candidate::isLeader);
-      long token = candidate.fencingToken();
-      long lease = entries("e/revoked/").get(0).leaseId();
-      client.leases().revoke(lease);
-      Conditions.await("it leads again", SOON, () -> heard.size() == 3 && candidate.isLeader());
-      assertThat(heard.get(1)).isInstanceOf(Deposed.class);
-      assertThat(candidate.fencingToken()).isGreaterThan(token);
+  void leaderWhoseLeaseIsRevokedIsDeposedAndCampaignsAgain() throws Exception {
+    try (Candidate candidate = new Candidate(client, "e/revoked", "me", TTL)) {
+      Hold term = candidate.nextTerm(SOON).orElseThrow();
+
+      client.leases().revoke(entries("e/revoked/").get(0).leaseId());
+
+      assertThat(candidate.nextTerm(SOON).orElseThrow().fencingToken())
+          .isGreaterThan(term.fencingToken());
+      assertThat(term.lost().get()).isEqualTo(LossReason.REVOKED);
     }
   }
 

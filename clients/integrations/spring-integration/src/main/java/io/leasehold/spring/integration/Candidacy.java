@@ -1,13 +1,12 @@
 package io.leasehold.spring.integration;
 
-import io.leasehold.client.ElectionEvent;
-import io.leasehold.client.ElectionEvent.AtRisk;
-import io.leasehold.client.ElectionEvent.Deposed;
-import io.leasehold.client.ElectionEvent.Elected;
-import io.leasehold.client.LeaderElection;
+import io.leasehold.client.Hold;
+import io.leasehold.client.LeadOptions;
+import io.leasehold.client.Leadership;
 import io.leasehold.client.LeaseClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,22 +19,23 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
  * Campaigns in one election, from start to stop, and notifies a candidate when it gains or loses
  * leadership.
  *
- * <p>The election's listener thread begins and ends each leadership. Each has its own thread for
- * {@link Candidate#onGranted}, which may do the leader's work.
+ * <p>Each term has a notifier thread, which begins and ends it, and a worker thread for {@link
+ * Candidate#onGranted}, which may do the leader's work.
  */
-@SuppressWarnings("deprecation") // Spring Integration needs the events of a campaign.
 final class Candidacy implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
 
   /** For how long a candidate may react to its interrupt before leadership is revoked anyway. */
   private static final Duration REACTION = Duration.ofMillis(250);
 
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(15);
+
   private final LeaseLeaderInitiator initiator;
   private final Candidate candidate;
   private final Duration ttl;
-  private final CompletableFuture<LeaderElection> election = new CompletableFuture<>();
+  private final CompletableFuture<Leadership> leadership = new CompletableFuture<>();
 
-  /** Written by the election's listener thread. */
+  /** Written by the notifier thread. */
   private volatile @Nullable Term term;
 
   /** The thread that closes this. */
@@ -48,7 +48,8 @@ final class Candidacy implements AutoCloseable {
   }
 
   void stand(LeaseClient client, String name) {
-    election.complete(client.campaign(name, candidate.getId(), ttl, this::on));
+    LeadOptions options = LeadOptions.defaults().ttl(ttl).value(candidate.getId());
+    leadership.complete(client.lead(name, options, this::serve));
   }
 
   Context context() {
@@ -56,34 +57,33 @@ final class Candidacy implements AutoCloseable {
     return current == null ? new LeaseLeaderInitiator.NoLeadership(candidate.getRole()) : current;
   }
 
-  /** Runs on the election's listener thread. */
-  private void on(ElectionEvent event) {
-    Term current = term;
-    if (event instanceof Elected) {
-      Term begun = new Term();
-      term = begun;
-      begun.worker.start();
-    } else if (current == null) {
-      LOG.trace("{} tells nothing to one who does not lead", event);
-    } else if (event instanceof AtRisk) {
-      current.revoke();
-      // Once revoked here, leadership passes to another candidate, even if the lease recovers.
-      election.join().resign();
-    } else if (event instanceof Deposed) {
-      current.revoke();
-      term = null;
-      // Another candidate leads when this returns.
-      if (!current.hasEndedWithin(ttl)) {
-        LOG.warn("the candidate for {} still works after its term", candidate.getRole());
-      }
-    }
+  /**
+   * Runs a term on another thread than the guarded work's, where the client would refuse the locks
+   * and transactions of listeners after a stop. Another candidate leads when this returns.
+   */
+  private void serve(Hold hold) {
+    inThread("notifier", () -> new Term(hold).run()).join();
+  }
+
+  private CompletableFuture<Void> inThread(String job, Runnable task) {
+    return CompletableFuture.runAsync(
+        task,
+        run -> {
+          Thread thread = new Thread(run, "leasehold-" + job + "-" + candidate.getRole());
+          thread.setDaemon(true);
+          thread.start();
+        });
   }
 
   /** Resigns leadership. The candidate itself may call this, and then does not wait for itself. */
   @Override
   public void close() {
     closer = Thread.currentThread();
-    election.join().close();
+    CompletableFuture<Void> closed = inThread("resign", leadership.join()::close);
+    Term current = term;
+    if (current == null || !current.notifier.equals(closer)) {
+      closed.completeOnTimeout(null, CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+    }
   }
 
   private void publish(Consumer<LeaderEventPublisher> event) {
@@ -100,11 +100,29 @@ final class Candidacy implements AutoCloseable {
 
   /** One term of leadership. */
   private final class Term implements Context {
-    final Thread worker = new Thread(this::lead, "leasehold-leader-" + candidate.getRole());
+    private final Hold hold;
+    final Thread notifier = Thread.currentThread();
+    private final Thread worker = new Thread(this::lead, "leasehold-leader-" + candidate.getRole());
     private volatile boolean isOver;
 
     /** Whether the leadership was revoked while the worker still ran. */
     private volatile boolean isRevokedUnderWork;
+
+    Term(Hold hold) {
+      this.hold = hold;
+    }
+
+    /** Runs on the notifier thread, until the lease is at risk or the term is given up. */
+    void run() {
+      term = this;
+      worker.start();
+      hold.atRisk().join();
+      revoke();
+      if (!hasEndedWithin(ttl)) {
+        LOG.warn("the candidate for {} still works after its term", getRole());
+      }
+      term = null;
+    }
 
     /** Runs on the worker thread. */
     private void lead() {
@@ -131,11 +149,8 @@ final class Candidacy implements AutoCloseable {
       }
     }
 
-    /** Ends the leadership, once. Runs on the election's listener thread. */
-    void revoke() {
-      if (isOver) {
-        return;
-      }
+    /** Ends the leadership. Runs on the notifier thread. */
+    private void revoke() {
       isOver = true;
       if (!worker.equals(closer)) {
         worker.interrupt();
@@ -164,13 +179,13 @@ final class Candidacy implements AutoCloseable {
 
     @Override
     public boolean isLeader() {
-      return !isOver && election.join().isLeader();
+      return !isOver && hold.isHeld();
     }
 
     @Override
     public void yield() {
       if (!isOver) {
-        election.join().resign();
+        hold.release();
       }
     }
 

@@ -13,7 +13,6 @@ public final class HandOvers {
   private final HeldKey held;
   private final CompletableFuture<HandOverRequest> first = new CompletableFuture<>();
   private volatile @Nullable HandOverRequest latest;
-  private volatile boolean isHeeded;
 
   /** Whether the holder has seen a request, or has a future that shows it. */
   private volatile boolean isObserved;
@@ -67,25 +66,21 @@ public final class HandOvers {
     return known == null ? first : CompletableFuture.completedFuture(known);
   }
 
-  /** As {@link #request}, for the holder's code, which from now on decides when to release. */
+  /**
+   * As {@link #request}, for the holder's code, which can stop because of the request from now on.
+   */
   public CompletableFuture<HandOverRequest> heed() {
-    isHeeded = true;
     isObserved = true;
     return request();
   }
 
   /** As {@link #heed}, but only returns whether there is a request now. */
   public boolean poll() {
-    isHeeded = true;
     return request().isDone() && heed().isDone();
   }
 
   /** Returns whether the holder's code can have stopped because of a request. */
   boolean isKnownToHolder() {
     return isObserved && request().isDone();
-  }
-
-  public boolean isHeeded() {
-    return isHeeded;
   }
 }

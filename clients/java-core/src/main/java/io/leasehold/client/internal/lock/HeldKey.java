@@ -358,7 +358,7 @@ public final class HeldKey {
   }
 
   /** Counts as released from now on; deletes nothing. */
-  public void giveUp() {
+  private void giveUp() {
     releaser.compareAndSet(null, Thread.currentThread());
     end(isOverLimit() ? LossReason.EXPIRED : lease.kept().lossReason().orElse(LossReason.CLOSED));
   }

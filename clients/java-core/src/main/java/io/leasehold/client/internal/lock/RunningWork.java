@@ -34,15 +34,6 @@ public final class RunningWork {
     return List.copyOf(all);
   }
 
-  /**
-   * Counts the calling thread's work as ended: that thread waits itself until all work has ended.
-   */
-  public void leaveOutCaller() {
-    list().stream()
-        .filter(work -> !work.isOfAnotherThread())
-        .forEach(work -> work.end.complete(null));
-  }
-
   synchronized boolean isEmpty() {
     return all.isEmpty();
   }
