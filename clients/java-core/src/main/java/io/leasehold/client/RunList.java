@@ -24,7 +24,7 @@ record RunList(List<Line> lines) {
    * Holds the line of one run.
    *
    * @param origin null unless its name has come from a schedule
-   * @param isBare whether it has no further field, like the lines of 0.6
+   * @param isBare whether it has no further field, so that only the list records its run
    */
   record Line(String text, RecordedRun run, @Nullable Origin origin, boolean isBare) {
     static Line of(RecordedRun run, String... further) {

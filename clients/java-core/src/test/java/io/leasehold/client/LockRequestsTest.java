@@ -2,6 +2,7 @@ package io.leasehold.client;
 
 import static io.leasehold.client.DistributedLockTest.assertLost;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.leasehold.api.v1.AcquireRequest;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the requests that locks send to the lock service, with unknown outcomes and failover. */
 @Timeout(60)
@@ -390,15 +393,43 @@ final class LockRequestsTest {
   }
 
   @Test
-  void aRequestThatTheClusterVersionRejectsFallsBackToTheRecipe() {
-    cluster.fail(Kind.COMMIT, Status.UNIMPLEMENTED);
-    DistributedLock lock = session().lock("l");
+  void anInvalidRequestFailsAndIsNotRepeatedByTheRecipe() {
+    String reason = "leasehold: invalid lock request: the name is empty";
+    cluster.fail(Kind.COMMIT, Status.INVALID_ARGUMENT.withDescription(reason));
 
-    assertThat(lock.tryLock()).isTrue();
-    assertThat(lock.release()).isTrue();
-    assertThat(lock.tryLock()).isTrue();
+    assertThatThrownBy(() -> take("l")).isInstanceOf(RefusedException.class).hasMessage(reason);
 
-    assertThat(requests()).hasSize(1);
+    assertThat(cluster.queue("l/")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RESOURCE_EXHAUSTED, leasehold: a limit is reached",
+    "PERMISSION_DENIED, HTTP status code 403"
+  })
+  void aRefusedStreamFailsItsLockAndTheNextLockUsesTheService(Status.Code code, String reason)
+      throws Exception {
+    network.lockStreamRefusal = code.toStatus().withDescription(reason);
+
+    assertThatThrownBy(() -> take("l")).isInstanceOf(RefusedException.class).hasMessage(reason);
+    assertThat(cluster.queue("l/")).isEmpty();
+
+    network.lockStreamRefusal = Status.OK;
+    Hold hold = take("l");
+    cluster.member.handOver("l", "deploy", Duration.ZERO);
+    assertThat(hold.handOverRequested()).succeedsWithin(Duration.ofSeconds(20));
+  }
+
+  /**
+   * A cluster that was restored from etcd by the former release does so while it lacks a member.
+   */
+  @Test
+  void aMemberThatCannotServeLocksYetIsUsedByTheRecipe() throws Exception {
+    network.lockStreamRefusal =
+        Status.UNIMPLEMENTED.withDescription(
+            "leasehold: the service Locks needs all members to run this release");
+
+    assertThat(take("l").release()).isTrue();
   }
 
   @Test
@@ -460,10 +491,10 @@ final class LockRequestsTest {
   }
 
   @Test
-  void holdsThatAreClosedByTheirAsynchronousWorkShareThreads() {
+  void aBurstOfAsynchronousWorkSharesThreads() {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     network.setReady(false);
-    var closed =
+    var calls =
         IntStream.range(0, 3000)
             .mapToObj(
                 i ->
@@ -471,11 +502,11 @@ final class LockRequestsTest {
                         .runAsync(
                             hold -> {
                               threads.add(Thread.currentThread());
-                              return CompletableFuture.completedFuture(hold.release());
+                              return CompletableFuture.completedFuture(hold.isHeld());
                             }))
             .toList();
     network.setReady(true);
-    closed.forEach(CompletableFuture::join);
+    assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(Duration.ofSeconds(20)));
     assertThat(threads.size()).isLessThan(200);
   }
 

@@ -70,9 +70,8 @@ final class HandOverCommandTest {
   }
 
   @Test
-  void anOlderMemberIsNamedAsTheCause() throws Exception {
-    assertThat(run("hand-over job").err()).contains("needs release 0.3 on all members");
-    assertThat(run("partitions").err()).contains("needs release 0.3 on all members");
+  void aMemberThatLacksACallIsNotTakenForEtcd() throws Exception {
+    assertThat(run("hand-over job").err()).contains("Locks/HandOver").doesNotContain("etcd");
   }
 
   @Test

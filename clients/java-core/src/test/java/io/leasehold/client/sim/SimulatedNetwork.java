@@ -47,6 +47,9 @@ public final class SimulatedNetwork implements Network {
   /** Whether new streams find the lock service. */
   public volatile boolean hasLockService = true;
 
+  /** The status with which a member that has the lock service refuses new streams; OK for none. */
+  public volatile Status lockStreamRefusal = Status.OK;
+
   /** Whether requests for progress are answered, which etcd does not always do. */
   public volatile boolean reportsProgress = true;
 
@@ -138,6 +141,8 @@ public final class SimulatedNetwork implements Network {
       lockStreams.incrementAndGet();
       if (!hasLockService) {
         call.end(Status.UNIMPLEMENTED);
+      } else if (!lockStreamRefusal.isOk()) {
+        call.end(lockStreamRefusal);
       }
     }
   }

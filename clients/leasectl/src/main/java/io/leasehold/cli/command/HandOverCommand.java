@@ -46,12 +46,12 @@ final class HandOverCommand {
             .build();
     // Without a token, a second attempt could hit the next holder.
     Repeat repeat = flags.has("token") ? Repeat.SAFE : Repeat.NEVER;
-    HandOverResponse answer = call.sendRecent(LocksGrpc.getHandOverMethod(), request, repeat);
+    HandOverResponse answer = call.sendToLeasehold(LocksGrpc.getHandOverMethod(), request, repeat);
     call.printResponse(answer, InsightCommands.printer(call).handOver(request, answer));
     if (!answer.getIsTold()) {
       call.note(
           "Warning: the holder cannot be told, so it will not release because of this request. It"
-              + " uses etcd's client, one of Leasehold 0.2, or a call without a stream.");
+              + " uses etcd's client, or a call without a stream.");
     }
   }
 

@@ -110,10 +110,10 @@ final class InsightCommands {
       throws InterruptedException {
     call.arguments(
         0, 0, command + " command takes no arguments; to filter by name, use --contains");
-    List<HoldKind> wanted = List.of(kinds);
+
     HoldsRequest.Builder request =
         HoldsRequest.newBuilder()
-            .addAllKinds(wanted)
+            .addAllKinds(List.of(kinds))
             .setContains(call.flags().text("contains"))
             .setLimit(PAGE)
             .setWithAcquired(true);
@@ -123,10 +123,7 @@ final class InsightCommands {
       page = call.ask(InsightGrpc.getHoldsMethod(), request.build());
       for (HoldsResponse.Group group : page.getGroupsList()) {
         request.setAfter(group.getName());
-        // Members of release 0.2.0 ignore the kinds.
-        if (wanted.contains(group.getKind())) {
-          all.addGroups(group);
-        }
+        all.addGroups(group);
       }
       all.setIsStale(all.getIsStale() || page.getIsStale()).setIsFiltered(page.getIsFiltered());
     } while (page.getMore());
@@ -158,7 +155,7 @@ final class InsightCommands {
     String name =
         String.join("", call.arguments(0, 1, "partitions command takes at most one name"));
     PartitionsResponse answer =
-        call.sendRecent(
+        call.sendToLeasehold(
             InsightGrpc.getPartitionsMethod(),
             PartitionsRequest.newBuilder().setName(name).build(),
             FailoverClient.Repeat.SAFE);
@@ -180,15 +177,11 @@ final class InsightCommands {
             InsightGrpc.getEndingSoonMethod(),
             EndingSoonRequest.newBuilder().setLimit(LEASES_MAX).build());
     call.print(isJson(call) ? InsightPrinter.json(answer) : InsightPrinter.leases(answer));
-    // Members of release 0.2.0 stop after one page, and report no total.
-    if (answer.getMore() || (answer.getTotal() == 0 && answer.getLeasesCount() == PAGE)) {
+    if (answer.getMore()) {
       call.note(
-          "Showing only the %s that would expire soonest (%s). leasectl lease list prints all IDs."
+          "Showing only the %s that would expire soonest (of %s). leasectl lease list prints all IDs."
               .formatted(
-                  Words.count(answer.getLeasesCount(), "lease"),
-                  answer.getTotal() == 0
-                      ? "there may be more"
-                      : "of " + Words.number(answer.getTotal())));
+                  Words.count(answer.getLeasesCount(), "lease"), Words.number(answer.getTotal())));
     }
     if (answer.getIsFiltered()) {
       call.note("Note: only your own leases are listed.");

@@ -125,22 +125,18 @@ public final class Invocation implements AutoCloseable {
     return wire().call(method, request, FailoverClient.Repeat.NEVER);
   }
 
-  /** Sends a request that etcd and release 0.2 lack, and names that cause if it fails there. */
-  <Q, A> A sendRecent(MethodDescriptor<Q, A> method, Q request, FailoverClient.Repeat repeat)
+  /** Sends a request that etcd lacks, and names that cause if it fails there. */
+  <Q, A> A sendToLeasehold(MethodDescriptor<Q, A> method, Q request, FailoverClient.Repeat repeat)
       throws InterruptedException {
     try {
       return wire().call(method, request, repeat);
     } catch (WireException e) {
-      if (e.code() != Status.Code.UNIMPLEMENTED) {
-        throw e;
-      }
       // The words of gRPC for Go.
-      boolean isEtcd = String.valueOf(e.getMessage()).startsWith("unknown service");
-      throw CommandException.failed(
-          isEtcd
-              ? "this command needs Leasehold, but the server is etcd"
-              : "this command needs release 0.3 on all members; see leasectl endpoint status"
-                  + " --cluster --versions, and finish the upgrade");
+      if (e.code() == Status.Code.UNIMPLEMENTED
+          && String.valueOf(e.getMessage()).startsWith("unknown service")) {
+        throw CommandException.failed("this command needs Leasehold, but the server is etcd");
+      }
+      throw e;
     }
   }
 

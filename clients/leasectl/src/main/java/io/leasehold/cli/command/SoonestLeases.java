@@ -54,9 +54,7 @@ final class SoonestLeases {
         .getLeasesList()
         .forEach(
             lease -> holders.put(lease.getLeaseId(), InsightPrinter.holder(lease.getHolder(), "")));
-    // Members of release 0.2.0 report no total.
-    long total =
-        soonest.getTotal() > 0 || holders.isEmpty() ? soonest.getTotal() : list(call).size();
+    long total = soonest.getTotal();
     return new Leases(total, total, soonest.getIsFiltered(), lines(call, holders, shown), "");
   }
 

@@ -272,22 +272,13 @@ public final class LockExchange implements LockProtocol.Service {
     } else {
       from.acknowledge(call);
       remove(call);
-      if (code == Status.Code.UNIMPLEMENTED) {
-        availableNanos = clock.nanoTime() + UNAVAILABLE_NANOS;
-      }
-      // The recipes accept more than the service, such as an empty name.
-      if (code == Status.Code.UNIMPLEMENTED || code == Status.Code.INVALID_ARGUMENT) {
-        call.unsupported();
-      } else {
-        call.failed(Failures.refusal(status));
-      }
+      call.failed(Failures.refusal(status));
     }
   }
 
   private void ended(LockStream from, Status status) {
     LOG.debug("the stream of locks to {} ended: {}", from.endpoint.address(), status);
-    Status.Code code = status.getCode();
-    if (code == Status.Code.UNIMPLEMENTED && !from.hasAnswered) {
+    if (status.getCode() == Status.Code.UNIMPLEMENTED && !from.hasAnswered) {
       from.calls().forEach(from::acknowledge);
     }
     // A proxy also closes idle streams.
@@ -295,12 +286,11 @@ public final class LockExchange implements LockProtocol.Service {
     drop();
     // If the leader refuses a stream that has moved, the usual member still serves it.
     boolean isRefused = !Failures.isBroken(status) && !from.hasAnswered && !from.hasMoved;
-    if (isRefused && code == Status.Code.UNAUTHENTICATED && Failures.isInOwnWords(status)) {
-      removeAll().forEach(call -> call.failed(Failures.refusal(status)));
-    } else if (isRefused) {
-      // The recipes work without the service, or else report why the client is refused.
+    if (isRefused && status.getCode() == Status.Code.UNIMPLEMENTED) {
       availableNanos = clock.nanoTime() + UNAVAILABLE_NANOS;
       removeAll().forEach(LockCall::unsupported);
+    } else if (isRefused) {
+      removeAll().forEach(call -> call.failed(Failures.refusal(status)));
     } else if (!unsent.isEmpty()) {
       note(from, status);
       transport.endpoints.note(from.endpoint, status);

@@ -77,7 +77,7 @@ final class Recipe implements LockProtocol.Ticket {
   private Recipe join() {
     Bytes key = request.key();
     if (request.lock().priority() != 0) {
-      LOG.warn("{} waits without its priority: the cluster is etcd, or has members of 0.2", key);
+      LOG.warn("{} waits without its priority: the cluster lacks the lock service", key);
     }
     Read oldest = Read.of(queue.range()).order(Order.OLDEST_FIRST).limit(queue.permits());
     Txn txn =
