@@ -104,8 +104,8 @@ spec:
     rollingUpdate:
       # Without this field, a pod that is deleted while the rollout is held comes back with the old settings.
       partition: 0
-  # A member must stay ready for this long before the next one is restarted.
-  minReadySeconds: 10
+  # A member must stay ready for this long before the next one is restarted. A JVM caches addresses for 30 seconds.
+  minReadySeconds: 30
   selector:
     matchLabels:
       app.kubernetes.io/name: leasehold

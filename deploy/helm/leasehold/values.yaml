@@ -92,6 +92,10 @@ podDisruptionBudget:
 # none: rollouts are not guarded.
 rolloutGuard: hold
 
+# Seconds for which a restarted member must stay ready before a rollout restarts the next one. Keep it at least as long
+# as your clients cache DNS answers, which is 30 seconds in a JVM.
+minReadySeconds: 30
+
 # required: never schedule two members on one node, where they would fail together.
 # preferred: share a node only if there is no alternative.
 antiAffinity: required

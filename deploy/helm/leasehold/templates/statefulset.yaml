@@ -21,8 +21,8 @@ spec:
     rollingUpdate:
       # Without it, a pod that is deleted while the rollout is held comes back with the old settings.
       partition: 0
-  # A member must stay ready for this long before the next one is restarted.
-  minReadySeconds: 10
+  # A member must stay ready for this long before the next one is restarted. A JVM caches addresses for 30 seconds.
+  minReadySeconds: {{ .Values.minReadySeconds | default 30 }}
   selector:
     matchLabels:
       {{- include "leasehold.selector" . | nindent 6 }}

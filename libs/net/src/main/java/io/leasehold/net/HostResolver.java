@@ -55,14 +55,11 @@ public class HostResolver extends NameResolverProvider {
     return Address.parseEndpoint(target.getPath().substring(1));
   }
 
-  /**
-   * Asks the JDK for the addresses of a host, whose name may be spelled in another letter case.
-   * Blocks.
-   */
-  protected static StatusOr<List<EquivalentAddressGroup>> find(Address address, String spelling) {
+  /** Asks the JDK for the addresses of a host. Blocks. */
+  protected static StatusOr<List<EquivalentAddressGroup>> find(Address address) {
     try {
       return StatusOr.fromValue(
-          Arrays.stream(InetAddress.getAllByName(spelling))
+          Arrays.stream(InetAddress.getAllByName(address.host()))
               .map(one -> new EquivalentAddressGroup(new InetSocketAddress(one, address.port())))
               .toList());
     } catch (UnknownHostException e) {
@@ -114,7 +111,7 @@ public class HostResolver extends NameResolverProvider {
 
     private void resolve() {
       ResolutionResult result =
-          ResolutionResult.newBuilder().setAddressesOrError(find(address, address.host())).build();
+          ResolutionResult.newBuilder().setAddressesOrError(find(address)).build();
       args.getSynchronizationContext()
           .execute(
               () -> {

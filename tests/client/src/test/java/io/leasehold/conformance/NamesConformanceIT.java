@@ -35,8 +35,8 @@ final class NamesConformanceIT {
   private static final Duration TTL = Duration.ofSeconds(9);
   private static final Duration RESTART = Duration.ofSeconds(2);
 
-  /** A rollout waits this long after a member is back. */
-  private static final Duration READY = Duration.ofSeconds(3);
+  /** A rollout waits this long after a member is back, as the chart's does. */
+  private static final Duration READY = Pods.CACHE;
 
   private static final Duration SLOW_LOOKUP = Duration.ofSeconds(5);
 

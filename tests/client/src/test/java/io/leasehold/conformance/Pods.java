@@ -7,12 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Puts members behind one DNS name, each with a loopback address that a rollout replaces. One
@@ -20,6 +19,9 @@ import java.util.stream.Stream;
  */
 final class Pods implements AutoCloseable {
   static final String NAME = "members.leasehold.test";
+
+  /** Stands for the 30 seconds for which a JVM caches a name by default. */
+  static final Duration CACHE = Duration.ofSeconds(3);
 
   private final Path hosts;
   private final int port;
@@ -41,7 +43,7 @@ final class Pods implements AutoCloseable {
 
   /** Starts a client that looks the name up in a hosts file. */
   Adapter client(Adapter.Language language, Path file) {
-    String jvm = "'-Djdk.net.hosts.file=" + file + "'";
+    String jvm = "'-Djdk.net.hosts.file=" + file + "' -Dsun.net.inetaddr.ttl=" + CACHE.toSeconds();
     return new Adapter(
         language,
         "client",
@@ -75,22 +77,8 @@ final class Pods implements AutoCloseable {
 
   private void publish() throws IOException {
     Path next = Path.of(hosts + ".next");
-    Files.write(next, addresses().stream().map(address -> address + " " + spellings()).toList());
+    Files.write(next, addresses().stream().map(address -> address + " " + NAME).toList());
     Files.move(next, hosts, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  /**
-   * Returns the name in many letter cases. Unlike DNS, the JVM's reader of hosts files heeds them.
-   */
-  private static String spellings() {
-    Stream<String> starts = Stream.of("");
-    int dot = NAME.indexOf('.');
-    for (int i = 0; i < dot; i++) {
-      char letter = NAME.charAt(i);
-      starts =
-          starts.flatMap(start -> Stream.of(start + letter, start + Character.toUpperCase(letter)));
-    }
-    return starts.map(start -> start + NAME.substring(dot)).collect(Collectors.joining(" "));
   }
 
   private TcpRelay.Filter filter(String address, HostPort member) {

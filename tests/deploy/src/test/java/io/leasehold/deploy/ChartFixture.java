@@ -167,6 +167,8 @@ abstract class ChartFixture {
             .withNamespace(NAMESPACE)
             .withTimeout((int) SOON.toSeconds())
             .withKubeConfig(api.kubeconfig());
+    // No client of these tests caches addresses.
+    upgrade.set("minReadySeconds", 10);
     for (int i = 0; i < values.length; i += 2) {
       upgrade.set((String) values[i], values[i + 1]);
     }

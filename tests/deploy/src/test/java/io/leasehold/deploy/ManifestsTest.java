@@ -169,6 +169,9 @@ final class ManifestsTest {
     assertThat(manifests.members().getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
     assertThat(manifests.members().getSpec().getUpdateStrategy().getType())
         .isEqualTo("RollingUpdate");
+    assertThat(manifests.members().getSpec().getMinReadySeconds())
+        .as("a rollout waits for the JVM's cache of addresses")
+        .isEqualTo(30);
     assertThat(
             manifests
                 .all(PodDisruptionBudget.class)

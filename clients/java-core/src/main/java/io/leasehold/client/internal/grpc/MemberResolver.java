@@ -38,7 +38,7 @@ final class MemberResolver extends HostResolver {
 
   /** Leaves the name to the JVM's proxy if it has one, as gRPC's own resolver does. */
   private static StatusOr<List<EquivalentAddressGroup>> query(
-      Address address, String spelling, ProxyDetector proxies) {
+      Address address, ProxyDetector proxies) {
     try {
       ProxiedSocketAddress proxied =
           Address.isHostOfUri(address.bracketedHost())
@@ -46,7 +46,7 @@ final class MemberResolver extends HostResolver {
                   InetSocketAddress.createUnresolved(address.bracketedHost(), address.port()))
               : null;
       return proxied == null
-          ? find(address, spelling)
+          ? find(address)
           : StatusOr.fromValue(List.of(new EquivalentAddressGroup(proxied)));
     } catch (IOException | RuntimeException e) {
       return unresolved(address, e);
@@ -78,11 +78,7 @@ final class MemberResolver extends HostResolver {
       listener = results;
       Executor threads = Objects.requireNonNull(args.getOffloadExecutor());
       lookup.subscribe(
-          onLookup,
-          new NameLookup.Source(
-              address.host(),
-              threads,
-              spelling -> query(address, spelling, args.getProxyDetector())));
+          onLookup, new NameLookup.Source(threads, () -> query(address, args.getProxyDetector())));
       onLookup.run();
     }
 

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,20 +25,13 @@ final class NameLookup {
   /** Without a failure, a name that is in use is looked up again after this time. */
   private static final long FRESH_NANOS = Duration.ofSeconds(30).toNanos();
 
-  /**
-   * Holds a name, a blocking query for the addresses of its spellings, and an executor with a
-   * thread for it.
-   */
-  record Source(
-      String host,
-      Executor executor,
-      Function<String, StatusOr<List<EquivalentAddressGroup>>> query) {}
+  /** Holds a blocking query for the name's addresses, and an executor with a thread for it. */
+  record Source(Executor executor, Supplier<StatusOr<List<EquivalentAddressGroup>>> query) {}
 
   private final MonotonicClock clock;
   private final Owner owner;
   private final IntConsumer counted;
   private final MemberAddresses addresses;
-  private final FreshLookups fresh = new FreshLookups();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   /** Null until an endpoint of this name is used. */
@@ -103,7 +96,7 @@ final class NameLookup {
     from.executor()
         .execute(
             () -> {
-              counted.accept(store(fresh.find(from, clock.nanoTime())));
+              counted.accept(store(from.query().get()));
               listeners.forEach(Runnable::run);
             });
   }

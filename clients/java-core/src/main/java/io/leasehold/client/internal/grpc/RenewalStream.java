@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Streams renewals over gRPC, in batches if the member supports them, otherwise one by one as in
  * etcd. If a member rejects batches, single renewals follow on the same connection one round trip
- * later. Support is probed again after that stream ends, because the member may restart with
- * another version. Confined to the owner thread.
+ * later. Support is probed again after that stream ends, because another server may answer at the
+ * same address. Confined to the owner thread.
  */
 public final class RenewalStream implements KeepAliveEngine.Stream {
   private static final Logger LOG = LoggerFactory.getLogger(RenewalStream.class);

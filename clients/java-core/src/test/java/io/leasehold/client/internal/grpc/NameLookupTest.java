@@ -11,19 +11,15 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class NameLookupTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final String HOST = "lh-0.members";
   private static final String A = "192.0.2.1";
   private static final String B = "192.0.2.2";
   private static final String C = "192.0.2.3";
@@ -32,16 +28,13 @@ final class NameLookupTest {
   private final VirtualTime time = new VirtualTime();
   private final Queue<Runnable> queries = new ArrayDeque<>();
   private StatusOr<List<EquivalentAddressGroup>> answer;
-  private Function<String, StatusOr<List<EquivalentAddressGroup>>> resolver = spelling -> answer;
   private int endpoints;
   private int notifications;
   private final NameLookup lookup =
       new NameLookup(time, new VirtualOwner(time, Runnable::run), 7, count -> endpoints = count);
 
   NameLookupTest() {
-    lookup.subscribe(
-        () -> notifications++,
-        new NameLookup.Source(HOST, queries::add, spelling -> resolver.apply(spelling)));
+    lookup.subscribe(() -> notifications++, new NameLookup.Source(queries::add, () -> answer));
   }
 
   private static List<EquivalentAddressGroup> groups(String... literals) {
@@ -111,27 +104,6 @@ final class NameLookupTest {
     resolveTo(A);
     lookUp(StatusOr.fromStatus(Status.UNAVAILABLE));
     assertThat(assigned()).isEqualTo(groups(A));
-  }
-
-  @Test
-  void noSpellingIsRepeatedWhileTheJvmCachesIt() {
-    Map<String, StatusOr<List<EquivalentAddressGroup>>> cache = new HashMap<>();
-    resolver = spelling -> cache.computeIfAbsent(spelling, any -> answer);
-    for (int second = 0; second < 40; second++) {
-      resolveTo("192.0.2." + second);
-      assertThat(assigned()).isEqualTo(groups("192.0.2." + second));
-    }
-    assertThat(cache.keySet()).allMatch(HOST::equalsIgnoreCase);
-    lookUp(StatusOr.fromStatus(Status.UNAVAILABLE));
-    assertThat(assigned()).as("after a failure").isEqualTo(groups("192.0.2.39"));
-  }
-
-  @Test
-  void aResolverThatHeedsLetterCaseGetsTheNameAsItWasWritten() {
-    resolver = spelling -> spelling.equals(HOST) ? answer : StatusOr.fromStatus(Status.UNAVAILABLE);
-    resolveTo(A);
-    resolveTo(B);
-    assertThat(assigned()).isEqualTo(groups(B));
   }
 
   @Test
