@@ -315,7 +315,7 @@ public final class DistributedLock implements Lock {
    */
   public CompletableFuture<HandOverRequest> handOverRequested() {
     HeldKey key = ownKey();
-    return key.core().told(key.handOvers().heed());
+    return key.core().executors().asLeaseEvent(key.handOvers().heed());
   }
 
   /** Returns whether the lock is held in this session, and its holder was asked to hand over. */

@@ -189,7 +189,7 @@ public final class Hold implements AutoCloseable {
    * reason is {@link LossReason#CLOSED}. Call this method once and keep the future.
    */
   public CompletableFuture<LossReason> lost() {
-    return held.core().told(held.ended());
+    return held.core().executors().asLeaseEvent(held.ended());
   }
 
   /**
@@ -198,7 +198,7 @@ public final class Hold implements AutoCloseable {
    * process. Call this method once and keep the future.
    */
   public CompletableFuture<Void> atRisk() {
-    return held.core().told(held.stops().signal());
+    return held.core().executors().asLeaseEvent(held.stops().signal());
   }
 
   /**
@@ -209,7 +209,7 @@ public final class Hold implements AutoCloseable {
    * <p>{@link LeaseClient#lead} always stops its work on a request.
    */
   public CompletableFuture<HandOverRequest> handOverRequested() {
-    return held.core().told(held.handOvers().heed());
+    return held.core().executors().asLeaseEvent(held.handOvers().heed());
   }
 
   /** Returns whether the holder was asked to hand over; see {@link #handOverRequested}. */

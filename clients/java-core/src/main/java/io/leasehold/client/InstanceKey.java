@@ -8,7 +8,8 @@ import io.leasehold.api.partition.PartitionMap.Partition;
 import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.grpc.GrpcKeyValue;
+import io.leasehold.client.internal.grpc.GrpcLeases;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,9 @@ import org.slf4j.LoggerFactory;
 final class InstanceKey {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceKey.class);
 
-  private final ClientContext core;
+  private final GrpcKeyValue keys;
+  private final GrpcKeyValue holderKeys;
+  private final GrpcLeases leases;
   private final String name;
   private final String instance;
   private final int count;
@@ -38,8 +41,16 @@ final class InstanceKey {
   /** The other lease on which the key was last found; it needs no further warning. */
   private long reportedLease;
 
-  InstanceKey(ClientContext core, String name, String instance, int count) {
-    this.core = core;
+  InstanceKey(
+      GrpcKeyValue keys,
+      GrpcKeyValue holderKeys,
+      GrpcLeases leases,
+      String name,
+      String instance,
+      int count) {
+    this.keys = keys;
+    this.holderKeys = holderKeys;
+    this.leases = leases;
     this.name = name;
     this.instance = instance;
     this.count = count;
@@ -78,7 +89,7 @@ final class InstanceKey {
         new KeyRange(
             Bytes.of(name + "/" + PartitionMap.INSTANCES),
             Bytes.of(name + "/" + PartitionMap.LEAVING).prefixEnd());
-    return map(core.keys().read(Read.of(all)).entries());
+    return map(keys.read(Read.of(all)).entries());
   }
 
   /**
@@ -133,7 +144,7 @@ final class InstanceKey {
       boolean isWritten = write(self.leaseId(), false, targets(map), leaseId);
       if (!self.value().isAway()) {
         // The lease was lost by this process's clock. Its locks need not wait for its expiry.
-        core.leases().revoked(self.leaseId());
+        leases.revoked(self.leaseId());
       }
       joinedLease = isWritten ? leaseId : joinedLease;
     } else if (self.leaseId() != reportedLease) {
@@ -182,6 +193,6 @@ final class InstanceKey {
   @CanIgnoreReturnValue
   private boolean commitIf(long leaseId, Operation... changes) {
     Txn txn = Txn.when(Condition.leaseIs(key, leaseId)).then(changes).repeatable();
-    return core.holderKeys().commit(txn).succeeded();
+    return holderKeys.commit(txn).succeeded();
   }
 }

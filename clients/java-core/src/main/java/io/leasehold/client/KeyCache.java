@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.ObservableKeys;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +14,14 @@ public final class KeyCache implements AutoCloseable {
   private final WatchedPrefix view;
   private @Nullable List<KeyEntry> told;
 
-  private KeyCache(ClientContext core, Bytes prefix, KeyCacheListener listener) {
+  private KeyCache(ObservableKeys cluster, Bytes prefix, KeyCacheListener listener) {
     this.listener = listener;
-    this.view = new WatchedPrefix(core, prefix, this::changed, core.callbacks());
+    this.view = new WatchedPrefix(cluster, prefix, this::changed, cluster.callbacks());
   }
 
-  static KeyCache start(ClientContext core, Bytes prefix, KeyCacheListener listener) {
-    KeyCache cache = new KeyCache(core, prefix, listener);
-    core.callbacks().execute(cache::changed);
+  static KeyCache start(ObservableKeys cluster, Bytes prefix, KeyCacheListener listener) {
+    KeyCache cache = new KeyCache(cluster, prefix, listener);
+    cluster.callbacks().execute(cache::changed);
     return cache;
   }
 

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.ObservableKeys;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.Comparator;
 import java.util.Optional;
@@ -15,15 +15,15 @@ public final class LeaderView implements AutoCloseable {
   private final WatchedPrefix view;
   private Optional<Leader> told = Optional.empty();
 
-  private LeaderView(ClientContext core, Bytes prefix, LeaderListener listener) {
+  private LeaderView(ObservableKeys cluster, Bytes prefix, LeaderListener listener) {
     this.prefix = prefix;
     this.listener = listener;
-    this.view = new WatchedPrefix(core, prefix, this::changed, core.callbacks());
+    this.view = new WatchedPrefix(cluster, prefix, this::changed, cluster.callbacks());
   }
 
-  static LeaderView start(ClientContext core, String name, LeaderListener listener) {
-    LeaderView view = new LeaderView(core, Bytes.of(name).plus(Bytes.of("/")), listener);
-    core.callbacks().execute(view::changed);
+  static LeaderView start(ObservableKeys cluster, String name, LeaderListener listener) {
+    LeaderView view = new LeaderView(cluster, Bytes.of(name).plus(Bytes.of("/")), listener);
+    cluster.callbacks().execute(view::changed);
     return view;
   }
 

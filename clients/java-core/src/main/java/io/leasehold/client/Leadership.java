@@ -58,7 +58,8 @@ public final class Leadership implements AutoCloseable {
     /** Completes with the pause before the next campaign, in nanoseconds. */
     final CompletableFuture<Long> resigned = new CompletableFuture<>();
 
-    final Thread thread = core.threads().adopt(new Thread(this::run, "leasehold-lead-" + name));
+    final Thread thread =
+        core.executors().threads().adopt(new Thread(this::run, "leasehold-lead-" + name));
 
     private void run() {
       next = new Term();
@@ -73,10 +74,13 @@ public final class Leadership implements AutoCloseable {
     this.work = Objects.requireNonNull(work);
     String value =
         Objects.requireNonNullElse(
-            options.value, core.name().isEmpty() ? core.describeProcess() : core.name());
+            options.value,
+            core.identity().name().isEmpty()
+                ? core.identity().describeProcess()
+                : core.identity().name());
     LockSpec candidate = options.priority.candidate(name, Bytes.of(value));
     campaign = new Campaign(core, candidate, LeaseSource.own(core, ttl), this::begin);
-    ended = CallFutures.on(core.waiting(), campaign.ended());
+    ended = CallFutures.on(core.executors().waiting(), campaign.ended());
     shutdownLimit = new ShutdownLimit(core.clock(), options.shutdownWaitOrDefault());
     next = new Term();
   }
@@ -113,7 +117,7 @@ public final class Leadership implements AutoCloseable {
     var unused =
         key.stops()
             .signal()
-            .thenCompose(any -> core.within(WaitTimeout.nanos(ttl), workEnded))
+            .thenCompose(any -> core.scheduler().within(WaitTimeout.nanos(ttl), workEnded))
             .thenAccept(this::warnUnless);
     unused = key.handOvers().request().thenRun(() -> key.stops().request(Stop.HAND_OVER));
 

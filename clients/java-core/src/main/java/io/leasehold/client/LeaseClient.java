@@ -231,7 +231,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
 
   @Override
   public LeaderView observe(String name, LeaderListener listener) {
-    return LeaderView.start(clusters.ofName(name), name, listener);
+    return LeaderView.start(clusters.ofName(name).observableKeys(), name, listener);
   }
 
   /**
@@ -242,7 +242,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
    */
   public KeyCache cache(String prefix, KeyCacheListener listener) {
     Bytes first = Bytes.of(prefix);
-    return KeyCache.start(clusters.of(KeyRange.prefix(first)), first, listener);
+    return KeyCache.start(clusters.of(KeyRange.prefix(first)).observableKeys(), first, listener);
   }
 
   /**
@@ -273,17 +273,17 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
 
   @Override
   public Optional<LockHolder> holder(String lock) {
-    return LockHolders.find(clusters.ofName(lock), lock);
+    return LockHolders.find(clusters.ofName(lock).keys(), lock);
   }
 
   @Override
   public boolean breakLock(String lock) {
-    return LockHolders.breakLock(clusters.ofName(lock), lock);
+    return LockHolders.breakLock(clusters.ofName(lock).keys(), lock);
   }
 
   /** Returns the name that the client was given, or an empty string. */
   public String name() {
-    return clusters.main().name();
+    return clusters.main().identity().name();
   }
 
   /** Returns a snapshot of this client's lease and renewal counters. */

@@ -3,7 +3,7 @@ package io.leasehold.client;
 import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Order;
 import io.leasehold.client.Operation.Read;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.grpc.GrpcKeyValue;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.List;
 import java.util.Optional;
@@ -15,12 +15,12 @@ final class LockHolders {
 
   private LockHolders() {}
 
-  static Optional<LockHolder> find(ClientContext core, String lock) {
+  static Optional<LockHolder> find(GrpcKeyValue keys, String lock) {
     WaitQueue queue = WaitQueue.of(lock);
     Read oldest = Read.of(queue.range()).order(Order.OLDEST_FIRST);
     long limit = 1;
     while (true) {
-      List<KeyEntry> found = core.keys().read(oldest.limit(limit)).entries();
+      List<KeyEntry> found = keys.read(oldest.limit(limit)).entries();
       Optional<KeyEntry> first =
           found.stream().filter(entry -> queue.isRival(entry.key())).findFirst();
       if (first.isPresent() || found.size() < limit) {
@@ -31,15 +31,14 @@ final class LockHolders {
   }
 
   /** Deletes the holder's key; false if there is no holder. */
-  static boolean breakLock(ClientContext core, String lock) {
-    Optional<LockHolder> holder = find(core, lock);
+  static boolean breakLock(GrpcKeyValue keys, String lock) {
+    Optional<LockHolder> holder = find(keys, lock);
     if (holder.isEmpty()) {
       return false;
     }
     Bytes key = holder.get().key();
     // If the lock changes hands meanwhile, the next holder keeps it.
-    return core.keys()
-        .commit(
+    return keys.commit(
             Txn.when(Condition.createdAt(key, holder.get().fencingToken()))
                 .then(new Delete(KeyRange.of(key)))
                 .repeatable())

@@ -86,7 +86,7 @@ public final class LockOptions {
   }
 
   LockSpec lock(ClientContext core, String name) {
-    return core.lockSpec(WaitQueue.of(name), 0).guardingDatabase(guardsDatabase);
+    return core.identity().lockSpec(WaitQueue.of(name), 0).guardingDatabase(guardsDatabase);
   }
 
   LeaseSource ownLease(ClientContext core) {

@@ -111,7 +111,7 @@ final class LockedCall {
                     result.completeExceptionally(CallFutures.unwrapped(failure));
                   }
                 },
-                core.lockResults());
+                core.executors().lockResults());
   }
 
   private <T> void begin(
@@ -135,6 +135,6 @@ final class LockedCall {
                     result.completeExceptionally(CallFutures.unwrapped(failure));
                   }
                 },
-                core.lockResults());
+                core.executors().lockResults());
   }
 }

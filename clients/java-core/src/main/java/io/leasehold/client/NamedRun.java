@@ -181,7 +181,9 @@ public final class NamedRun {
   private RecordedRun ownRecord() {
     ClientContext core = held.core();
     return new RecordedRun(
-        name, core.wallClock().now().truncatedTo(ChronoUnit.SECONDS), core.describeProcess());
+        name,
+        core.identity().wallClock().now().truncatedTo(ChronoUnit.SECONDS),
+        core.identity().describeProcess());
   }
 
   private void store(RecordedRun own) {
@@ -201,7 +203,8 @@ public final class NamedRun {
           throw new RefusedException(
               e.code(), "run " + name + " has succeeded, but may run again: " + e.getMessage(), e);
         }
-        boolean unused = CallFutures.await(core.within(RETRY.toNanos(), held.released()));
+        boolean unused =
+            CallFutures.await(core.scheduler().within(RETRY.toNanos(), held.released()));
       }
     }
   }

@@ -61,7 +61,7 @@ final class PartitionWorker {
    * @param starter starts threads, which takes too long for the thread of the network
    */
   CompletableFuture<Boolean> start(Executor starter) {
-    LockSpec spec = core.lockSpec(WaitQueue.of(lock), 0);
+    LockSpec spec = core.identity().lockSpec(WaitQueue.of(lock), 0);
     return Acquisition.start(
             core, spec, LeaseSource.only(lease), WaitTimeout.of(core.clock(), Duration.ZERO))
         .future()
@@ -81,7 +81,8 @@ final class PartitionWorker {
 
   private void startThread(HeldKey key) {
     held = key;
-    Thread thread = key.core().threads().adopt(new Thread(() -> serve(key), "leasehold-" + lock));
+    Thread thread =
+        key.core().executors().threads().adopt(new Thread(() -> serve(key), "leasehold-" + lock));
     var unusedRequest = key.handOvers().request().thenAccept(stop::complete);
     var unusedStop =
         stop.thenAccept(
@@ -95,7 +96,8 @@ final class PartitionWorker {
 
   private void unlessReturnedSoon(Runnable action) {
     var unused =
-        core.within(STOP_NANOS, returned)
+        core.scheduler()
+            .within(STOP_NANOS, returned)
             .thenAccept(
                 hasReturned -> {
                   if (!hasReturned) {

@@ -45,8 +45,8 @@ final class PartitionWorkers {
     this.name = name;
     this.consumer = consumer;
     this.changed = changed;
-    retry = new Retry(core, "the partitions of " + name);
-    starter = CallbackThreads.single("leasehold-" + name + "-start", core.threads());
+    retry = new Retry(core.scheduler(), "the partitions of " + name);
+    starter = CallbackThreads.single("leasehold-" + name + "-start", core.executors().threads());
   }
 
   /** Starts a partition, unless it has a worker or waits for its retry. */

@@ -50,10 +50,11 @@ public final class Partitions implements AutoCloseable {
     this.key = key;
     this.grace = grace;
     ClientContext core = session.core();
-    this.retry = new Retry(core, "instance " + key.instance() + " of " + key.name());
+    this.retry = new Retry(core.scheduler(), "instance " + key.instance() + " of " + key.name());
     this.workers = new PartitionWorkers(core, key.name(), consumer, changes::signal);
     this.cache =
-        new WatchedPrefix(core, Bytes.of(key.name() + "/"), changes::signal, Runnable::run);
+        new WatchedPrefix(
+            core.observableKeys(), Bytes.of(key.name() + "/"), changes::signal, Runnable::run);
     var unused = session.ended().thenRun(changes::signal);
     session.addDirect(
         event -> {
@@ -86,17 +87,23 @@ public final class Partitions implements AutoCloseable {
     Session session = Session.open(core, ttl, OnLoss.GRANT_ANEW);
     try {
       long leaseId = session.leaseId();
-      String client = core.name().isEmpty() ? "" : core.name().replace('/', '-') + "-";
+      String client =
+          core.identity().name().isEmpty() ? "" : core.identity().name().replace('/', '-') + "-";
       InstanceKey key =
           new InstanceKey(
-              core, name, instance == null ? client + Long.toHexString(leaseId) : instance, count);
+              core.keys(),
+              core.holderKeys(),
+              core.leases(),
+              name,
+              instance == null ? client + Long.toHexString(leaseId) : instance,
+              count);
       PartitionMap before = key.readInstances();
       key.requireSameCount(before, leaseId);
       key.join(before, leaseId);
       // An instance with another count may have joined in between.
       key.requireSameCount(key.readInstances(), leaseId);
       Partitions partitions = new Partitions(session, key, grace, consumer);
-      core.threads().adopt(new Thread(partitions::run, "leasehold-" + name)).start();
+      core.executors().threads().adopt(new Thread(partitions::run, "leasehold-" + name)).start();
       return partitions;
     } catch (RuntimeException e) {
       session.close();

@@ -168,7 +168,7 @@ public final class ReentrantLocks implements LockCalls {
     if (turn.holder == null) {
       return turn.await(nanos);
     }
-    Future<?> warning = owner.core().after(owner.ttl().toNanos(), turn::warnOfStage);
+    Future<?> warning = owner.core().scheduler().after(owner.ttl().toNanos(), turn::warnOfStage);
     try {
       return turn.await(nanos);
     } finally {
@@ -184,7 +184,8 @@ public final class ReentrantLocks implements LockCalls {
             .handle(
                 (found, failure) ->
                     failure == null || CallFutures.unwrapped(failure) instanceof RefusedException);
-    if (!CallFutures.await(core.within(PROBE_MAX.toNanos(), isAnswered)) || !isAnswered.join()) {
+    if (!CallFutures.await(core.scheduler().within(PROBE_MAX.toNanos(), isAnswered))
+        || !isAnswered.join()) {
       throw new UnavailableException(
           "no member answered at the end of the wait for lock " + name, null);
     }

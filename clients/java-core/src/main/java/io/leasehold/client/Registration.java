@@ -66,8 +66,10 @@ public final class Registration implements AutoCloseable {
     this.key = key;
     this.value = value;
     this.session = session;
-    this.observed = new ObservedRange(core, KeyRange.of(key), new KeyListener(), Runnable::run);
-    this.retry = new Retry(core, "to write " + key);
+    this.observed =
+        new ObservedRange(
+            core.observableKeys(), KeyRange.of(key), new KeyListener(), Runnable::run);
+    this.retry = new Retry(core.scheduler(), "to write " + key);
     this.registeredLease = leaseId;
     this.knownIncarnation = incarnation;
     this.knownRevision = revision;

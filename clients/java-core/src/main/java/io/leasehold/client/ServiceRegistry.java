@@ -55,6 +55,6 @@ public final class ServiceRegistry {
    */
   public ServiceView discover(String service, ServiceListener listener) {
     Bytes keys = prefixOf(service);
-    return ServiceView.start(core.at(keys), service, keys, listener);
+    return ServiceView.start(core.at(keys).observableKeys(), service, keys, listener);
   }
 }

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.ObservableKeys;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,17 +15,18 @@ public final class ServiceView implements AutoCloseable {
   private final WatchedPrefix view;
   private @Nullable List<ServiceInstance> told;
 
-  private ServiceView(ClientContext core, String service, Bytes prefix, ServiceListener listener) {
+  private ServiceView(
+      ObservableKeys cluster, String service, Bytes prefix, ServiceListener listener) {
     this.service = service;
     this.prefix = prefix;
     this.listener = listener;
-    this.view = new WatchedPrefix(core, prefix, this::changed, core.callbacks());
+    this.view = new WatchedPrefix(cluster, prefix, this::changed, cluster.callbacks());
   }
 
   static ServiceView start(
-      ClientContext core, String service, Bytes prefix, ServiceListener listener) {
-    ServiceView view = new ServiceView(core, service, prefix, listener);
-    core.callbacks().execute(view::changed);
+      ObservableKeys cluster, String service, Bytes prefix, ServiceListener listener) {
+    ServiceView view = new ServiceView(cluster, service, prefix, listener);
+    cluster.callbacks().execute(view::changed);
     return view;
   }
 

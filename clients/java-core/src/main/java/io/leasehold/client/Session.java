@@ -63,7 +63,7 @@ public final class Session implements AutoCloseable {
     this.core = core;
     this.ttl = ttl;
     this.onLoss = onLoss;
-    this.retry = new Retry(core, "a lease to a session that has none");
+    this.retry = new Retry(core.scheduler(), "a lease to a session that has none");
   }
 
   private Session(ClientContext core, GrantedLease first, OnLoss onLoss) {
@@ -153,7 +153,7 @@ public final class Session implements AutoCloseable {
                     retry.failed(failure, this::grantAnew);
                   } else {
                     retry.succeeded();
-                    core.owner().execute(() -> begin(granted));
+                    core.scheduler().owner().execute(() -> begin(granted));
                   }
                 });
   }
@@ -323,7 +323,8 @@ public final class Session implements AutoCloseable {
 
   /** Adds a listener for all future events of the session's leases. */
   public void addListener(LeaseListener listener) {
-    listeners.add(new Added(listener, new EventQueue<>(core.leaseEvents(), listener::on)));
+    listeners.add(
+        new Added(listener, new EventQueue<>(core.executors().leaseEvents(), listener::on)));
   }
 
   /**
@@ -361,7 +362,7 @@ public final class Session implements AutoCloseable {
         lease()
             .map(OwnedLease::whenLost)
             .orElse(CompletableFuture.completedFuture(LossReason.UNREACHABLE));
-    return core.told(clusterSessions.orLost(own));
+    return core.executors().asLeaseEvent(clusterSessions.orLost(own));
   }
 
   /**
@@ -377,7 +378,7 @@ public final class Session implements AutoCloseable {
   }
 
   LockSpec lockSpec(WaitQueue queue, long number) {
-    return core.lockSpec(queue, number).guardingDatabase(guardsDatabase);
+    return core.identity().lockSpec(queue, number).guardingDatabase(guardsDatabase);
   }
 
   /** Returns the session in the cluster that owns a name; see {@link ClusterSessions#of}. */

@@ -3,7 +3,7 @@ package io.leasehold.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.ObservableKeys;
 import io.leasehold.client.internal.cluster.ObservedRange;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +23,13 @@ final class WatchedPrefix implements ObservedRange.Listener, AutoCloseable {
   private final Map<Bytes, KeyEntry> entries = new TreeMap<>();
 
   /** Reads the keys, which must succeed, and watches them. */
-  WatchedPrefix(ClientContext core, Bytes prefix, Runnable onChange, Executor executor) {
+  WatchedPrefix(ObservableKeys cluster, Bytes prefix, Runnable onChange, Executor executor) {
     this.onChange = onChange;
     KeyRange range = KeyRange.prefix(prefix);
-    long incarnation = core.incarnations().moves();
-    Found found = core.keys().read(Read.of(range));
+    long incarnation = cluster.incarnations().moves();
+    Found found = cluster.keys().read(Read.of(range));
     replace(found);
-    observed = new ObservedRange(core, range, this, executor);
+    observed = new ObservedRange(cluster, range, this, executor);
     observed.watchAfter(incarnation, found.revision());
   }
 

@@ -266,7 +266,8 @@ final class IncarnationChangeTest {
   void aCacheThatWasReadJustBeforeTheMoveReadsAgain() {
     cluster.member.put("c/old", "");
     cluster.after(Kind.READ, () -> cluster.restore(new MemoryStore(), 100));
-    try (KeyCache cache = KeyCache.start(cluster.core, Bytes.of("c/"), entries -> {})) {
+    try (KeyCache cache =
+        KeyCache.start(cluster.core.observableKeys(), Bytes.of("c/"), entries -> {})) {
       cluster.pass(SOON);
       assertThat(cache.entries()).isEmpty();
     }

@@ -37,7 +37,7 @@ final class LeaderPreferenceTest {
   private CompletableFuture<Boolean> takeAndRelease() {
     return Acquisition.start(
             cluster.core,
-            cluster.core.lockSpec(WaitQueue.of("l" + locks++), 0),
+            cluster.core.identity().lockSpec(WaitQueue.of("l" + locks++), 0),
             LeaseSource.own(cluster.core, TTL),
             WaitTimeout.of(cluster.time, Duration.ZERO))
         .future()

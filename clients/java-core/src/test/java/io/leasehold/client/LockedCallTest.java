@@ -102,7 +102,7 @@ final class LockedCallTest {
 
   @Test
   void anErrorNamesWhatAProxySaid() {
-    cluster.core.noteLockAnswer();
+    cluster.core.connectAllowance().end();
     cluster.always(
         Kind.COMMIT, request -> request.fail(Status.UNAVAILABLE.withDescription("HTTP 503")));
     assertThatThrownBy(() -> call(DEFAULTS.maxWait(Duration.ofMillis(500))).run(hold -> true))

@@ -62,7 +62,7 @@ final class NamesTest {
     Hold outer = new TestCandidate(cluster, "e", "outer", TTL).nextTerm();
 
     assertThat(inner.isHeld() && outer.isHeld()).isTrue();
-    try (LeaderView view = LeaderView.start(cluster.core, "e", leader -> {})) {
+    try (LeaderView view = LeaderView.start(cluster.core.observableKeys(), "e", leader -> {})) {
       assertThat(view.leader()).map(Leader::value).contains("outer");
     }
   }

@@ -196,7 +196,7 @@ final class RecipeTest {
 
   @Test
   void acquireDuringAnOutageFailsAndLeavesNoLeaseOrEntry() throws Exception {
-    cluster.core.noteLockAnswer();
+    cluster.core.connectAllowance().end();
     cluster.fallSilent();
     assertThat(BackgroundCall.start(() -> LeasedLocks.take(cluster.core, "l", SHORT, TTL)).get())
         .isEmpty();

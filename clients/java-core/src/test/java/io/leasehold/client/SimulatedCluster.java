@@ -141,7 +141,7 @@ final class SimulatedCluster implements AutoCloseable {
   CompletableFuture<Optional<Hold>> takeAsync(String name, Duration wait, Duration ttl) {
     return Acquisition.start(
             core,
-            core.lockSpec(WaitQueue.of(name), 0),
+            core.identity().lockSpec(WaitQueue.of(name), 0),
             LeaseSource.own(core, ttl),
             WaitTimeout.of(time, wait))
         .future()
@@ -303,7 +303,7 @@ final class SimulatedCluster implements AutoCloseable {
               member.restore(backup, revision);
               core.incarnations().revisionFell(0, 0);
             },
-            core.owner())
+            core.scheduler().owner())
         .join();
   }
 

@@ -19,6 +19,7 @@ import io.leasehold.client.sim.SimulatedNetwork;
 import io.leasehold.client.sim.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -103,7 +104,7 @@ final class SimulatedUser {
             new SimulatedNetwork.Threads(time, time, time, time),
             random::nextDouble,
             () -> random.nextLong(1L << 32, Long.MAX_VALUE));
-    cache = KeyCache.start(core, Bytes.of("r/"), entries -> {});
+    cache = KeyCache.start(core.observableKeys(), Bytes.of("r/"), entries -> {});
     hasStarted = true;
     session = Session.start(core, ttl());
     registration = Registration.startSoon(core, Bytes.of("r/" + number), Bytes.of("up"), ttl());
@@ -174,14 +175,14 @@ final class SimulatedUser {
     var result =
         Acquisition.start(
                 core,
-                core.lockSpec(queue, isExclusive ? 0 : session.nextHold()),
+                core.identity().lockSpec(queue, isExclusive ? 0 : session.nextHold()),
                 leases,
                 WaitTimeout.of(core.clock(), wait))
             .future();
     if (!wait.isZero()) {
-      boolean isExtended = !core.hasLockAnswer() && wait.compareTo(core.requestTimeout()) < 0;
+      Duration longest = Collections.max(List.of(wait, core.connectAllowance().time()));
       time.after(
-          (isExtended ? core.requestTimeout() : wait).plusSeconds(1).toNanos(),
+          longest.plusSeconds(1).toNanos(),
           () -> assertThat(result).as("a wait ends on time").isDone());
     }
     // A task of its own, since a future would swallow a failed assertion.

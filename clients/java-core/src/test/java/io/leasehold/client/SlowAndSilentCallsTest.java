@@ -45,7 +45,8 @@ final class SlowAndSilentCallsTest {
   }
 
   private void watch() {
-    Watcher unused = cluster.core.watches().watch(KeyRange.of(Bytes.of("k")), 0, events::add);
+    Watcher unused =
+        cluster.core.observableKeys().watches().watch(KeyRange.of(Bytes.of("k")), 0, events::add);
   }
 
   @ParameterizedTest

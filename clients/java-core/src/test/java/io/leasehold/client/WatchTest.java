@@ -25,7 +25,8 @@ final class WatchTest {
   @BeforeEach
   void watch() {
     cluster.member.restore(new MemoryStore(), 50);
-    Watcher unused = cluster.core.watches().watch(KeyRange.of(Bytes.of("k")), 0, events::add);
+    Watcher unused =
+        cluster.core.observableKeys().watches().watch(KeyRange.of(Bytes.of("k")), 0, events::add);
     assertThat(cluster.watchCount()).as("created before the call returns").isOne();
   }
 

@@ -1,17 +1,16 @@
 package io.leasehold.client.internal.cluster;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.ClientStatistics;
 import io.leasehold.client.LossReason;
-import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.Callbacks;
-import io.leasehold.client.internal.ClientThreads;
+import io.leasehold.client.internal.ClientExecutors;
 import io.leasehold.client.internal.LeaseAlarm;
 import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.Owner;
 import io.leasehold.client.internal.PacedExecutor;
+import io.leasehold.client.internal.Scheduler;
 import io.leasehold.client.internal.Workers;
 import io.leasehold.client.internal.grpc.Calls;
 import io.leasehold.client.internal.grpc.ClientTransportLogs;
@@ -34,13 +33,10 @@ import io.leasehold.client.internal.keepalive.KeepAliveState;
 import io.leasehold.client.internal.keepalive.KeptLeases;
 import io.leasehold.client.internal.keepalive.RenewalCounters;
 import io.leasehold.client.internal.protocol.LockProtocol;
-import io.leasehold.client.internal.protocol.LockSpec;
-import io.leasehold.client.internal.protocol.WaitQueue;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
 import io.leasehold.client.internal.time.SecureLeaseIds;
 import io.leasehold.client.internal.time.SystemTimeOfDay;
-import io.leasehold.client.internal.time.TimeOfDay;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -48,7 +44,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -58,16 +53,16 @@ import org.jspecify.annotations.Nullable;
  * thread.
  *
  * <p>Futures of the direct methods complete on the thread that received the response, so their
- * callbacks must not block. All other futures complete on {@link #callbacks}.
+ * callbacks must not block. All other futures complete on {@link ClientExecutors#callbacks}.
  */
 public final class ClientContext implements AutoCloseable {
-  private final Platform platform;
   private final MonotonicClock clock;
-  private final TimeOfDay wallClock = new SystemTimeOfDay();
-  private final String name;
+  private final Scheduler scheduler;
+  private final ClientExecutors executors;
+  private final ClientIdentity identity;
   private final boolean allowsUnfenced;
-  private final Duration requestTimeout;
-  private final DroppedHolds droppedHolds = new DroppedHolds(this);
+  private final ConnectAllowance connectAllowance;
+  private final DroppedHolds droppedHolds;
   private final Owner owner;
   private final RenewalCounters counters = new RenewalCounters();
   private final Workers callbacks;
@@ -80,15 +75,14 @@ public final class ClientContext implements AutoCloseable {
   private final GrpcLeases leases;
   private final GrpcKeyValue keys;
   private final GrpcKeyValue holderKeys;
-  private final GrpcWatch watches;
-  private final HoldChecker holdChecker = new HoldChecker(this);
+  private final ObservableKeys observableKeys;
+  private final HoldChecker holdChecker;
   private final LockExchange locks;
   private final LockTimes lockTimes = new LockTimes();
   private final GrpcCluster cluster;
   private final OpenSessions sessions = new OpenSessions();
-  private final RevokedLeases revokedLeases = new RevokedLeases(this);
+  private final RevokedLeases revokedLeases;
   private volatile boolean isClosed;
-  private volatile boolean hasLockAnswer;
 
   /** Null for a single-cluster client. Written once, before this object is published. */
   private volatile @Nullable KeyClusters clusters;
@@ -114,14 +108,23 @@ public final class ClientContext implements AutoCloseable {
    */
   public ClientContext(
       Settings settings, Platform platform, Workers callbacks, LongSupplier leaseIds) {
-    this.platform = platform;
     this.callbacks = callbacks;
     clock = platform.clock();
     owner = platform.owner();
     lockResults = new PacedExecutor(callbacks.waiting(), owner, clock);
     JitterSource random = platform.jitter();
-    name = settings.name();
-    requestTimeout = settings.requestTimeout();
+    scheduler = new Scheduler(clock, owner, random, this::isClosed);
+    executors =
+        new ClientExecutors(
+            callbacks,
+            callbacks.leaseEvents(),
+            callbacks.waiting(),
+            lockResults,
+            platform.threads());
+    identity = new ClientIdentity(settings.name(), new SystemTimeOfDay());
+    connectAllowance = new ConnectAllowance(settings.requestTimeout());
+    droppedHolds = new DroppedHolds(scheduler);
+    holdChecker = new HoldChecker(scheduler);
     allowsUnfenced = settings.allowsUnfenced();
     namespace = new Namespace(Bytes.of(settings.namespace()));
     transport =
@@ -129,7 +132,7 @@ public final class ClientContext implements AutoCloseable {
             platform,
             new Transport.Settings(
                 settings.addresses(), settings.user(), settings.requestTimeout(), false),
-            HolderHeaders.of(name, System.getenv()));
+            HolderHeaders.of(settings.name(), System.getenv()));
     calls = transport.calls();
     Endpoints endpoints = transport.endpoints();
     IncarnationTracker incarnations = transport.incarnations();
@@ -148,11 +151,13 @@ public final class ClientContext implements AutoCloseable {
             counters);
     stream.reportTo(engine);
     incarnations.addListener(engine::incarnationChanged);
+    leases = new GrpcLeases(calls, namespace, callbacks, settings.rule(), kept, this::revoked);
+    revokedLeases = new RevokedLeases(leases, incarnations, scheduler);
     incarnations.addListener(revokedLeases::incarnationChanged);
-    leases = new GrpcLeases(calls, callbacks, settings.rule(), kept, this::revoked);
     keys = new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.FAIL);
     holderKeys = new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.CONTINUE);
-    watches = new GrpcWatch(transport, namespace, callbacks);
+    GrpcWatch watches = new GrpcWatch(transport, namespace, callbacks);
+    observableKeys = new ObservableKeys(keys, watches, incarnations, scheduler, callbacks);
     locks =
         new LockExchange(transport, namespace, settings.rule(), leaseIds, settings.prefersLeader());
     cluster = new GrpcCluster(calls, endpoints, clock, callbacks);
@@ -172,7 +177,7 @@ public final class ClientContext implements AutoCloseable {
   }
 
   /** Sets the clusters of the client that owns this core. */
-  public void belongTo(KeyClusters all) {
+  void belongTo(KeyClusters all) {
     clusters = all;
   }
 
@@ -221,55 +226,12 @@ public final class ClientContext implements AutoCloseable {
     return clock;
   }
 
-  public Owner owner() {
-    return owner;
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
-  /** Runs a task on the owner thread after a time; the result cancels it. */
-  @CanIgnoreReturnValue
-  public Future<?> after(long nanos, Runnable task) {
-    return owner().executeAt(clock().nanoTime() + nanos, task);
-  }
-
-  /** Returns whether a future completes within a time; a direct future. */
-  public CompletableFuture<Boolean> within(long nanos, CompletableFuture<?> end) {
-    CompletableFuture<Boolean> isInTime = end.handle((result, failure) -> true);
-    if (nanos <= 0) {
-      isInTime.complete(false);
-    } else if (!isInTime.isDone()) {
-      Future<?> timer = after(nanos, () -> isInTime.complete(false));
-      var unused = isInTime.thenRun(() -> timer.cancel(false));
-    }
-    return isInTime;
-  }
-
-  /** Returns a future with the result of a direct one, completed on the lease event executor. */
-  public <A> CompletableFuture<A> told(CompletableFuture<A> direct) {
-    return CallFutures.on(leaseEvents(), direct);
-  }
-
-  /** Returns the executor for users' other listeners and for future callbacks. */
-  public Executor callbacks() {
-    return callbacks;
-  }
-
-  /** Returns the executor for users' lease listeners, which never queue behind other callbacks. */
-  public Executor leaseEvents() {
-    return callbacks.leaseEvents();
-  }
-
-  /** Returns the executor for the client's own long waits, with one thread per task. */
-  public Executor waiting() {
-    return callbacks.waiting();
-  }
-
-  /** Returns the executor that completes the futures of locks, whose callbacks may block. */
-  public Executor lockResults() {
-    return lockResults;
-  }
-
-  public ClientThreads threads() {
-    return platform.threads();
+  public ClientExecutors executors() {
+    return executors;
   }
 
   public KeptLeases kept() {
@@ -299,42 +261,24 @@ public final class ClientContext implements AutoCloseable {
     return holderKeys;
   }
 
-  public GrpcWatch watches() {
-    return watches;
+  public ObservableKeys observableKeys() {
+    return observableKeys;
   }
 
   public GrpcHandOvers handOvers() {
     return new GrpcHandOvers(calls, namespace);
   }
 
-  public JitterSource jitter() {
-    return platform.jitter();
-  }
-
   public HoldChecker holdChecker() {
     return holdChecker;
-  }
-
-  /** Returns how many attempts to write had no response, and so may take effect later. */
-  public long writesInDoubt() {
-    return calls.writesInDoubt();
   }
 
   public LockProtocol.Service locks() {
     return locks;
   }
 
-  /** Returns whether the cluster has ever answered an acquire of this client. */
-  public boolean hasLockAnswer() {
-    return hasLockAnswer;
-  }
-
-  public void noteLockAnswer() {
-    hasLockAnswer = true;
-  }
-
-  public Duration requestTimeout() {
-    return requestTimeout;
+  public ConnectAllowance connectAllowance() {
+    return connectAllowance;
   }
 
   public LockTimes lockTimes() {
@@ -349,21 +293,8 @@ public final class ClientContext implements AutoCloseable {
     return transport.incarnations();
   }
 
-  /** Returns the keys in the client's namespace that are attached to a lease; a direct future. */
-  public CompletableFuture<List<Bytes>> attachedKeys(long leaseId) {
-    return leases.attachedKeys(leaseId).thenApply(namespace::outside);
-  }
-
-  /** Returns the client's name, or an empty text. */
-  public String name() {
-    return name;
-  }
-
-  /** Returns the client's name or else its process ID, with the host. */
-  public String describeProcess() {
-    String process = name.isEmpty() ? "process " + ProcessHandle.current().pid() : name;
-    String host = HolderHeaders.host(System.getenv());
-    return (host.isEmpty() ? process : process + " on " + host).replaceAll("\\p{Cntrl}", " ");
+  public ClientIdentity identity() {
+    return identity;
   }
 
   /** Returns whether transactions may run on H2 and SQLite, which have no fence. */
@@ -377,14 +308,6 @@ public final class ClientContext implements AutoCloseable {
 
   public Namespace namespace() {
     return namespace;
-  }
-
-  public TimeOfDay wallClock() {
-    return wallClock;
-  }
-
-  public LockSpec lockSpec(WaitQueue queue, long number) {
-    return LockSpec.of(name, wallClock, queue, number);
   }
 
   public GrpcCluster cluster() {
@@ -419,7 +342,7 @@ public final class ClientContext implements AutoCloseable {
     isClosed = true;
     calls.beginClose();
     CompletableFuture<Void> sessionsEnded = sessions.endAll();
-    watches.close();
+    observableKeys.watches().close();
 
     if (sessionsEnded.isDone()) {
       disconnect();
@@ -443,6 +366,6 @@ public final class ClientContext implements AutoCloseable {
     transport.close();
     lockResults.close();
     callbacks.close();
-    threads().awaitEnd(clock);
+    executors.threads().awaitEnd(clock);
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.client.internal.cluster;
 
 import io.leasehold.client.Bytes;
+import io.leasehold.client.internal.Scheduler;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
@@ -22,13 +23,13 @@ public final class DroppedHolds {
   private static final Logger LOG = LoggerFactory.getLogger("io.leasehold.client.Hold");
   private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private final ClientContext core;
+  private final Scheduler scheduler;
   private final ReferenceQueue<Object> dropped = new ReferenceQueue<>();
   private final Map<Reference<?>, Bytes> open = new ConcurrentHashMap<>();
   private final AtomicBoolean isPollPlanned = new AtomicBoolean();
 
-  DroppedHolds(ClientContext core) {
-    this.core = core;
+  DroppedHolds(Scheduler scheduler) {
+    this.scheduler = scheduler;
   }
 
   /** Tracks the hold of a key until a future completes. */
@@ -41,7 +42,7 @@ public final class DroppedHolds {
 
   private void planPoll() {
     if (!open.isEmpty() && isPollPlanned.compareAndSet(false, true)) {
-      core.after(POLL_NANOS, this::poll);
+      scheduler.after(POLL_NANOS, this::poll);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.cluster;
 
+import io.leasehold.client.internal.Scheduler;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class HoldChecker {
     void followAgain(long revision);
   }
 
-  private final ClientContext core;
+  private final Scheduler scheduler;
   private final Retry retry;
 
   /** The first is the next to be followed again. */
@@ -35,15 +36,16 @@ public final class HoldChecker {
   private boolean isRunning;
   private int mayFollow;
 
-  public HoldChecker(ClientContext core) {
-    this.core = core;
+  public HoldChecker(Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.retry =
         new Retry(
-            core, "to follow held locks, so they are polled and get no requests to hand over");
+            scheduler, "to follow held locks, so they are polled and get no requests to hand over");
   }
 
   public void add(Polled hold, Throwable why) {
-    core.owner()
+    scheduler
+        .owner()
         .execute(
             () -> {
               mayFollow = 0;
@@ -59,7 +61,8 @@ public final class HoldChecker {
   }
 
   public void followed(Polled hold) {
-    core.owner()
+    scheduler
+        .owner()
         .execute(
             () -> {
               if (holds.contains(hold)) {
@@ -97,7 +100,7 @@ public final class HoldChecker {
                       }
                       checkNext(round);
                     },
-                    core.owner());
+                    scheduler.owner());
         return;
       }
     }

@@ -73,8 +73,9 @@ public final class KeyClusters implements AutoCloseable {
     this.keys = parts.isEmpty() ? main.keys() : new MultiClusterKeys(this);
     this.watches =
         parts.isEmpty()
-            ? main.watches()
-            : (range, from, listener) -> of(range).watches().watch(range, from, listener);
+            ? main.observableKeys().watches()
+            : (range, from, listener) ->
+                of(range).observableKeys().watches().watch(range, from, listener);
   }
 
   /**

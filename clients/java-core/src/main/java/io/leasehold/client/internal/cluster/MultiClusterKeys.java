@@ -74,7 +74,7 @@ final class MultiClusterKeys implements KeyValue {
   /** Sends a request once its arguments are resolved. */
   private <P, A> CompletableFuture<A> then(
       CompletableFuture<P> prepared, Function<P, CompletableFuture<A>> request) {
-    return CallFutures.on(clusters.main().callbacks(), prepared.thenCompose(request));
+    return CallFutures.on(clusters.main().executors().callbacks(), prepared.thenCompose(request));
   }
 
   @Override

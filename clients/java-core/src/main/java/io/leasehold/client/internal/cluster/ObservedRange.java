@@ -24,7 +24,7 @@ public final class ObservedRange implements AutoCloseable {
     void changed(long incarnation, List<KeyChange> changes);
   }
 
-  private final ClientContext core;
+  private final ObservableKeys cluster;
   private final KeyRange range;
   private final Listener listener;
   private final Executor executor;
@@ -34,27 +34,30 @@ public final class ObservedRange implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable Watcher watcher;
 
-  public ObservedRange(ClientContext core, KeyRange range, Listener listener, Executor executor) {
-    this.core = core;
+  public ObservedRange(
+      ObservableKeys cluster, KeyRange range, Listener listener, Executor executor) {
+    this.cluster = cluster;
     this.range = range;
     this.listener = listener;
     this.executor = executor;
-    this.retry = new Retry(core, "to watch " + range.from());
+    this.retry = new Retry(cluster.scheduler(), "to watch " + range.from());
   }
 
   /** Starts to watch after a revision whose state the listener has. */
   public synchronized void watchAfter(long incarnation, long revision) {
     if (!isClosed) {
       watcher =
-          core.watches()
+          cluster
+              .watches()
               .watch(range, incarnation, revision + 1, new Observer(incarnation), executor);
     }
   }
 
   private void reload() {
-    long incarnation = core.incarnations().moves();
+    long incarnation = cluster.incarnations().moves();
     var unused =
-        core.keys()
+        cluster
+            .keys()
             .found(Read.of(range))
             .whenCompleteAsync(
                 (found, failure) -> {

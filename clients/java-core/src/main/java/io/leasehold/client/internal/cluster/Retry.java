@@ -5,13 +5,14 @@ import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseNotFoundException;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.FailureLog;
+import io.leasehold.client.internal.Scheduler;
 import io.leasehold.client.internal.time.Backoff;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** Repeats one background task after any failure, with {@link Backoff#TASK}. Any thread. */
 public final class Retry {
-  private final ClientContext core;
+  private final Scheduler scheduler;
   private final FailureLog log;
 
   @GuardedBy("this")
@@ -24,13 +25,13 @@ public final class Retry {
   private @Nullable Future<?> timer;
 
   /** {@code what} completes the words "the cluster refuses". */
-  public Retry(ClientContext core, String what) {
-    this(core, new FailureLog(what));
+  public Retry(Scheduler scheduler, String what) {
+    this(scheduler, new FailureLog(what));
   }
 
   /** Creates one of many tasks that share a warning. */
-  public Retry(ClientContext core, FailureLog log) {
-    this.core = core;
+  public Retry(Scheduler scheduler, FailureLog log) {
+    this.scheduler = scheduler;
     this.log = log;
   }
 
@@ -45,7 +46,7 @@ public final class Retry {
     Throwable cause = CallFutures.unwrapped(failure);
     boolean isLeaseGone =
         cause instanceof LeaseNotFoundException || cause instanceof LeaseLostException;
-    if (!isClosed && !core.isClosed() && !isLeaseGone) {
+    if (!isClosed && !scheduler.isClosed().getAsBoolean() && !isLeaseGone) {
       log.failed(this, cause);
     }
   }
@@ -54,7 +55,7 @@ public final class Retry {
   public synchronized void later(Runnable attempt) {
     cancel();
     if (!isClosed) {
-      timer = core.after(Backoff.TASK.pauseNanos(failures++, core.jitter()), attempt);
+      timer = scheduler.after(Backoff.TASK.pauseNanos(failures++, scheduler.jitter()), attempt);
     }
   }
 

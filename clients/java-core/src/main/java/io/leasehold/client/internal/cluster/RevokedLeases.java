@@ -2,6 +2,10 @@ package io.leasehold.client.internal.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.RefusedException;
+import io.leasehold.client.internal.Owner;
+import io.leasehold.client.internal.Scheduler;
+import io.leasehold.client.internal.grpc.GrpcLeases;
+import io.leasehold.client.internal.grpc.IncarnationTracker;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,22 +19,26 @@ public final class RevokedLeases {
   /** Older leases are forgotten; after a restore they expire with their TTL. */
   private static final int LEASES_MAX = 1024;
 
-  private final ClientContext core;
+  private final GrpcLeases leases;
+  private final IncarnationTracker incarnations;
+  private final Owner owner;
   private final Retry retry;
 
   /** The newest first. */
   @GuardedBy("this")
   private final ArrayDeque<Long> leaseIds = new ArrayDeque<>();
 
-  public RevokedLeases(ClientContext core) {
-    this.core = core;
-    this.retry = new Retry(core, "to revoke leases that a restore has brought back");
+  RevokedLeases(GrpcLeases leases, IncarnationTracker incarnations, Scheduler scheduler) {
+    this.leases = leases;
+    this.incarnations = incarnations;
+    this.owner = scheduler.owner();
+    this.retry = new Retry(scheduler, "to revoke leases that a restore has brought back");
   }
 
   /** Revokes a session's lease and remembers it; the result is a direct future. */
   public CompletableFuture<Void> revoke(long leaseId) {
     remember(leaseId);
-    return core.leases().revoked(leaseId);
+    return leases.revoked(leaseId);
   }
 
   /** Remembers a lease that has ended. */
@@ -45,21 +53,22 @@ public final class RevokedLeases {
    * Checks the leases one after the other, so that many clients do not flood a restored cluster.
    */
   public synchronized void incarnationChanged() {
-    revokeAgain(List.copyOf(leaseIds), 0, core.incarnations().moves());
+    revokeAgain(List.copyOf(leaseIds), 0, incarnations.moves());
   }
 
   private void revokeAgain(List<Long> all, int index, long incarnation) {
-    if (index == all.size() || incarnation != core.incarnations().moves()) {
+    if (index == all.size() || incarnation != incarnations.moves()) {
       return;
     }
     long leaseId = all.get(index);
     var unused =
-        core.attachedKeys(leaseId)
+        leases
+            .attachedKeys(leaseId)
             .thenCompose(
                 keys ->
                     keys.isEmpty()
                         ? CompletableFuture.<Void>completedFuture(null)
-                        : core.leases().revoked(leaseId))
+                        : leases.revoked(leaseId))
             .whenCompleteAsync(
                 (done, failure) -> {
                   if (failure == null || failure.getCause() instanceof RefusedException) {
@@ -69,6 +78,6 @@ public final class RevokedLeases {
                     retry.failed(failure, () -> revokeAgain(all, index, incarnation));
                   }
                 },
-                core.owner());
+                owner);
   }
 }

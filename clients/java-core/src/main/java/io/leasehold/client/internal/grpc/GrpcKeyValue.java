@@ -35,6 +35,14 @@ public final class GrpcKeyValue implements KeyValue {
     this.callbacks = callbacks;
   }
 
+  /**
+   * Returns how many of the client's attempts to write had no response, and so may take effect
+   * later.
+   */
+  public long writesInDoubt() {
+    return calls.writesInDoubt();
+  }
+
   public KeptKeys keptKeys() {
     return keptKeys;
   }

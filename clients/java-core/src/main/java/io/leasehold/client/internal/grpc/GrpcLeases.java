@@ -17,6 +17,7 @@ import io.leasehold.client.LeaseListener;
 import io.leasehold.client.LeaseNotFoundException;
 import io.leasehold.client.Leases;
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.grpc.Calls.Answered;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
@@ -31,6 +32,7 @@ import java.util.function.LongConsumer;
 /** Implements {@link Leases} over gRPC. */
 public final class GrpcLeases implements Leases {
   private final Calls calls;
+  private final Namespace namespace;
   private final Executor callbacks;
   private final DeadlineRule rule;
   private final KeptLeases kept;
@@ -38,8 +40,14 @@ public final class GrpcLeases implements Leases {
 
   /** {@code revoked} is notified, on any thread, of leases that this client has revoked. */
   public GrpcLeases(
-      Calls calls, Executor callbacks, DeadlineRule rule, KeptLeases kept, LongConsumer revoked) {
+      Calls calls,
+      Namespace namespace,
+      Executor callbacks,
+      DeadlineRule rule,
+      KeptLeases kept,
+      LongConsumer revoked) {
     this.calls = calls;
+    this.namespace = namespace;
     this.callbacks = callbacks;
     this.rule = rule;
     this.kept = kept;
@@ -122,9 +130,12 @@ public final class GrpcLeases implements Leases {
     Void unused = CallFutures.await(revoked(id));
   }
 
-  /** Returns the keys of a lease, none if it does not exist; a direct future. */
+  /**
+   * Returns a lease's keys in the client's namespace, none if it does not exist; a direct future.
+   */
   public CompletableFuture<List<Bytes>> attachedKeys(long id) {
-    return status(id, true).thenApply(status -> status.map(one -> one.keys()).orElse(List.of()));
+    return status(id, true)
+        .thenApply(status -> namespace.outside(status.map(one -> one.keys()).orElse(List.of())));
   }
 
   private CompletableFuture<Optional<io.leasehold.client.LeaseStatus>> status(

@@ -77,7 +77,7 @@ public final class Acquisition implements OpenSessions.Open {
     this.lock = lock;
     this.leases = leases;
     this.timeout = timeout;
-    this.firstResponse = new FirstResponse(core, timeout);
+    this.firstResponse = new FirstResponse(core.scheduler(), core.connectAllowance(), timeout);
     this.firstIncarnation = core.incarnations().moves();
     this.round = new Round();
   }
@@ -90,7 +90,7 @@ public final class Acquisition implements OpenSessions.Open {
     core.sessions().add(acquisition);
     first.decided(Outcome.DONE);
     return new PendingLock(
-        core,
+        core.scheduler(),
         timeout,
         acquisition.result,
         acquisition.finished,
@@ -178,7 +178,7 @@ public final class Acquisition implements OpenSessions.Open {
     }
     isBusy |= outcome == Outcome.TAKEN;
     if (state == State.ASKING && (outcome == Outcome.DONE || outcome == Outcome.TAKEN)) {
-      core.noteLockAnswer();
+      core.connectAllowance().end();
     }
     if (failure != null) {
       lastFailure = failure;
@@ -219,7 +219,8 @@ public final class Acquisition implements OpenSessions.Open {
     Duration ttl = round.lease == null ? leases.ttl() : null;
     var request =
         new LockProtocol.Request(lock, entry.leaseId, entry.key, ttl, waits(), round.incarnation);
-    LockProtocol protocol = round.isByService ? core.locks() : Recipe.protocol(core);
+    LockProtocol protocol =
+        round.isByService ? core.locks() : Recipe.protocol(core.observableKeys());
     entry.ticket = protocol.acquire(request, round);
     firstResponse.ticket = entry.ticket;
     return State.ASKING;
@@ -237,7 +238,8 @@ public final class Acquisition implements OpenSessions.Open {
     if (++rounds >= TRY_ROUNDS && !waits() && timeout.elapsedNanos() >= TRY_MAX.toNanos()) {
       return giveUp(null);
     }
-    return startOverAfter(rounds == 1 ? 0 : Backoff.TASK.pauseNanos(rounds - 2, core.jitter()));
+    return startOverAfter(
+        rounds == 1 ? 0 : Backoff.TASK.pauseNanos(rounds - 2, core.scheduler().jitter()));
   }
 
   private State startOverAfter(long pauseNanos) {
@@ -245,7 +247,8 @@ public final class Acquisition implements OpenSessions.Open {
     isBusy = false;
     round = new Round();
     round.continueAfter(
-        undone.thenCompose(ended -> core.within(pauseNanos, new CompletableFuture<>())));
+        undone.thenCompose(
+            ended -> core.scheduler().within(pauseNanos, new CompletableFuture<>())));
     return State.PAUSED;
   }
 
@@ -355,7 +358,8 @@ public final class Acquisition implements OpenSessions.Open {
         var unused = over.thenRun(() -> coming.cancel(false));
         if (!waits()) {
           var unusedTimer =
-              core.within(TRY_MAX.toNanos() - timeout.elapsedNanos(), coming)
+              core.scheduler()
+                  .within(TRY_MAX.toNanos() - timeout.elapsedNanos(), coming)
                   .thenAccept(
                       isInTime -> {
                         if (!isInTime) {
@@ -392,7 +396,7 @@ public final class Acquisition implements OpenSessions.Open {
 
     @Override
     public void queued() {
-      core.noteLockAnswer();
+      core.connectAllowance().end();
       ifCurrent(
           () -> {
             isBusy = true;

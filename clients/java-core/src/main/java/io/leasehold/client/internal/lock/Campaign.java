@@ -38,7 +38,7 @@ public final class Campaign implements OpenSessions.Open {
     this.candidate = candidate;
     this.leases = leases;
     this.term = term;
-    retry = new Retry(core, "the candidate for " + candidate.queue().name());
+    retry = new Retry(core.scheduler(), "the candidate for " + candidate.queue().name());
   }
 
   public void start() {
@@ -79,7 +79,7 @@ public final class Campaign implements OpenSessions.Open {
 
   /** Completes after a time, or on a stop. */
   public CompletableFuture<Boolean> pause(long nanos) {
-    return core.within(nanos, nextStop());
+    return core.scheduler().within(nanos, nextStop());
   }
 
   private CompletableFuture<Void> nextStop() {

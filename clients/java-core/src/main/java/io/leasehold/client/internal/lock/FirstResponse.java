@@ -1,6 +1,7 @@
 package io.leasehold.client.internal.lock;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.Scheduler;
+import io.leasehold.client.internal.cluster.ConnectAllowance;
 import io.leasehold.client.internal.protocol.LockProtocol;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -23,12 +24,14 @@ final class FirstResponse {
   /** Null until the request is sent. */
   volatile LockProtocol.@Nullable Ticket ticket;
 
-  private final ClientContext core;
+  private final Scheduler scheduler;
+  private final ConnectAllowance allowance;
   private final WaitTimeout timeout;
   private final CompletableFuture<Void> arrived = new CompletableFuture<>();
 
-  FirstResponse(ClientContext core, WaitTimeout timeout) {
-    this.core = core;
+  FirstResponse(Scheduler scheduler, ConnectAllowance allowance, WaitTimeout timeout) {
+    this.scheduler = scheduler;
+    this.allowance = allowance;
     this.timeout = timeout;
   }
 
@@ -54,7 +57,8 @@ final class FirstResponse {
   /** As {@link #await}, as a direct future. */
   CompletableFuture<Boolean> future() {
     BooleanSupplier extendsAgain = beginExtension();
-    return core.within(EXTENSION_NANOS, arrived)
+    return scheduler
+        .within(EXTENSION_NANOS, arrived)
         .thenCompose(
             isInTime ->
                 !isInTime && extendsAgain.getAsBoolean()
@@ -65,7 +69,7 @@ final class FirstResponse {
   /** Returns the test that decides, at the end of an extension, whether another follows. */
   private BooleanSupplier beginExtension() {
     long backlogBefore = backlog();
-    long allowedNanos = core.hasLockAnswer() ? 0 : WaitTimeout.nanos(core.requestTimeout());
+    long allowedNanos = WaitTimeout.nanos(allowance.time());
     return () -> backlog() < backlogBefore || timeout.elapsedNanos() < allowedNanos;
   }
 

@@ -38,6 +38,7 @@ public final class HandOvers {
                   time.toMillis());
               var unused =
                   held.core()
+                      .scheduler()
                       .within(WaitTimeout.nanos(time), held.released())
                       .thenAccept(
                           isInTime -> {

@@ -85,7 +85,10 @@ public final class HeldKey {
     this.sinceNanos = core.clock().nanoTime();
     this.monitor =
         new HeldKeyMonitor(
-            core, this, ticket, new QueueReader(core, lock.queue(), entry.key, token), incarnation);
+            this,
+            ticket,
+            new QueueReader(core.keys(), lock.queue(), entry.key, token),
+            incarnation);
   }
 
   /** Starts tracking; returns the listener for what the protocol reports. */
@@ -145,7 +148,9 @@ public final class HeldKey {
     lease.onEnd(entry.removed, entry::abandon);
     Long limit = limitNanos;
     if (limit != null) {
-      core.owner().executeAt(limit + core.kept().ttl(lease.kept()).toNanos(), entry::remove);
+      core.scheduler()
+          .owner()
+          .executeAt(limit + core.kept().ttl(lease.kept()).toNanos(), entry::remove);
     }
   }
 
@@ -248,7 +253,7 @@ public final class HeldKey {
     }
     long at = core.clock().nanoTime() + WaitTimeout.nanos(most);
     limitNanos = at;
-    limitTimer = core.owner().executeAt(at, this::endAtLimit);
+    limitTimer = core.scheduler().owner().executeAt(at, this::endAtLimit);
   }
 
   /** Runs on the owner thread. */
@@ -386,7 +391,7 @@ public final class HeldKey {
     }
     CompletableFuture<Boolean> removal = remove();
     if (!isHeldHere && lease.isExtended()) {
-      removal = core.within(OpenSessions.CLOSE_MAX.toNanos(), removal);
+      removal = core.scheduler().within(OpenSessions.CLOSE_MAX.toNanos(), removal);
     }
     return removal.thenApply(
         wasThere -> {
@@ -439,7 +444,7 @@ public final class HeldKey {
     long leftNanos = leftToStopNanos();
     return leftNanos == 0
         ? CompletableFuture.completedFuture(null)
-        : core.within(leftNanos, works.whenIdle());
+        : core.scheduler().within(leftNanos, works.whenIdle());
   }
 
   /** Logs an earlier loss, for a caller that does not check for it. */
@@ -469,7 +474,8 @@ public final class HeldKey {
   public CompletableFuture<Boolean> releaseAfterAsync(long restNanos) {
     giveUp();
     CompletableFuture<TxnResult> moved = moveToOwnLease(restNanos);
-    return core.within(OpenSessions.CLOSE_MAX.toNanos(), moved)
+    return core.scheduler()
+        .within(OpenSessions.CLOSE_MAX.toNanos(), moved)
         .thenApply(isInTime -> endMove(moved, restNanos, true));
   }
 
@@ -488,7 +494,7 @@ public final class HeldKey {
   private boolean endMove(CompletableFuture<TxnResult> moved, long restNanos, boolean isToWarn) {
     if (!moved.isDone() || moved.isCompletedExceptionally()) {
       // The cluster did not respond, so the key is deleted once the time has passed.
-      core.after(restNanos, this::releaseInBackground);
+      core.scheduler().after(restNanos, this::releaseInBackground);
       return true;
     }
     entry.abandon();

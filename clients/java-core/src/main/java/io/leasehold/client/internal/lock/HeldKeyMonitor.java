@@ -4,8 +4,9 @@ import io.leasehold.client.HandOverRequest;
 import io.leasehold.client.LossReason;
 import io.leasehold.client.RefusedException;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.Scheduler;
 import io.leasehold.client.internal.cluster.HoldChecker;
+import io.leasehold.client.internal.grpc.IncarnationTracker;
 import io.leasehold.client.internal.protocol.LockProtocol;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * client has moved. Any thread.
  */
 final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Polled {
-  private final ClientContext core;
+  private final Scheduler scheduler;
+  private final IncarnationTracker incarnations;
+  private final HoldChecker holdChecker;
   private final HeldKey held;
   private final LockProtocol.Ticket ticket;
   private final QueueReader reader;
@@ -36,13 +39,10 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   /** Whether the key was lost because it could not be read in time. */
   volatile boolean isUnreadable;
 
-  HeldKeyMonitor(
-      ClientContext core,
-      HeldKey held,
-      LockProtocol.Ticket ticket,
-      QueueReader reader,
-      long incarnation) {
-    this.core = core;
+  HeldKeyMonitor(HeldKey held, LockProtocol.Ticket ticket, QueueReader reader, long incarnation) {
+    this.scheduler = held.core().scheduler();
+    this.incarnations = held.core().incarnations();
+    this.holdChecker = held.core().holdChecker();
     this.held = held;
     this.ticket = ticket;
     this.reader = reader;
@@ -50,8 +50,8 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   }
 
   void start() {
-    core.incarnations().addListener(incarnationListener);
-    if (incarnation != core.incarnations().moves()) {
+    incarnations.addListener(incarnationListener);
+    if (incarnation != incarnations.moves()) {
       incarnationChanged();
     }
   }
@@ -64,9 +64,7 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   @Override
   public void gone() {
     LossReason reason =
-        incarnation == core.incarnations().moves()
-            ? LossReason.REVOKED
-            : LossReason.HISTORY_CHANGED;
+        incarnation == incarnations.moves() ? LossReason.REVOKED : LossReason.HISTORY_CHANGED;
     held.end(held.lease().kept().lossReason().orElse(reason));
   }
 
@@ -78,13 +76,13 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   @Override
   public void unfollowed(Throwable why) {
     isFollowed = false;
-    core.holdChecker().add(this, why);
+    holdChecker.add(this, why);
   }
 
   @Override
   public void followed() {
     isFollowed = true;
-    core.holdChecker().followed(this);
+    holdChecker.followed(this);
   }
 
   @Override
@@ -95,7 +93,7 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
             .whenComplete(
                 (revision, failure) -> {
                   if (failure != null) {
-                    core.holdChecker().add(this, failure);
+                    holdChecker.add(this, failure);
                   }
                 });
   }
@@ -137,7 +135,7 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
    * @param readsQueue whether to look for older keys even if the incarnation seems to be the same
    */
   CompletableFuture<OptionalLong> verify(boolean readsQueue) {
-    long asked = core.incarnations().moves();
+    long asked = incarnations.moves();
     return (readsQueue || asked != incarnation ? reader.heldAt() : reader.existsAt())
         .thenCompose(
             revision ->
@@ -147,7 +145,7 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   }
 
   private synchronized boolean accept(long asked, OptionalLong revision) {
-    boolean isCurrent = asked == core.incarnations().moves();
+    boolean isCurrent = asked == incarnations.moves();
     if (isCurrent && revision.isPresent()) {
       incarnation = asked;
       verifyByNanos = null;
@@ -162,15 +160,15 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   private synchronized void distrust() {
     if (verifyByNanos == null) {
       long leftNanos = WaitTimeout.nanos(held.lease().kept().remaining());
-      verifyByNanos = core.clock().nanoTime() + leftNanos;
-      core.after(leftNanos, this::loseIfOverdue);
+      verifyByNanos = scheduler.clock().nanoTime() + leftNanos;
+      scheduler.after(leftNanos, this::loseIfOverdue);
     }
   }
 
   /** Returns how long the key may be trusted without a verification. */
   long leftNanos() {
     Long by = verifyByNanos;
-    return by == null ? Long.MAX_VALUE : Math.max(0, by - core.clock().nanoTime());
+    return by == null ? Long.MAX_VALUE : Math.max(0, by - scheduler.clock().nanoTime());
   }
 
   /** Reports the loss if the key was not verified in time, so that it stays lost. */
@@ -184,6 +182,6 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   void close() {
     isClosed = true;
     ticket.forget();
-    core.incarnations().removeListener(incarnationListener);
+    incarnations.removeListener(incarnationListener);
   }
 }

@@ -220,7 +220,8 @@ public final class OwnedLease implements OpenSessions.Open {
     extension = over;
     kept.close();
     var unused =
-        core.within(EXTENSION_MAX.toNanos(), CompletableFuture.anyOf(work.whenEnded(), over))
+        core.scheduler()
+            .within(EXTENSION_MAX.toNanos(), CompletableFuture.anyOf(work.whenEnded(), over))
             .thenAccept(
                 isInTime -> {
                   if (!isInTime) {
@@ -259,7 +260,8 @@ public final class OwnedLease implements OpenSessions.Open {
     long leftNanos = WaitTimeout.nanos(renewals.remaining());
     renewals.close();
     var unused =
-        core.within(leftNanos, workEnded)
+        core.scheduler()
+            .within(leftNanos, workEnded)
             .thenCompose(
                 isIdle ->
                     isIdle && needsRevoke
@@ -289,7 +291,7 @@ public final class OwnedLease implements OpenSessions.Open {
 
   /** As {@link #awaitRevoke}, as a direct future. */
   public CompletableFuture<Boolean> whenRevoked() {
-    return core.within(isRevoking() ? OpenSessions.CLOSE_MAX.toNanos() : 0, ended);
+    return core.scheduler().within(isRevoking() ? OpenSessions.CLOSE_MAX.toNanos() : 0, ended);
   }
 
   private boolean isRevoking() {

@@ -2,8 +2,8 @@ package io.leasehold.client.internal.lock;
 
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.Scheduler;
 import io.leasehold.client.internal.Waits;
-import io.leasehold.client.internal.cluster.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +21,7 @@ public final class PendingLock {
    */
   public static final Duration REMOVAL_MAX = Duration.ofMillis(250);
 
-  private final ClientContext core;
+  private final Scheduler scheduler;
   private final WaitTimeout timeout;
   private final CompletableFuture<Optional<HeldKey>> result;
   private final CompletableFuture<Void> undone;
@@ -33,7 +33,7 @@ public final class PendingLock {
   private volatile Duration removalMax = REMOVAL_MAX;
 
   PendingLock(
-      ClientContext core,
+      Scheduler scheduler,
       WaitTimeout timeout,
       CompletableFuture<Optional<HeldKey>> result,
       CompletableFuture<Void> undone,
@@ -41,7 +41,7 @@ public final class PendingLock {
       Runnable stop,
       Supplier<LeaseholdException> whyNot) {
     this.firstResponse = firstResponse;
-    this.core = core;
+    this.scheduler = scheduler;
     this.timeout = timeout;
     this.result = result;
     this.undone = undone;
@@ -63,7 +63,8 @@ public final class PendingLock {
   public CompletableFuture<Optional<HeldKey>> future() {
     if (timeout.kind == WaitTimeout.Kind.TIMED) {
       var unused =
-          core.within(timeout.leftNanos(), result)
+          scheduler
+              .within(timeout.leftNanos(), result)
               .thenCompose(
                   isInTime ->
                       isInTime ? CompletableFuture.completedFuture(true) : firstResponse.future())
@@ -71,7 +72,7 @@ public final class PendingLock {
     }
     return result
         .exceptionally(failure -> Optional.empty())
-        .thenCompose(held -> core.within(removalMax.toNanos(), undone))
+        .thenCompose(held -> scheduler.within(removalMax.toNanos(), undone))
         .thenCompose(isRemoved -> result);
   }
 

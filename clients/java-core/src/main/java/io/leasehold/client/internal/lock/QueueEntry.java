@@ -155,7 +155,7 @@ final class QueueEntry {
   private void retry(OwnedLease shared, CompletableFuture<Boolean> result, Throwable failure) {
     if (result.completeExceptionally(failure)) {
       synchronized (this) {
-        retry = retry == null ? new Retry(core, shared.keys().removals) : retry;
+        retry = retry == null ? new Retry(core.scheduler(), shared.keys().removals) : retry;
         retry.failed(
             failure,
             () -> {
@@ -229,7 +229,8 @@ final class QueueEntry {
               for (KeyEntry stored : found.entries()) {
                 if (stored.leaseId() == leaseId
                     && !removed.isDone()
-                    && (!needsOwnValue || LockSpec.isOwnValue(core.name(), stored.value()))) {
+                    && (!needsOwnValue
+                        || LockSpec.isOwnValue(core.identity().name(), stored.value()))) {
                   LOG.info(
                       "deleting {}, which is left over from an earlier request or incarnation",
                       key);

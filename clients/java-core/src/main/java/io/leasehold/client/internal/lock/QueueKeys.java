@@ -103,7 +103,7 @@ public final class QueueKeys {
             planLateScan();
           }
         };
-    core.after(LATE_SCAN_NANOS, () -> scan(new Retry(core, scans), done));
+    core.scheduler().after(LATE_SCAN_NANOS, () -> scan(new Retry(core.scheduler(), scans), done));
   }
 
   /**
@@ -111,7 +111,7 @@ public final class QueueKeys {
    * use.
    */
   void scan() {
-    scan(new Retry(core, scans), () -> {});
+    scan(new Retry(core.scheduler(), scans), () -> {});
   }
 
   private void scan(Retry retry, Runnable done) {
@@ -126,7 +126,7 @@ public final class QueueKeys {
     CompletableFuture<List<Bytes>> attached =
         joined.isEmpty()
             ? CompletableFuture.completedFuture(List.of())
-            : core.attachedKeys(lease.id());
+            : core.leases().attachedKeys(lease.id());
     var unused =
         attached.whenComplete(
             (keys, failure) -> {

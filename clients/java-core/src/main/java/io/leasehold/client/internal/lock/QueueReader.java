@@ -5,14 +5,14 @@ import io.leasehold.client.KeyEntry;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.Operation.Order;
 import io.leasehold.client.Operation.Read;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.grpc.GrpcKeyValue;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads the place of one key in its queue, linearizably. Any thread; futures are direct. */
-record QueueReader(ClientContext core, WaitQueue queue, Bytes key, long token) {
+record QueueReader(GrpcKeyValue keys, WaitQueue queue, Bytes key, long token) {
   /** Factor by which the read limit grows when keys of nested names hide the competing entries. */
   private static final long READ_GROWTH = 64;
 
@@ -27,20 +27,20 @@ record QueueReader(ClientContext core, WaitQueue queue, Bytes key, long token) {
 
   private CompletableFuture<Ahead> ahead(long limit) {
     Read older = Read.of(queue.range()).createdBefore(token).order(Order.NEWEST_FIRST);
-    return core.keys()
-        .found(older.limit(limit))
+    return keys.found(older.limit(limit))
         .thenCompose(
             found -> {
-              List<Bytes> keys =
+              List<Bytes> rivals =
                   found.entries().stream()
                       .map(KeyEntry::key)
                       .filter(queue::isRival)
                       .limit(limit == 0 ? Long.MAX_VALUE : 1)
                       .toList();
-              boolean mayBeHidden = keys.isEmpty() && limit != 0 && found.entries().size() == limit;
+              boolean mayBeHidden =
+                  rivals.isEmpty() && limit != 0 && found.entries().size() == limit;
               return mayBeHidden
                   ? ahead(limit * READ_GROWTH)
-                  : CompletableFuture.completedFuture(new Ahead(keys, found.revision()));
+                  : CompletableFuture.completedFuture(new Ahead(rivals, found.revision()));
             });
   }
 
@@ -50,8 +50,7 @@ record QueueReader(ClientContext core, WaitQueue queue, Bytes key, long token) {
 
   /** Returns the revision of a read that finds the key with its token; empty if it is gone. */
   CompletableFuture<OptionalLong> existsAt() {
-    return core.keys()
-        .found(Read.of(KeyRange.of(key)))
+    return keys.found(Read.of(KeyRange.of(key)))
         .thenApply(
             found ->
                 found.entries().stream().anyMatch(one -> one.createRevision() == token)

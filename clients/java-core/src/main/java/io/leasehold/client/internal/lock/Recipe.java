@@ -16,7 +16,7 @@ import io.leasehold.client.UnavailableException;
 import io.leasehold.client.Watcher;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.WatchObserver;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.ObservableKeys;
 import io.leasehold.client.internal.cluster.Retry;
 import io.leasehold.client.internal.protocol.LockProtocol;
 import io.leasehold.client.internal.protocol.LockProtocol.HoldListener;
@@ -45,7 +45,7 @@ final class Recipe implements LockProtocol.Ticket {
   /** A key that is held only briefly needs no watch. */
   private static final long WATCH_AFTER_NANOS = Duration.ofMillis(50).toNanos();
 
-  private final ClientContext core;
+  private final ObservableKeys cluster;
   private final Request request;
   private final WaitQueue queue;
   private final Listener listener;
@@ -61,16 +61,16 @@ final class Recipe implements LockProtocol.Ticket {
   @GuardedBy("this")
   private @Nullable Watcher watcher;
 
-  private Recipe(ClientContext core, Request request, Listener listener) {
-    this.core = core;
+  private Recipe(ObservableKeys cluster, Request request, Listener listener) {
+    this.cluster = cluster;
     this.request = request;
     this.queue = request.lock().queue();
     this.listener = listener;
-    this.retry = new Retry(core, "to watch the queue of " + queue.name());
+    this.retry = new Retry(cluster.scheduler(), "to watch the queue of " + queue.name());
   }
 
-  static LockProtocol protocol(ClientContext core) {
-    return (request, listener) -> new Recipe(core, request, listener).join();
+  static LockProtocol protocol(ObservableKeys cluster) {
+    return (request, listener) -> new Recipe(cluster, request, listener).join();
   }
 
   /** Adds the key to the end of the queue, or finds the one of an earlier attempt. */
@@ -84,13 +84,14 @@ final class Recipe implements LockProtocol.Ticket {
         Txn.when(Condition.missing(key))
             .then(new Put(key, request.lock().value(), request.leaseId()), oldest)
             .otherwise(Read.of(KeyRange.of(key)), oldest);
-    long inDoubt = core.writesInDoubt();
+    long inDoubt = cluster.keys().writesInDoubt();
     var unused =
-        core.keys()
+        cluster
+            .keys()
             .committed(txn.repeatable())
             .whenComplete(
                 (result, failure) -> {
-                  if (core.writesInDoubt() != inDoubt) {
+                  if (cluster.keys().writesInDoubt() != inDoubt) {
                     listener.mayCreateLate();
                   }
                   if (failure == null) {
@@ -132,7 +133,7 @@ final class Recipe implements LockProtocol.Ticket {
     if (isForgotten) {
       return;
     }
-    QueueReader reader = new QueueReader(core, queue, request.key(), token);
+    QueueReader reader = new QueueReader(cluster.keys(), queue, request.key(), token);
     whenRead(
         reader.ahead(),
         ahead -> {
@@ -157,7 +158,7 @@ final class Recipe implements LockProtocol.Ticket {
     var unused =
         read.whenComplete(
             (answer, failure) -> {
-              if (request.incarnation() != core.incarnations().moves()) {
+              if (request.incarnation() != cluster.incarnations().moves()) {
                 listener.decided(Outcome.FORMER_INCARNATION);
               } else if (failure == null) {
                 next.accept(answer);
@@ -173,9 +174,11 @@ final class Recipe implements LockProtocol.Ticket {
 
   private void held(long revision) {
     retry.succeeded();
-    core.after(
-        WATCH_AFTER_NANOS,
-        () -> watch(KeyRange.of(request.key()), request.incarnation(), revision, new OwnKey()));
+    cluster
+        .scheduler()
+        .after(
+            WATCH_AFTER_NANOS,
+            () -> watch(KeyRange.of(request.key()), request.incarnation(), revision, new OwnKey()));
     listener.decided(Outcome.DONE);
   }
 
@@ -183,7 +186,7 @@ final class Recipe implements LockProtocol.Ticket {
       KeyRange range, long incarnation, long afterRevision, WatchObserver observer) {
     if (watcher == null && !isForgotten) {
       watcher =
-          core.watches().watch(range, incarnation, afterRevision + 1, observer, Runnable::run);
+          cluster.watches().watch(range, incarnation, afterRevision + 1, observer, Runnable::run);
     }
   }
 
@@ -206,7 +209,7 @@ final class Recipe implements LockProtocol.Ticket {
 
   @Override
   public void followAgain(long revision) {
-    watch(KeyRange.of(request.key()), core.incarnations().moves(), revision, new OwnKey());
+    watch(KeyRange.of(request.key()), cluster.incarnations().moves(), revision, new OwnKey());
   }
 
   @Override

@@ -109,9 +109,10 @@ public final class Fence {
     database.mark();
     long patienceSeconds = 2 * Math.min(ttl.toSeconds(), IDLE_SECONDS_MAX);
     Future<?> warning =
-        core.after(
-            Duration.ofSeconds(patienceSeconds).toNanos(),
-            () -> warnOfBlocker(database, patienceSeconds));
+        core.scheduler()
+            .after(
+                Duration.ofSeconds(patienceSeconds).toNanos(),
+                () -> warnOfBlocker(database, patienceSeconds));
     try {
       for (Row row : rows) {
         database.prepare(row.literal(database), idleSeconds);
@@ -148,7 +149,8 @@ public final class Fence {
                     .formatted(database.server(), names(), ttl.toSeconds())
                 + " repair its replication, or read in a transaction that is not read-only");
       }
-      boolean unused = CallFutures.await(core.within(pauseNanos, new CompletableFuture<>()));
+      boolean unused =
+          CallFutures.await(core.scheduler().within(pauseNanos, new CompletableFuture<>()));
       if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
         // The first read has fixed the snapshot.
         connection.rollback();
