@@ -1,6 +1,7 @@
 package io.leasehold.spring.boot;
 
 import io.leasehold.client.Hold;
+import io.leasehold.spring.boot.internal.orm.OrmSession;
 import java.sql.Connection;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,6 +1,8 @@
 package io.leasehold.spring.boot;
 
 import io.leasehold.client.HoldsCall;
+import io.leasehold.spring.boot.internal.orm.OrmSession;
+import io.leasehold.spring.boot.internal.orm.StaleSessions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

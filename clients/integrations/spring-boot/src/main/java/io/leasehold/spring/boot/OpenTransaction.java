@@ -1,6 +1,8 @@
 package io.leasehold.spring.boot;
 
 import io.leasehold.client.Hold;
+import io.leasehold.spring.boot.internal.orm.OrmSession;
+import io.leasehold.spring.boot.internal.orm.StaleSessions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;

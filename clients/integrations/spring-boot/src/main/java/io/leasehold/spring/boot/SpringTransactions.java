@@ -29,7 +29,7 @@ public final class SpringTransactions implements TransactionFramework {
   @Override
   public void lockAcquired(BooleanSupplier isHeld) {
     if (HAS_TRANSACTIONS) {
-      StaleSessions.lockAcquired(isHeld);
+      ThreadTransactions.lockAcquired(isHeld);
     }
   }
 

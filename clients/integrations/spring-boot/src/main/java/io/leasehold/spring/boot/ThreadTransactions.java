@@ -1,6 +1,7 @@
 package io.leasehold.spring.boot;
 
 import io.leasehold.client.TransactionFramework.CommitCheck;
+import io.leasehold.spring.boot.internal.orm.StaleSessions;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -75,6 +77,13 @@ final class ThreadTransactions {
     return TransactionSynchronizationManager.isActualTransactionActive()
         && !hasEnded()
         && !isOnlyInTest();
+  }
+
+  static void lockAcquired(BooleanSupplier isHeld) {
+    // A test's own transaction has unsaved entities as a rule, and no rival.
+    if (!TransactionSynchronizationManager.isActualTransactionActive() || isInTransaction()) {
+      StaleSessions.lockAcquired(isHeld);
+    }
   }
 
   static boolean isWriting() {

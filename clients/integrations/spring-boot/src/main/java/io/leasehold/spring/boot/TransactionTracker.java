@@ -1,5 +1,6 @@
 package io.leasehold.spring.boot;
 
+import io.leasehold.spring.boot.internal.orm.StaleSessions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;

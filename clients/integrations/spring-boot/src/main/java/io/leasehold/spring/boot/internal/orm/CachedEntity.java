@@ -1,4 +1,4 @@
-package io.leasehold.spring.boot;
+package io.leasehold.spring.boot.internal.orm;
 
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.persister.entity.EntityPersister;

@@ -1,18 +1,19 @@
-package io.leasehold.spring.boot;
+package io.leasehold.spring.boot.internal.orm;
 
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /** Exposes what a lock needs of a persistence context. It keeps the classes of JPA optional. */
-interface OrmSession {
+public interface OrmSession {
   boolean HAS_JPA =
       Stream.of(
               "jakarta.persistence.EntityManager",
               "org.springframework.orm.jpa.EntityManagerHolder")
-          .allMatch(SpringTransactions::isPresent);
+          .allMatch(name -> ClassUtils.isPresent(name, OrmSession.class.getClassLoader()));
 
   /** Stands for a transaction with plain JDBC. */
   OrmSession NONE =

@@ -1,13 +1,14 @@
-package io.leasehold.spring.boot;
+package io.leasehold.spring.boot.internal.orm;
 
 import jakarta.persistence.EntityManager;
 import java.util.Optional;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.util.ClassUtils;
 
 /** Stands for a session of another JPA provider than Hibernate, whose entities cannot be listed. */
 final class JpaSession implements OrmSession {
   private static final boolean HAS_HIBERNATE =
-      SpringTransactions.isPresent("org.hibernate.Session");
+      ClassUtils.isPresent("org.hibernate.Session", JpaSession.class.getClassLoader());
 
   private final EntityManager entities;
 

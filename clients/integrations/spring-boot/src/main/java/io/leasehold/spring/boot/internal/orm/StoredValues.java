@@ -1,4 +1,4 @@
-package io.leasehold.spring.boot;
+package io.leasehold.spring.boot.internal.orm;
 
 import java.util.ArrayList;
 import java.util.Arrays;

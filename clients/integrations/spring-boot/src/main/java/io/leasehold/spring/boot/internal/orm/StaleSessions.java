@@ -1,4 +1,4 @@
-package io.leasehold.spring.boot;
+package io.leasehold.spring.boot.internal.orm;
 
 import io.leasehold.client.Hold;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Refreshes the persistence contexts that a thread has opened before a lock, as open-in-view does.
  * If that fails, it refuses their transactions under the lock.
  */
-final class StaleSessions {
+public final class StaleSessions {
   /**
    * Has the locks whose former holders can have changed a session's entities, by the session's
    * holder in Spring.
@@ -31,23 +31,19 @@ final class StaleSessions {
   /**
    * Refreshes at once, since the work can read and change entities before its first transaction.
    */
-  static void lockAcquired(BooleanSupplier isHeld) {
-    // A test's own transaction has unsaved entities as a rule, and no rival.
-    if (!TransactionSynchronizationManager.isActualTransactionActive()
-        || ThreadTransactions.isInTransaction()) {
-      resources().forEach(resource -> mark(resource, isHeld));
-      if (IS_POSTPONED.get() == null) {
-        refreshIfPossible();
-      }
+  public static void lockAcquired(BooleanSupplier isHeld) {
+    resources().forEach(resource -> mark(resource, isHeld));
+    if (IS_POSTPONED.get() == null) {
+      refreshIfPossible();
     }
   }
 
   /** Leaves the refresh for new locks to the fence, which would have to repeat it. */
-  static void postpone() {
+  public static void postpone() {
     IS_POSTPONED.set(true);
   }
 
-  static void endPostponement() {
+  public static void endPostponement() {
     IS_POSTPONED.remove();
   }
 
@@ -56,7 +52,7 @@ final class StaleSessions {
   }
 
   /** Makes a manager's open session stale for as long as a lock is held. */
-  static void mark(AbstractPlatformTransactionManager manager, Hold hold) {
+  public static void mark(AbstractPlatformTransactionManager manager, Hold hold) {
     OrmSession.resourceOf(manager).ifPresent(resource -> mark(resource, hold::isHeld));
   }
 
@@ -69,12 +65,12 @@ final class StaleSessions {
   }
 
   /** Tolerates a failure, since the lock's work may not use the session at all. */
-  static void refreshIfPossible() {
+  public static void refreshIfPossible() {
     for (Object resource : resources()) {
       try {
         refresh(resource);
       } catch (RuntimeException e) {
-        LogFactory.getLog(Locked.class)
+        LogFactory.getLog("io.leasehold.spring.boot.Locked")
             .debug("the session's next transaction repeats this refresh", e);
       }
     }
@@ -85,7 +81,7 @@ final class StaleSessions {
    *
    * @throws IllegalStateException if its entities cannot be refreshed
    */
-  static void refresh(AbstractPlatformTransactionManager manager) {
+  public static void refresh(AbstractPlatformTransactionManager manager) {
     OrmSession.resourceOf(manager).ifPresent(StaleSessions::refresh);
   }
 

@@ -1,4 +1,4 @@
-package io.leasehold.spring.boot;
+package io.leasehold.spring.boot.internal.orm;
 
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.FlushModeType;
@@ -91,7 +91,7 @@ final class RowComparison {
           Stream.<Selection<?>>concat(columns.stream().map(Column::path), Stream.of(id)).toList());
       query.where(id.in(batch.stream().map(CachedEntity::id).toList()));
     } catch (RuntimeException e) {
-      LogFactory.getLog(Locked.class)
+      LogFactory.getLog("io.leasehold.spring.boot.Locked")
           .debug("cannot compare " + persister.getEntityName() + ", so each one is refreshed", e);
       return;
     }
