@@ -3,12 +3,14 @@ package io.leasehold.client;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.cluster.ClientContext;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -98,20 +100,16 @@ final class ClusterSessions {
 
   /** Returns the worst state of all leases. */
   LeaseState worst(LeaseState ofMain) {
-    return open().map(Session::state).reduce(ofMain, ClusterSessions::worse);
-  }
-
-  private static LeaseState worse(LeaseState one, LeaseState other) {
-    return one.compareTo(other) > 0 ? one : other;
+    return open()
+        .map(Session::state)
+        .reduce(ofMain, BinaryOperator.maxBy(Comparator.naturalOrder()));
   }
 
   /** Returns the shortest remaining time of all leases. */
   Duration shortest(Duration ofMain) {
-    return open().map(Session::remaining).reduce(ofMain, ClusterSessions::shorter);
-  }
-
-  private static Duration shorter(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
+    return open()
+        .map(Session::remaining)
+        .reduce(ofMain, BinaryOperator.minBy(Comparator.naturalOrder()));
   }
 
   /** Returns the reason of the first lost lease. */

@@ -9,6 +9,8 @@ import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.LockOptions;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -88,12 +90,8 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
    */
   private Duration ttl(LockConfiguration configuration) {
     Duration atMost = configuration.getLockAtMostFor().truncatedTo(ChronoUnit.SECONDS);
-    Duration usual = longer(TTL_MIN, ttl.compareTo(atMost) < 0 ? ttl : atMost);
-    return longer(usual, configuration.getLockAtLeastFor());
-  }
-
-  private static Duration longer(Duration one, Duration other) {
-    return one.compareTo(other) > 0 ? one : other;
+    Duration usual = Collections.min(List.of(ttl, atMost));
+    return Collections.max(List.of(TTL_MIN, usual, configuration.getLockAtLeastFor()));
   }
 
   private Optional<SimpleLock> begin(Hold hold, LockConfiguration configuration, long askedNanos) {

@@ -4,10 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,17 +70,11 @@ final class EndpointSelector {
 
   /** Adds further addresses of a configured host name. */
   synchronized void addConfigured(List<Endpoint> more) {
-    configured = joined(configured, more);
+    configured = Stream.concat(configured.stream(), more.stream()).toList();
   }
 
   synchronized void addDiscovered(Endpoint endpoint) {
-    discovered = joined(discovered, List.of(endpoint));
-  }
-
-  private static List<Endpoint> joined(List<Endpoint> before, List<Endpoint> more) {
-    List<Endpoint> all = new ArrayList<>(before);
-    all.addAll(more);
-    return List.copyOf(all);
+    discovered = Stream.concat(discovered.stream(), Stream.of(endpoint)).toList();
   }
 
   synchronized void removeDiscovered(Endpoint endpoint) {
