@@ -190,20 +190,6 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
     return LeasedLocks.take(clusters.ofName(lock), lock, options);
   }
 
-  @Deprecated(since = "0.6")
-  @Override
-  public CompletableFuture<Optional<Hold>> tryHoldAsync(String lock, Duration wait, Duration ttl) {
-    return LeasedLocks.takeAsync(clusters.ofName(lock), lock, wait, ttl);
-  }
-
-  @Deprecated(since = "0.6")
-  @Override
-  public LeaderElection campaign(
-      String name, String value, Duration ttl, Priority priority, ElectionListener listener) {
-    return LeaderElection.start(
-        clusters.ofName(name), name, Bytes.of(value), ttl, priority, listener);
-  }
-
   @Override
   public HandOver handOver(String name) {
     return new HandOver(clusters.ofName(name).handOvers(), Bytes.of(name));
@@ -245,7 +231,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
 
   @Override
   public LeaderView observe(String name, LeaderListener listener) {
-    return LeaderView.start(clusters.ofName(name), name, listener);
+    return LeaderView.start(clusters.ofName(name).observableKeys(), name, listener);
   }
 
   /**
@@ -256,7 +242,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
    */
   public KeyCache cache(String prefix, KeyCacheListener listener) {
     Bytes first = Bytes.of(prefix);
-    return KeyCache.start(clusters.of(KeyRange.prefix(first)), first, listener);
+    return KeyCache.start(clusters.of(KeyRange.prefix(first)).observableKeys(), first, listener);
   }
 
   /**
@@ -287,17 +273,17 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
 
   @Override
   public Optional<LockHolder> holder(String lock) {
-    return LockHolders.find(clusters.ofName(lock), lock);
+    return LockHolders.find(clusters.ofName(lock).keys(), lock);
   }
 
   @Override
   public boolean breakLock(String lock) {
-    return LockHolders.breakLock(clusters.ofName(lock), lock);
+    return LockHolders.breakLock(clusters.ofName(lock).keys(), lock);
   }
 
   /** Returns the name that the client was given, or an empty string. */
   public String name() {
-    return clusters.main().name();
+    return clusters.main().identity().name();
   }
 
   /** Returns a snapshot of this client's lease and renewal counters. */

@@ -37,7 +37,7 @@ final class LeaderPreferenceTest {
   private CompletableFuture<Boolean> takeAndRelease() {
     return Acquisition.start(
             cluster.core,
-            cluster.core.lockSpec(WaitQueue.of("l" + locks++), 0),
+            cluster.core.identity().lockSpec(WaitQueue.of("l" + locks++), 0),
             LeaseSource.own(cluster.core, TTL),
             WaitTimeout.of(cluster.time, Duration.ZERO))
         .future()
@@ -67,7 +67,7 @@ final class LeaderPreferenceTest {
   @Test
   void onlyTheLockStreamFollowsEachLeaderAndKeepsHoldersAndWaiters() throws Exception {
     Hold held = LeasedLocks.take(cluster.core, "kept", TTL, TTL).orElseThrow();
-    var waiter = LeasedLocks.takeAsync(cluster.core, "kept", TTL, TTL);
+    var waiter = cluster.takeAsync("kept", TTL, TTL);
     cluster.settle();
     long position = cluster.queue("kept/").get(1).createRevision();
     network.latency = Duration.ofMillis(100);

@@ -13,6 +13,7 @@ import io.leasehold.client.Hold;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
@@ -215,7 +216,7 @@ final class UpgradeIT {
       Hold holder = client.tryHold("job", Duration.ZERO, SOON).orElseThrow();
       List<CompletableFuture<Optional<Hold>>> waiters = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
-        waiters.add(client.tryHoldAsync("job", Duration.ofMinutes(10), SOON));
+        waiters.add(Background.call(() -> client.tryHold("job", Duration.ofMinutes(10), SOON)));
         awaitQueue(client, i + 2);
       }
       long lastToken = client.keys().put(Bytes.of("later"), Bytes.of(""));
@@ -231,14 +232,14 @@ final class UpgradeIT {
       }
 
       // The queue: three of this client, the released leasectl, and this client again.
-      waiters.add(client.tryHoldAsync("job", Duration.ofMinutes(10), SOON));
+      waiters.add(Background.call(() -> client.tryHold("job", Duration.ofMinutes(10), SOON)));
       awaitQueue(client, 3);
       String endpoints = "--endpoints=" + cluster.endpoints();
       try (ChildProcess released =
           leasectl(Distribution.FORMER, endpoints, "lock", "--ttl=60", "job")) {
         Conditions.await("4 keys", SOON, () -> queued(client) == 4 || !released.isRunning());
         assertThat(released.isRunning()).as(released::output).isTrue();
-        var last = client.tryHoldAsync("job", Duration.ofMinutes(10), SOON);
+        var last = Background.call(() -> client.tryHold("job", Duration.ofMinutes(10), SOON));
         awaitQueue(client, 5);
         for (var next : waiters) {
           assertThat(next).isNotDone();
