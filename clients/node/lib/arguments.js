@@ -25,8 +25,8 @@ function checkOptions(options, known) {
  * @param {unknown[]} surplus
  */
 function refuseSurplus(call, surplus) {
-  const isFromMap = surplus.length === 2 && typeof surplus[0] === "number" && Array.isArray(surplus[1]);
-  if (isFromMap || surplus.every((it) => it === undefined)) return;
+  const isFromLoop = surplus.length === 2 && typeof Object(surplus[1]).forEach === "function";
+  if (isFromLoop || surplus.every((it) => it === undefined)) return;
   throw new TypeError(`${call} takes no further arguments or options`);
 }
 

@@ -26,7 +26,7 @@ function parse(text) {
 }
 
 /** @param {Line} line */
-const jobOf = ({ further }) => (further.length > 1 ? further[0] : undefined);
+const jobOf = ({ further }) => (further.length > 2 ? further[0] : undefined);
 
 /**
  * Returns the lines that stay in the list, and those that drop out.
@@ -77,6 +77,24 @@ class RunRecord {
     return `${this.listKey}/${name}`;
   }
 
+  /**
+   * Returns whether a line records this run. Another job's run may have the same name.
+   * @param {Line} line
+   */
+  #isOwn(line) {
+    const jobs = [jobOf(line), this.#schedule?.job].filter((job) => job && !job.endsWith("?"));
+    return line.name === this.#name && new Set(jobs).size < 2;
+  }
+
+  /**
+   * Returns the scheduled time of each listed run of this job, and the earliest time that the job had recorded then.
+   * @param {Line[]} lines
+   */
+  #runsOfJob(lines) {
+    const ofJob = lines.filter((line) => jobOf(line) === this.#schedule?.job);
+    return ofJob.map(({ further }) => ({ time: Number(further[1]), since: Number(further[2]) }));
+  }
+
   /** @returns {Promise<Reading>} */
   async read() {
     const keys = [encode(this.listKey), encode(this.#ownKey())];
@@ -91,7 +109,7 @@ class RunRecord {
       own && (Number(own.lease ?? 0) || (list && BigInt(list.create_revision) <= BigInt(own.mod_revision)));
     return {
       lines,
-      done: lines.find(({ name }) => name === this.#name) ?? (counts ? parse(decode(own.value)) : undefined),
+      done: lines.find((line) => this.#isOwn(line)) ?? (counts ? parse(decode(own.value)) : undefined),
       unchanged: keys.map((key, i) => ({ key, target: "MOD", mod_revision: stored[i]?.mod_revision ?? "0" })),
     };
   }
@@ -102,35 +120,41 @@ class RunRecord {
    */
   proof(lines) {
     if (this.#schedule) {
-      const { job, time } = this.#schedule;
-      const ofJob = lines.filter((line) => jobOf(line) === job);
-      if (ofJob.length >= LINES_MAX && ofJob.every(({ further }) => Number(further[1]) > time))
+      const [{ time }, listed] = [this.#schedule, this.#runsOfJob(lines)];
+      if (listed.some((run) => run.since <= time) && listed.every((run) => run.time > time))
         throw new Refused(`run ${this.#name} may be done: it is older than the ${LINES_MAX} recorded runs of its job`);
     }
     const deletion = { request_delete_range: { key: encode(this.#ownKey()) } };
     return this.#keep ? [deletion] : [put(this.listKey, lines), deletion];
   }
 
-  /** Returns the line for a run that ends now. */
+  /** Returns the line for a run that ends now, without further fields. */
   newLine() {
     const by = `${this.#cluster.settings.name || `process ${process.pid}`} on ${os.hostname()}`;
-    const further = this.#schedule ? [this.#schedule.job, this.#schedule.time] : this.#keep ? [] : ["kept"];
     const time = `${new Date().toISOString().slice(0, 19)}Z`;
-    return parse([this.#name, time, by.replace(/\p{Cc}/gu, " "), ...further].join("\t"));
+    return parse([this.#name, time, by.replace(/\p{Cc}/gu, " ")].join("\t"));
   }
 
   /**
    * Returns the writes that record the run.
-   * @param {Line} line
+   * @param {Line} bare from newLine
    * @param {Line[]} lines
    */
-  async addition(line, lines) {
-    if (this.#keep) return [put(this.#ownKey(), [line], await this.#grant(this.#keep))];
+  async addition(bare, lines) {
+    if (this.#keep) return [put(this.#ownKey(), [bare], await this.#grant(this.#keep))];
+    const line = parse([bare.text, ...this.#furtherFields(lines)].join("\t"));
     const { staying, dropped } = prune([line, ...lines]);
-    // A line without further fields is the only record of its run.
-    const owners = [...dropped.filter(({ further }) => !further.length), ...(this.#schedule ? [] : [line])];
+    // A line without further fields has no own key yet.
+    const owners = [...dropped.filter(({ further }) => !further.length), ...(jobOf(line) ? [] : [line])];
     const ownPuts = new Map(owners.map((it) => [it.name, put(this.#ownKey(it.name), [it])]));
     return [put(this.listKey, staying), ...ownPuts.values()];
+  }
+
+  /** @param {Line[]} lines */
+  #furtherFields(lines) {
+    if (!this.#schedule || this.#schedule.isBackfill) return ["kept"];
+    const { job, time } = this.#schedule;
+    return [job, time, Math.min(time, ...this.#runsOfJob(lines).map(({ since }) => since))];
   }
 
   /**

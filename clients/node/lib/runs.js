@@ -76,7 +76,7 @@ class NamedRun {
     for (const end = clock() + this.#entry.lease.ttl; ; await sleep(RETRY_SECONDS)) {
       try {
         const done = await this.#writeUnlessDone((lines) => this.#record.addition(line, lines));
-        if (done && done.text !== line.text) throw this.#lost();
+        if (done && (done.by !== line.by || +done.time !== +line.time)) throw this.#lost();
         return;
       } catch (error) {
         if (!(error instanceof Refused)) throw error;

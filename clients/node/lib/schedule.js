@@ -3,7 +3,10 @@
 const { checkOptions, refuseSurplus } = require("./arguments.js");
 
 /** @typedef {(instant: number) => number} Zone returns the offset from UTC */
-/** @typedef {{period: number, time: number}} Scheduled */
+/**
+ * @typedef {{name: string, period: number, time: number, isBackfill: boolean}} Scheduled a backfill is for another time
+ *   than the present, so its name can return at any time
+ */
 
 const [MINUTE, HOUR, DAY, WEEK] = [60, 3600, 86_400, 604_800];
 const PERIODS = new Map(Object.entries({ minute: MINUTE, hour: HOUR, day: DAY, week: WEEK }));
@@ -13,7 +16,7 @@ const EARLY_TIMER_SECONDS_MAX = 5;
 
 const REMEMBERED_MAX = 256;
 
-/** @type {Map<string, Scheduled>} the names that were computed for the present time, the oldest first */
+/** @type {Map<string, Scheduled>} the runs whose names were computed last, by period and name, the oldest first */
 const remembered = new Map();
 
 const secondsOf = (hours = "0", minutes = "0", seconds = "0") => +hours * HOUR + +minutes * MINUTE + +seconds;
@@ -41,20 +44,16 @@ function runName(period, options = {}, ...surplus) {
   };
   const time = timeAt(now);
   const name = isPlain && word === "day" ? format(time + zone(time)).slice(0, 10) : format(time);
-  if (!options.now || time === timeAt(new Date())) remember(name, { period: length, time });
+  remember({ name, period: length, time, isBackfill: Boolean(options.now) && time !== timeAt(new Date()) });
   return name;
 }
 
-/**
- * @param {string} name
- * @param {Scheduled} scheduled
- */
-function remember(name, scheduled) {
-  const former = remembered.get(name);
-  remembered.delete(name);
-  // If two schedules give one name, the longer period keeps its line for longer.
-  remembered.set(name, former && former.period > scheduled.period ? former : scheduled);
-  const [oldest = name] = remembered.keys();
+/** @param {Scheduled} run */
+function remember(run) {
+  const key = `${run.period} ${run.name}`;
+  remembered.delete(key);
+  remembered.set(key, run);
+  const [oldest = key] = remembered.keys();
   if (remembered.size > REMEMBERED_MAX) remembered.delete(oldest);
 }
 
@@ -63,8 +62,9 @@ function remember(name, scheduled) {
  * @param {string} name
  */
 function scheduleOf(name) {
-  const scheduled = remembered.get(name);
-  return scheduled && { job: `${scheduled.period}s`, time: scheduled.time };
+  // If two schedules give one name, its job is in doubt. The longer period keeps its line for longer.
+  const [run, other] = [...remembered.values()].filter((it) => it.name === name).sort((a, b) => b.period - a.period);
+  return run && { ...run, job: `${run.period}s${other ? "?" : ""}` };
 }
 
 /** @param {string} text */

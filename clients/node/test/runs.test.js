@@ -36,9 +36,29 @@ withSandbox("a job each minute is pruned, and leaves the daily job on record", a
   for (const run of [daily, ...minutes]) await perform(hold, run);
   assert.ok(await hold.runOnce(daily, assert.fail));
   const lines = await linesOf(client);
-  assert.deepEqual([lines.length, ...lines.at(-1).slice(3)], [65, "86400s", "1577836800"]);
+  assert.deepEqual([lines.length, ...lines.at(-1).slice(3)], [65, "86400s", "1577836800", "1577836800"]);
   assert.equal((await client.getPrefix(`${LIST}/`)).size, 0);
   await assert.rejects(hold.runOnce(minutes[0], assert.fail), /^Refused.*older than the 64/);
+});
+
+withSandbox("a catch-up repeats no pruned run, but may go back further", async ({ client }, t) => {
+  const hold = await client.lock("job", { ttl });
+  const time = (minute) => Date.UTC(2021, 0, 1, 3, minute);
+  const catchUp = (minute) => runName("minute", { now: new Date(time(minute)) });
+  for (const i of numbers(70)) await perform(hold, nameAt(t, time(i), "minute"));
+  await assert.rejects(hold.runOnce(catchUp(0), assert.fail), /^Refused.*may be done/);
+  assert.ok(await hold.runOnce(catchUp(6), assert.fail));
+  await perform(hold, catchUp(-1));
+});
+
+withSandbox("another job's run with the same name counts only if a job is in doubt", async ({ client }, t) => {
+  const hold = await client.lock("job", { ttl });
+  const line = (hour, job) => `2022-01-01T${hour}:00Z\t2022-01-01T00:00:00Z\tanother\t${job}\t1\t1`;
+  await client.put(LIST, [line(10, "60s"), line(11, "60s?"), line(12, "60s")].join("\n"));
+  await perform(hold, nameAt(t, "2022-01-01T10:00Z", "hour"));
+  for (const hour of [10, 11]) assert.ok(await hold.runOnce(nameAt(t, `2022-01-01T${hour}:00Z`, "hour"), assert.fail));
+  nameAt(t, "2022-01-01T12:00Z", "hour");
+  assert.ok(await hold.runOnce(nameAt(t, "2022-01-01T12:00Z", "minute"), assert.fail));
 });
 
 withSandbox("only a name for the present time counts as scheduled", async ({ client }, t) => {

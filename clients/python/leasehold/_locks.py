@@ -8,6 +8,7 @@ from contextlib import aclosing, suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Literal
+from weakref import WeakValueDictionary
 
 from ._attempts import LEADER_SILENCE_SECONDS, SILENCE_SECONDS
 from ._batches import Batches
@@ -307,10 +308,7 @@ class Claim(WritingClaim):
         A read lock within a read lock of its name fails later, if it has to wait. The writer that it would wait for
         waits for the enclosing work.
         """
-        self._is_nested_read = self._request["mode"] == "READ" and any(
-            isinstance(it := scope.claim, Claim) and it._request["mode"] == "READ" and self._has_name_of(it)
-            for scope in open_scopes()
-        )
+        self._is_nested_read = self._request["mode"] == "READ" and self._note_read()
         if wait_seconds(wait) != math.inf:
             return
         owner = caller()
@@ -321,6 +319,18 @@ class Claim(WritingClaim):
                 f"lock {self.name} is not reentrant, and this thread or task already holds it, so it would wait for "
                 "itself; pass the hold on instead"
             )
+
+    def _note_read(self) -> bool:
+        """Return whether the enclosing work, or this thread or task, holds a read lock of this name already."""
+        reader = (caller(), self.name)
+        first = self.locks.readers.get(reader)
+        if first and first.token and first.state != "lost":
+            return True
+        self.locks.readers[reader] = self
+        return any(
+            isinstance(it := scope.claim, Claim) and it._request["mode"] == "READ" and self._has_name_of(it)
+            for scope in open_scopes()
+        )
 
     def _waits_for(self, other: "Claim") -> bool:
         return self._has_name_of(other) and _compete(self._request["mode"], other._request["mode"])
@@ -502,6 +512,8 @@ class Locks:
         self.callbacks = Callbacks(cluster.settings.on_lock)
         self.batches = Batches(cluster, self._stream_member)
         self.claims: set[BaseClaim] = set()
+        # The outermost read lock of each thread or task, by that caller and the lock's name.
+        self.readers = WeakValueDictionary[tuple[object, str], Claim]()
         self.released = Signal()
         self.unanswered: set[_Entry] = set()
         # Whether any acquire of this client has been answered.

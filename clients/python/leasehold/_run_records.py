@@ -26,17 +26,29 @@ class RecordedRun:
         return f"run {self.name} was done by {self.by} at {self.time:{_TIME}}"
 
 
+class _JobFields(NamedTuple):
+    job: str
+    time: int
+    # The earliest scheduled time that the job has recorded in this list.
+    since: int
+
+
 class _Line(NamedTuple):
     text: str
     run: RecordedRun
     further: list[str]
 
     @property
-    def scheduled(self) -> Scheduled | None:
+    def scheduled(self) -> _JobFields | None:
         match self.further:
-            case [job, time, *_] if time.isdecimal():
-                return Scheduled(job, int(time))
+            case [job, time, since, *_] if time.isdecimal() and since.isdecimal():
+                return _JobFields(job, int(time), int(since))
         return None
+
+    def records(self, name: str, run: Scheduled | None) -> bool:
+        """Return whether this is the line of a run. Another job's run may have the same name."""
+        own = self.scheduled
+        return self.run.name == name and (not own or not run or own.job == run.job or own.job.endswith("?"))
 
 
 def _parse(text: str) -> _Line:
@@ -91,9 +103,9 @@ class Record:
         answer = await cluster.call("/v3/kv/txn", {"success": reads})
         return cls(list_key, name, *(it["response_range"].get("kvs", [{}])[0] for it in answer["responses"]))
 
-    def find(self) -> RecordedRun | None:
+    def find(self, scheduled: Scheduled | None) -> RecordedRun | None:
         """Return the run if it is done."""
-        if run := next((line.run for line in self._lines if line.run.name == self._name), None):
+        if run := next((line.run for line in self._lines if line.records(self._name, scheduled)), None):
             return run
         if not self._own:
             return None
@@ -104,9 +116,12 @@ class Record:
     def _has_lease(self) -> bool:
         return int(self._own.get("lease", 0)) != 0
 
+    def _runs_of(self, job: str) -> list[_JobFields]:
+        return [it for line in self._lines if (it := line.scheduled) and it.job == job]
+
     def refuse_if_pruned(self, run: Scheduled) -> None:
-        times = [it.time for line in self._lines if (it := line.scheduled) and it.job == run.job]
-        if len(times) >= _LINES_MAX and min(times) > run.time:
+        listed = self._runs_of(run.job)
+        if any(it.since <= run.time for it in listed) and all(it.time > run.time for it in listed):
             raise Refused(f"run {self._name} may be done: it is older than the {_LINES_MAX} recorded runs of its job")
 
     def unchanged(self) -> list[Json]:
@@ -124,11 +139,15 @@ class Record:
         return [_put(self._own_key, _format(run), lease_id)]
 
     def add(self, run: RecordedRun, scheduled: Scheduled | None) -> list[Json]:
-        line = _parse(_format(run, scheduled.job, str(scheduled.time)) if scheduled else _format(run, "kept"))
+        further = ["kept"]
+        if scheduled and not scheduled.is_backfill:
+            since = min([scheduled.time, *(it.since for it in self._runs_of(scheduled.job))])
+            further = [scheduled.job, str(scheduled.time), str(since)]
+        line = _parse(_format(run, *further))
         kept, dropped = _prune([line, *self._lines])
         # A line without further fields is the only record of its run.
         own = {it.run.name: it.text for it in dropped if not it.further}
-        if not scheduled:
+        if not line.scheduled:
             own[run.name] = line.text
         puts = [_put(_own_key(self._list_key, name), text) for name, text in own.items()]
         return [_put(self._list_key, "\n".join(it.text for it in kept)), *puts]

@@ -149,7 +149,7 @@ class NamedRun:
         is_held = True
         while True:
             record = await Record.read(self._cluster, self._key, self.name)
-            if found := record.find():
+            if found := record.find(self._scheduled):
                 return found
             if not is_held:
                 raise self._lost()

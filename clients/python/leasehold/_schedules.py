@@ -28,14 +28,16 @@ _PRESENT_SECONDS = 60
 
 
 class Scheduled(NamedTuple):
-    """Describes a scheduled run: its job, and its scheduled instant."""
+    """Describes a scheduled run: its name, its job, and its scheduled instant."""
 
+    name: str
     job: str
     time: int
+    is_backfill: bool
 
 
-# The period and the instant of the names that were computed last for the present time, the oldest first.
-_remembered: dict[str, tuple[int, int]] = {}
+# The runs whose names were computed last, by job and name, the oldest first.
+_remembered: dict[tuple[str, str], Scheduled] = {}
 
 
 def run_name(
@@ -60,22 +62,21 @@ def run_name(
         scheduled = _latest(instant, seconds, _parse_start(start, seconds), _parse_zone(zone))
         form = "%Y-%m-%dT%H:%M:%SZ" if scheduled % 60 else "%Y-%m-%dT%H:%MZ"
         name = datetime.fromtimestamp(scheduled, timezone.utc).strftime(form)
-    if abs(given - present) <= _PRESENT_SECONDS:
-        _remember(name, seconds, scheduled)
-    return name
+    return _remember(Scheduled(name, f"{seconds}s", scheduled, abs(given - present) > _PRESENT_SECONDS))
 
 
-def _remember(name: str, period: int, instant: int) -> None:
-    # Two schedules can share a name. The record keeps the runs of the longer period for longer.
-    _remembered[name] = max((period, instant), _remembered.pop(name, (0, 0)))
+def _remember(run: Scheduled) -> str:
+    name = _remembered.pop((run.job, run.name), run).name
+    _remembered[run.job, name] = run._replace(name=name)
     for oldest in list(_remembered)[:-_REMEMBERED_MAX]:
         _remembered.pop(oldest, None)
+    return name
 
 
 def schedule_of(name: str) -> Scheduled | None:
     """Return the schedule from which this process has computed a name, or None for a name of the user's own."""
-    found = _remembered.get(name)
-    return Scheduled(f"{found[0]}s", found[1]) if found else None
+    # Two schedules can give equal names, so only the very string that run_name has returned counts.
+    return next((run for run in list(_remembered.values()) if run.name is name), None)
 
 
 def _seconds(hours: str | None, minutes: str | None, seconds: str | None) -> int:

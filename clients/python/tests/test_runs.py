@@ -58,6 +58,20 @@ def test_a_frequent_job_displaces_no_daily_run_and_leaves_no_keys(client, hold):
         hold.run_once(name_at(5), pytest.fail)
 
 
+def test_a_catch_up_repeats_no_pruned_run_but_may_go_back_further(hold):
+    assert all(has_run(hold, name_at(minute)) for minute in range(70))
+    with pytest.raises(leasehold.Refused, match="may be done"):
+        hold.run_once(leasehold.run_name("minute", now=START), pytest.fail)
+    assert not has_run(hold, leasehold.run_name("minute", now=START + timedelta(minutes=6)))
+    assert has_run(hold, leasehold.run_name("minute", now=START - timedelta(minutes=1)))
+
+
+def test_two_schedules_that_give_one_name_both_run_once(hold):
+    daily, frequent = name_at(0, "day", start="00:30", zone="UTC"), name_at(0)
+    assert daily == frequent
+    assert [has_run(hold, name) for name in (daily, frequent, daily, frequent)] == [True, True, False, False]
+
+
 def test_only_the_latest_computed_names_count_as_scheduled(client, hold):
     first, second, *_ = [name_at(minute) for minute in range(257)]
     assert has_run(hold, first) and has_run(hold, second)
@@ -78,7 +92,7 @@ def test_deleting_the_list_forgets_all_runs_without_a_time_to_keep(client, hold)
 
 
 def test_a_run_with_a_time_to_keep_has_only_a_key_that_expires(client, hold, until):
-    assert has_run(hold, "day", keep=timedelta(days=1)) and has_run(hold, "brief", keep=2)
+    assert has_run(hold, "day", keep="1d") and has_run(hold, "brief", keep=2)
     assert not has_run(hold, "day")
     until(lambda: list(client.get_prefix(LIST)) == [f"{LIST}/day"])
     assert has_run(hold, "brief", keep=2)

@@ -267,6 +267,22 @@ def test_a_write_lock_does_not_wait_for_the_plain_lock_of_its_name(client):
         client.read_lock("x")
 
 
+def test_a_second_read_lock_of_one_thread_fails_without_a_with_block_too(client, until):
+    def read():
+        client.read_lock("x").release()
+        outer = client.read_lock("x")
+        client.read_lock("x").release()
+        writer = in_thread(lambda: client.write_lock("x").release())
+        until(lambda: client.get_prefix("x/write/"))
+        with pytest.raises(RuntimeError, match="itself"):
+            client.read_lock("x")
+        outer.release()
+        client.read_lock("x").release()
+        writer.result(30)
+
+    in_thread(read).result(30)
+
+
 @pytest.mark.parametrize("wait", [None, 0, 600])
 def test_a_nested_read_lock_fails_instead_of_waiting_for_a_writer(client, until, wait):
     def read():

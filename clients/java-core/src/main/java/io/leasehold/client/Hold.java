@@ -48,6 +48,9 @@ public final class Hold implements AutoCloseable {
   /** The instant before which closing this does not free it; null for none. */
   private volatile @Nullable Long notBeforeNanos;
 
+  /** The failure of the latest {@link #requireHeld}; null if that has passed. */
+  private volatile @Nullable LeaseLostException reportedStop;
+
   /** Lists what a hold has to itself. */
   private enum Kind {
     REUSED_KEY,
@@ -114,7 +117,7 @@ public final class Hold implements AutoCloseable {
           ? new IllegalStateException(
               "this thread holds a read lock of "
                   + queue.name()
-                  + " and would wait for itself; pass the Hold on instead")
+                  + " and would wait for itself; use the Hold that it has, or let each thread take its own")
           : pending.whyNot();
     }
     taken.filter(held -> isRead).ifPresent(ReadLocks::add);
@@ -258,7 +261,13 @@ public final class Hold implements AutoCloseable {
    */
   @CanIgnoreReturnValue
   public long requireHeld() {
-    held.stops().requireSafe();
+    try {
+      held.stops().requireSafe();
+      reportedStop = null;
+    } catch (LeaseLostException e) {
+      reportedStop = e;
+      throw e;
+    }
     return held.fencingToken();
   }
 
@@ -395,7 +404,7 @@ public final class Hold implements AutoCloseable {
    * in the background until the lease ends.
    *
    * @throws LeaseLostException if the hold was lost before, so that its work may have overlapped
-   *     with that of the next holder. {@link #release} returns false instead
+   *     with that of the next holder, or if the latest {@link #requireHeld} has told that work to stop. {@link #release} never throws for that
    */
   @Override
   public void close() {
@@ -405,6 +414,10 @@ public final class Hold implements AutoCloseable {
       throw new LeaseLostException(
           "the lock was lost before it was released: " + key(),
           held.reason() == LossReason.CLOSED ? LossReason.REVOKED : held.reason());
+    }
+    LeaseLostException stop = reportedStop;
+    if (stop != null && isToReport) {
+      throw new LeaseLostException("the work was told to stop: " + stop.getMessage(), stop.reason());
     }
   }
 

@@ -38,6 +38,9 @@ public final class NamedRun {
   private static final Duration RETRY = Duration.ofMillis(250);
   private static final Pattern NAME = Pattern.compile("\\P{Cntrl}{1,200}");
 
+  /** The longest TTL that the cluster grants. */
+  private static final Duration KEEP_MAX = Duration.ofSeconds(9_000_000_000L);
+
   private final HeldKey held;
   private final Bytes key;
   private final Bytes ownKey;
@@ -51,9 +54,9 @@ public final class NamedRun {
 
   /** Holds what the cluster has under the list's key and the run's own key. */
   private record Stored(Optional<KeyEntry> list, Optional<KeyEntry> own, RunList runs) {
-    Optional<RecordedRun> find(String name) {
+    Optional<RecordedRun> find(String name, Optional<Origin> origin) {
       // Deleting the list forgets the runs from before.
-      return runs.find(name)
+      return runs.find(name, origin)
           .or(
               () ->
                   own.filter(
@@ -66,8 +69,9 @@ public final class NamedRun {
   }
 
   private NamedRun(HeldKey held, String name, @Nullable Duration keep) {
-    if (keep != null) {
-      DeadlineRule.requireTtl(keep);
+    if (keep != null && (keep.isNegative() || keep.isZero() || keep.compareTo(KEEP_MAX) > 0)) {
+      throw new IllegalArgumentException(
+          "the time to keep a run must be more than 0 and at most %s seconds: %s".formatted(KEEP_MAX.toSeconds(), keep));
     }
     this.keep = keep;
     this.origin = keep == null ? ScheduledNames.originOf(name) : Optional.empty();
@@ -218,7 +222,7 @@ public final class NamedRun {
     if (origin.filter(stored.runs::mayHavePruned).isPresent()) {
       throw new RefusedException(
           "FAILED_PRECONDITION",
-          "run %s is older than the %s runs that its job remembers, so it may be done already. Check this host's clock"
+          "run %s is older than the %s runs that its job remembers, so it may be done already"
               .formatted(name, RunList.RUNS_MAX),
           null);
     }
@@ -236,12 +240,13 @@ public final class NamedRun {
     }
     Line line =
         origin
-            .map(from -> Line.of(own, from.job(), Long.toString(from.epochSecond())))
+            .filter(from -> !from.isBackfill())
+            .map(from -> stored.runs.lineOf(own, from))
             .orElseGet(() -> Line.of(own, "kept"));
     Map<Bytes, String> values = new TreeMap<>();
     stored.runs.toArchive().forEach(old -> values.put(ownKeyOf(old.run().name()), old.text()));
     values.put(key, stored.runs.with(line).text());
-    if (origin.isEmpty()) {
+    if (line.scheduled() == null) {
       values.put(ownKey, line.text());
     }
     return values.entrySet().stream()
@@ -268,7 +273,7 @@ public final class NamedRun {
     for (boolean isLost = false; ; ) {
       try {
         Stored stored = read();
-        Optional<RecordedRun> found = stored.find(name);
+        Optional<RecordedRun> found = stored.find(name, origin);
         if (found.isPresent()) {
           return found;
         } else if (isLost) {

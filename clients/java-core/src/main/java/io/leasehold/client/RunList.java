@@ -21,12 +21,24 @@ record RunList(List<Line> lines) {
   static final int RUNS_MAX = 64;
 
   /**
+   * Holds the further fields of a scheduled run, with times in seconds since 1970.
+   *
+   * @param since the earliest scheduled time that its job has recorded in this list
+   */
+  record Scheduled(String job, long time, long since) {
+    /** Returns whether this is certainly the run of another job, despite an equal name. */
+    boolean isOfAnotherJobThan(Origin run) {
+      return !job.equals(run.job()) && !job.endsWith("?");
+    }
+  }
+
+  /**
    * Holds the line of one run.
    *
-   * @param origin null unless its name has come from a schedule
+   * @param scheduled null unless its name has come from a schedule
    * @param isBare whether it has no further field, so that only the list records its run
    */
-  record Line(String text, RecordedRun run, @Nullable Origin origin, boolean isBare) {
+  record Line(String text, RecordedRun run, @Nullable Scheduled scheduled, boolean isBare) {
     static Line of(RecordedRun run, String... further) {
       return parse(
           Stream.concat(Stream.of(run.name(), run.time().toString(), run.by()), Stream.of(further))
@@ -39,7 +51,7 @@ record RunList(List<Line> lines) {
         return new Line(
             text,
             new RecordedRun(fields[0], Instant.parse(fields[1]), fields[2]),
-            fields.length < 5 ? null : new Origin(fields[3], Long.parseLong(fields[4])),
+            fields.length < 6 ? null : new Scheduled(fields[3], Long.parseLong(fields[4]), Long.parseLong(fields[5])),
             fields.length == 3);
       } catch (IndexOutOfBoundsException | DateTimeParseException | NumberFormatException e) {
         throw new RefusedException("FAILED_PRECONDITION", "its value is no list of runs", e);
@@ -55,19 +67,31 @@ record RunList(List<Line> lines) {
     return lines.stream().map(Line::text).collect(Collectors.joining("\n"));
   }
 
-  Optional<RecordedRun> find(String name) {
-    return lines.stream().map(Line::run).filter(run -> run.name().equals(name)).findFirst();
+  Optional<RecordedRun> find(String name, Optional<Origin> origin) {
+    return lines.stream()
+        .filter(line -> line.run.name().equals(name))
+        .filter(line -> line.scheduled == null || origin.filter(line.scheduled::isOfAnotherJobThan).isEmpty())
+        .map(Line::run)
+        .findFirst();
   }
 
-  /** Returns whether a scheduled run is so old that its line may have been pruned. */
+  private Stream<Scheduled> runsOf(String job) {
+    return lines.stream()
+        .flatMap(line -> Stream.ofNullable(line.scheduled))
+        .filter(run -> run.job().equals(job));
+  }
+
+  /** Returns whether a run lies in the time from which its job's lines have been pruned. */
   boolean mayHavePruned(Origin run) {
-    List<Origin> ofJob =
-        lines.stream()
-            .flatMap(line -> Stream.ofNullable(line.origin))
-            .filter(other -> other.job().equals(run.job()))
-            .toList();
-    return ofJob.size() >= RUNS_MAX
-        && ofJob.stream().allMatch(other -> other.epochSecond() > run.epochSecond());
+    return runsOf(run.job()).anyMatch(other -> other.since() <= run.epochSecond())
+        && runsOf(run.job()).allMatch(other -> other.time() > run.epochSecond());
+  }
+
+  /** Returns the line that records a scheduled run in this list. */
+  Line lineOf(RecordedRun run, Origin origin) {
+    long time = origin.epochSecond();
+    long since = runsOf(origin.job()).mapToLong(Scheduled::since).reduce(time, Math::min);
+    return Line.of(run, origin.job(), Long.toString(time), Long.toString(since));
   }
 
   /** Returns the list with a new line, and without the lines that it no longer keeps. */
@@ -76,7 +100,7 @@ record RunList(List<Line> lines) {
     Map<String, Integer> runsOfJob = new HashMap<>();
     for (Line line : Stream.concat(Stream.of(newest), lines.stream()).toList()) {
       boolean isRecentOfJob =
-          line.origin != null && runsOfJob.merge(line.origin.job(), 1, Integer::sum) <= RUNS_MAX;
+          line.scheduled != null && runsOfJob.merge(line.scheduled.job(), 1, Integer::sum) <= RUNS_MAX;
       if (kept.size() < RUNS_MAX || isRecentOfJob) {
         kept.add(line);
       }

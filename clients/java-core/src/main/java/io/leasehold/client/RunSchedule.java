@@ -161,7 +161,7 @@ public final class RunSchedule {
    * schedule.
    */
   public static String runNameOf(String job, Instant scheduled) {
-    return ScheduledNames.note(scheduled.atZone(ZoneOffset.UTC) + " " + job, job, scheduled);
+    return ScheduledNames.note(scheduled.atZone(ZoneOffset.UTC) + " " + job, job, scheduled, false);
   }
 
   private Instant latestUpTo(Instant time) {

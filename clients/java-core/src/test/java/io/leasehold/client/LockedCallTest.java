@@ -211,6 +211,18 @@ final class LockedCallTest {
   }
 
   @Test
+  void closingFailsIfTheWorkHasLeftBecauseOfARiskThatHasPassed() throws Exception {
+    Hold hold = take();
+    cluster.fallSilent();
+    cluster.pass(UNTIL_RISK);
+    assertThatThrownBy(hold::requireHeld).isInstanceOf(LeaseLostException.class);
+    cluster.speak();
+    cluster.pass(Duration.ofSeconds(1));
+    assertThatThrownBy(hold::close).hasMessageContaining("told to stop");
+    assertThat(cluster.queue("l/")).isEmpty();
+  }
+
+  @Test
   void aRiskLastsUntilTheEndOfItsRun() throws Exception {
     Hold hold = take();
     var run = BackgroundCall.start(() -> hold.once("monday", held -> work(held).join()));

@@ -1,5 +1,7 @@
 package io.leasehold.client;
 
+import java.time.ZoneOffset;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -69,6 +71,41 @@ final class RunRecordsTest {
     assertThatThrownBy(() -> runsAtMinute(3))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("may be done already");
+  }
+
+  @Test
+  void aCatchUpRepeatsNoPrunedRunButMayGoBackFurther() throws Exception {
+    Duration minute = Duration.ofMinutes(1);
+    for (int i = 0; i < 70; i++) {
+      Instant scheduled = Instant.EPOCH.plus(minute.multipliedBy(i));
+      String name = scheduled.atZone(ZoneOffset.UTC).toString();
+      assertThat(runs(ScheduledNames.note(name, "60s", scheduled, false))).isTrue();
+    }
+    RunSchedule schedule = RunSchedule.every("minute");
+    assertThatThrownBy(() -> runs(schedule.runNameAt(Instant.EPOCH)))
+        .hasMessageContaining("may be done already");
+    assertThat(runs(schedule.runNameAt(Instant.EPOCH.plus(minute.multipliedBy(6))))).isFalse();
+    assertThat(runs(schedule.runNameAt(Instant.EPOCH.minus(minute)))).isTrue();
+  }
+
+  @Test
+  void twoSchedulesThatGiveOneNameBothRunOnce() throws Exception {
+    List<String> names = new ArrayList<>();
+    for (String job : List.of("86400s", "60s")) {
+      names.add(ScheduledNames.note(NOON.toString(), job, NOON, false));
+    }
+    for (String name : names) {
+      assertThat(runs(name)).isTrue();
+    }
+    for (String name : names) {
+      assertThat(runs(name)).isFalse();
+    }
+  }
+
+  @Test
+  void aTimeToKeepThatTheClusterWouldRefuseStartsNoWork() {
+    assertThatThrownBy(() -> hold.once("run", Duration.ofDays(365_000), same -> fail()))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.leasehold.raft.member;
 
+import io.leasehold.raft.proto.v1.RaftLinkGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -89,13 +90,14 @@ public final class PeerIdentity {
       public <Q, A> ClientCall<Q, A> interceptCall(
           MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         ClientCall<Q, A> call = next.newCall(method, options);
+        boolean isLink = RaftLinkGrpc.SERVICE_NAME.equals(method.getServiceName());
         return new SimpleForwardingClientCall<>(call) {
           @Override
           public void start(Listener<A> listener, Metadata headers) {
             String called = headers.get(CALLED);
             PeerAddress recipient = called == null ? null : PeerAddress.parse(called);
             declare(headers, recipient);
-            super.start(new CheckedResponse<>(call, recipient, listener), headers);
+            super.start(new CheckedResponse<>(call, recipient, isLink, listener), headers);
           }
         };
       }
@@ -106,13 +108,15 @@ public final class PeerIdentity {
   private final class CheckedResponse<A> extends SimpleForwardingClientCallListener<A> {
     private final ClientCall<?, A> call;
     private final @Nullable PeerAddress recipient;
+    private final boolean isLink;
     private @Nullable String objection;
 
     CheckedResponse(
-        ClientCall<?, A> call, @Nullable PeerAddress recipient, ClientCall.Listener<A> listener) {
+        ClientCall<?, A> call, @Nullable PeerAddress recipient, boolean isLink, ClientCall.Listener<A> listener) {
       super(listener);
       this.call = call;
       this.recipient = recipient;
+      this.isLink = isLink;
     }
 
     @Override
@@ -120,13 +124,13 @@ public final class PeerIdentity {
       Peer called = peerOf(headers);
       if (called != null) {
         objection = guard.objection(called);
-      } else if (recipient != null) {
-        // A member that understands the required version declares itself to other members.
+      } else if (isLink && recipient != null) {
+        // A member that understands the required version declares itself on each Raft link.
         String name = roster.nameOf(recipient);
         objection = ClusterVersion.objection(name, ClusterVersion.NONE, ClusterVersion.REQUIRED);
       }
       if (objection == null) {
-        if (recipient != null) {
+        if (called != null && recipient != null) {
           refusals.accepted(callsTo(recipient));
         }
         super.onHeaders(headers);

@@ -233,7 +233,8 @@ class CommandConformanceIT {
     } else {
       Files.writeString(home.resolve("gate"), "finished");
     }
-    assertThat(caller.finish().output())
+    assertThat(caller.awaitExit()).isEqualTo(isSignalled ? 143 : 0);
+    assertThat(caller.output())
         .containsOnlyOnce("Keeping the lock")
         .contains(isSignalled ? "is not recorded" : "finished");
     assertThat(isAlive(Long.toString(job.pid()))).isFalse();
@@ -244,12 +245,12 @@ class CommandConformanceIT {
   @Test
   void theOptionsOfJavaAreForTheCommandAndARunCanBeKeptForATime() throws IOException {
     String line =
-        "JAVA_TOOL_OPTIONS=-Xms512m JDK_JAVA_OPTIONS=-XX:+UseZGC $LEASECTL lock options --once now --keep 1h --"
+        "JAVA_TOOL_OPTIONS=-Xms512m JDK_JAVA_OPTIONS=-XX:+UseZGC $LEASECTL lock options --once now --keep 7d --"
             + " printenv JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS";
     assertThat(start("dash", home, route.endpoints(), "sh", "-c", line).finish().output())
         .isEqualTo("-Xms512m\n-XX:+UseZGC\n");
     long lease = rival.keys().get(Bytes.of("options.once/runs/now")).orElseThrow().leaseId();
-    assertThat(rival.leases().timeToLive(lease, false).orElseThrow().grantedTtl()).hasHours(1);
+    assertThat(rival.leases().timeToLive(lease, false).orElseThrow().grantedTtl()).hasDays(7);
   }
 
   @Test

@@ -29,8 +29,11 @@ public final class Durations {
         .orElseThrow(() -> new IllegalArgumentException("invalid duration \"" + text + "\""));
   }
 
-  /** Reads a number of seconds, or else a duration as above. */
+  /** Reads a number of seconds, days such as {@code 7d}, or else a duration as above. */
   public static Duration parseSeconds(String text) {
+    if (text.matches("[0-9]{1,9}d")) {
+      return Duration.ofDays(Long.parseLong(text.substring(0, text.length() - 1)));
+    }
     return !text.isEmpty() && text.chars().allMatch(Character::isDigit)
         ? Duration.ofSeconds(Long.parseLong(text))
         : parse(text);

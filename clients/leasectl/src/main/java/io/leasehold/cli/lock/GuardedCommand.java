@@ -129,8 +129,9 @@ public final class GuardedCommand {
     wasEnded |= isTermDue();
     int code = guard.exit().join();
     boolean wasKilled = CODES_OF_STOP_SIGNALS.contains(code);
-    if (!wasKilled && !leavesRest) {
-      awaitRestUntilStop();
+    if (!wasKilled && !leavesRest && !awaitRestUntilStop() && code == 0) {
+      // The command's exit code does not cover the jobs that a signal ends.
+      code = passed.stream().mapToInt(Signal::exitCode).max().orElse(code);
     }
     if (wasKilled || wasStopped()) {
       endRest();
@@ -151,11 +152,14 @@ public final class GuardedCommand {
     return wasEnded || wasSignalled();
   }
 
-  /** Waits for the command's background jobs, which are part of its work. */
-  private void awaitRestUntilStop() throws IOException, InterruptedException {
+  /**
+   * Waits for the command's background jobs, which are part of its work. Returns false if a stop
+   * has ended that wait.
+   */
+  private boolean awaitRestUntilStop() throws IOException, InterruptedException {
     String left = wasStopped() ? "" : guard.processes();
     if (left.isEmpty()) {
-      return;
+      return true;
     }
     notes.accept(
         "Note: the command has exited. Keeping the lock until its remaining processes have ended,"
@@ -167,6 +171,7 @@ public final class GuardedCommand {
     } while (!wasStopped() && !guard.processes().isEmpty());
     // The guard may have ended them during the last look.
     wasEnded |= isTermDue();
+    return !wasStopped();
   }
 
   private boolean isTermDue() {

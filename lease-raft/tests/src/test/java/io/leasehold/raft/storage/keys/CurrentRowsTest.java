@@ -142,7 +142,7 @@ class CurrentRowsTest {
     Path dir = temp.resolve("state");
     Path other = temp.resolve("other");
     for (Path each : List.of(dir, other)) {
-      try (RocksStateStore store = RocksStateStore.open(each)) {
+      try (RocksStateStore store = open(each, false)) {
         for (int i = 0; i < 3; i++) {
           put(store, key(i), LARGE);
         }
