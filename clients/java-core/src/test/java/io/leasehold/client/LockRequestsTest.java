@@ -74,6 +74,14 @@ final class LockRequestsTest {
     return taking;
   }
 
+  private CompletableFuture<?> beginCall() {
+    CompletableFuture<?> call =
+        new LockedCall(cluster.core, "l", LockOptions.defaults().ttl(TTL))
+            .runAsync(hold -> new CompletableFuture<>());
+    cluster.settle();
+    return call;
+  }
+
   private static Hold held(CompletableFuture<Optional<Hold>> taking) throws Exception {
     return taking.get(20, TimeUnit.SECONDS).orElseThrow();
   }
@@ -251,7 +259,7 @@ final class LockRequestsTest {
   @Test
   void anAcquireThatArrivesAfterItsCancelTakesNothing() {
     delayNext();
-    assertThat(begin(LONG, TTL).cancel(false)).isTrue();
+    assertThat(beginCall().cancel(false)).isTrue();
     awaitRequests(2);
 
     deliverDelayed();
@@ -263,7 +271,7 @@ final class LockRequestsTest {
   @Test
   void aCancelThatRacesTheGrantPassesTheLockOn() throws Exception {
     cluster.member.put("l/other", "");
-    CompletableFuture<Optional<Hold>> cancelled = begin(LONG, TTL);
+    CompletableFuture<?> cancelled = beginCall();
     CompletableFuture<Optional<Hold>> next = begin(LONG, TTL);
     cluster.before(Kind.COMMIT, () -> cluster.member.delete("l/other"));
 
@@ -491,7 +499,7 @@ final class LockRequestsTest {
   }
 
   @Test
-  void aBurstOfAsynchronousWorkSharesThreads() {
+  void aBurstOfAsynchronousWorkThatBlocksBrieflySharesThreads() {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     network.setReady(false);
     var calls =
@@ -502,7 +510,7 @@ final class LockRequestsTest {
                         .runAsync(
                             hold -> {
                               threads.add(Thread.currentThread());
-                              return CompletableFuture.completedFuture(hold.isHeld());
+                              return CompletableFuture.completedFuture(hold.confirmHeld());
                             }))
             .toList();
     network.setReady(true);
