@@ -1,18 +1,11 @@
 #!/bin/sh
-# Runs Maven: the one on PATH when it is new enough, else a pinned version that is fetched once,
-# verified against the checksum below and kept under ~/.m2/wrapper.
-# It is not the standard Maven wrapper, because that downloads Maven even where one is installed.
+# Runs Maven: the one on PATH when it is new enough, else the one that Apache's wrapper downloads into ~/.m2/wrapper.
 #
-# MVNW_REPOURL  base URL of a Maven repository to fetch it from, instead of the project's archive
+# MVNW_REPOURL  base URL of a Maven repository to download it from, instead of Maven Central
 # JAVA_HOME     the JDK to build with; without it the one on PATH, else the newest found
-#
-# The download honours https_proxy, http_proxy, all_proxy and no_proxy. Maven takes its own proxy from ~/.m2/settings.xml.
 set -eu
 
 MAVEN_LEAST=3.8.6
-MAVEN_VERSION=3.9.11
-MAVEN_ZIP_SHA512=03e2d65d4483a3396980629f260e25cac0d8b6f7f2791e4dc20bc83f9514db8d0f05b0479e699a5f34679250c49c8e52e961262ded468a20de0be254d8207076
-MAVEN_ARCHIVE=https://archive.apache.org/dist/maven/maven-3
 TEST_FORKS_MAX=3
 MODULES_AT_ONCE_MAX=4
 
@@ -56,37 +49,14 @@ if [ -z "${MVNW_IGNORE_PATH:-}" ] && command -v mvn >/dev/null 2>&1; then
   fi
 fi
 
-cache=${HOME:-$root/.cache}/.m2/wrapper
-home=$cache/apache-maven-$MAVEN_VERSION
-if [ ! -f "$home/.complete" ]; then
-  mkdir -p "$cache" 2>/dev/null || fail "cannot write to $cache"
-  if [ -n "${MVNW_REPOURL:-}" ]; then
-    url=${MVNW_REPOURL%/}/org/apache/maven/apache-maven/$MAVEN_VERSION/apache-maven-$MAVEN_VERSION-bin.zip
-  else
-    url=$MAVEN_ARCHIVE/$MAVEN_VERSION/binaries/apache-maven-$MAVEN_VERSION-bin.zip
-  fi
-  # A directory of its own for each run, moved into place at the end: two runs may meet here.
-  work=$(mktemp -d "$cache/fetch.XXXXXX") || fail "cannot write to $cache"
-  trap 'rm -rf "$work"' EXIT
-  trap 'exit 130' INT
-  trap 'exit 143' TERM
-  echo "mvnw: no Maven $MAVEN_LEAST or newer on PATH; fetching Maven $MAVEN_VERSION from $url" >&2
-  zip=$work/maven.zip
-  # curl and wget first: they know the machine's certificates and settings. What they leave undone, Fetch does.
-  if command -v curl >/dev/null 2>&1; then
-    curl -fsSL --retry 2 --connect-timeout 20 -o "$zip.part" "$url" && mv "$zip.part" "$zip" || :
-  elif command -v wget >/dev/null 2>&1; then
-    wget -q --tries=3 --timeout=60 -O "$zip.part" "$url" && mv "$zip.part" "$zip" || :
-  fi
-  "$JAVA_HOME/bin/java" "$root/tools/Fetch.java" "$url" "$zip" "$MAVEN_ZIP_SHA512" ||
-    fail "no Maven. Install Maven $MAVEN_LEAST or newer, or set MVNW_REPOURL to a Maven repository that can be reached."
-  (cd "$work" && "$JAVA_HOME/bin/jar" xf maven.zip)
-  chmod +x "$work/apache-maven-$MAVEN_VERSION/bin/mvn"
-  touch "$work/apache-maven-$MAVEN_VERSION/.complete"
-  if ! mv "$work/apache-maven-$MAVEN_VERSION" "$home" 2>/dev/null && [ ! -f "$home/.complete" ]; then
-    fail "cannot move Maven to $home; remove what is there and try again"
-  fi
-  rm -rf "$work" "$home/apache-maven-$MAVEN_VERSION"
-  trap - EXIT
+# The wrapper downloads the zip if unzip is installed, and else the tar.gz. Its properties hold only one checksum.
+if command -v unzip >/dev/null 2>&1; then
+  export distributionSha256Sum=0d7125e8c91097b36edb990ea5934e6c68b4440eef4ea96510a0f6815e7eeadb
+else
+  export distributionSha256Sum=4b7195b6a4f5c81af4c0212677a32ee8143643401bc6e1e8412e6b06ea82beac
 fi
-exec "$home/bin/mvn" "$@"
+export MAVEN_USER_HOME="${MAVEN_USER_HOME:-${HOME:-$root/.cache}/.m2}"
+[ -z "${MVNW_REPOURL:-}" ] || MVNW_REPOURL=${MVNW_REPOURL%/}
+# Sourced, because it finds its properties relative to $0.
+# shellcheck source=/dev/null
+. "$root/.mvn/wrapper/mvnw"
