@@ -1,7 +1,10 @@
 package io.leasehold.server.config;
 
 import io.leasehold.server.config.Settings.Setting;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.Reader;
+import java.io.StringWriter;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -15,6 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
@@ -91,7 +95,7 @@ final class SettingsFile {
     } catch (AccessDeniedException e) {
       reader.error("permission denied; change the file's owner or mode");
     } catch (CharacterCodingException e) {
-      reader.error(e.getMessage() + "; save the file as UTF-8");
+      reader.error("not in UTF-8, or in UTF-16 with a byte order mark; save the file as UTF-8");
     } catch (IOException | InvalidPathException e) {
       reader.error("cannot be read (" + e.getMessage() + "); check the path");
     }
@@ -104,7 +108,7 @@ final class SettingsFile {
       error("not a configuration file: it is larger than " + BYTES_MAX + " bytes");
       return;
     }
-    String text = TextFile.read(path);
+    String text = decode(Files.readAllBytes(path));
     if (text.indexOf('\u00a0') >= 0) {
       hint = "; the file contains non-breaking spaces, as text copied from a web page may";
     }
@@ -117,6 +121,19 @@ final class SettingsFile {
     } else if (text.isBlank() || isOnlySource) {
       report.doubt(named() + ": the file is empty; check the path, or add the settings");
     }
+  }
+
+  private static String decode(byte[] bytes) throws IOException {
+    StringWriter decoded = new StringWriter();
+    try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
+      reader.transferTo(decoded);
+    }
+    String text = decoded.toString();
+    // UTF-16 without a byte order mark can pass for UTF-8 with zeros.
+    if (text.indexOf('\0') >= 0) {
+      throw new CharacterCodingException();
+    }
+    return text;
   }
 
   private void entry(String key, @Nullable Object value) {

@@ -373,22 +373,34 @@ final class ServerConfigTest {
   }
 
   @Test
-  void theFileMayBeInAnyEncodingOfUnicode() throws Exception {
-    String yaml = "name: a\r\nlog-level: WARN\r\n# gr\u00f6\u00dfer\r\n";
-    Path file = directory.resolve("settings.yaml");
+  void theFileMayBeInUtf8OrHaveAByteOrderMark() throws Exception {
+    String yaml = "log-level: WARN\r\nname: a\r\n# gr\u00f6\u00dfer\r\n";
+    Path file = Files.writeString(directory.resolve("settings.yaml"), yaml);
+    assertThat(config("--config-file", file.toString()).log().level()).isEqualTo("warn");
     for (Charset encoding :
         List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-      for (String mark : List.of("", "\ufeff")) {
-        Files.write(file, (mark + yaml).getBytes(encoding));
-        assertThat(config("--config-file", file.toString()).log().level())
-            .as(encoding + (mark.isEmpty() ? "" : " with a mark"))
-            .isEqualTo("warn");
-      }
+      Files.writeString(file, "\ufeff" + yaml, encoding);
+      assertThat(config("--config-file", file.toString()).log().level())
+          .as(encoding.name())
+          .isEqualTo("warn");
     }
-    Files.write(file, yaml.getBytes(StandardCharsets.ISO_8859_1));
-    assertThatThrownBy(() -> config("--config-file", file.toString()))
-        .hasMessage(
-            "--config-file " + file + ": line 3 is not valid UTF-8; save the file as UTF-8");
+  }
+
+  @Test
+  void aFileInAnotherEncodingIsRefusedWithTheCause() throws Exception {
+    Path file = directory.resolve("settings.yaml");
+    for (byte[] bytes :
+        List.of(
+            "name: a\n# gr\u00f6\u00dfer\n".getBytes(StandardCharsets.ISO_8859_1),
+            "name: a\n".getBytes(StandardCharsets.UTF_16LE),
+            "name: a\n".getBytes(StandardCharsets.UTF_16BE))) {
+      Files.write(file, bytes);
+      assertThatThrownBy(() -> config("--config-file", file.toString()))
+          .hasMessage(
+              "--config-file %s: not in UTF-8, or in UTF-16 with a byte order mark;"
+                  + " save the file as UTF-8",
+              file);
+    }
   }
 
   @Test
