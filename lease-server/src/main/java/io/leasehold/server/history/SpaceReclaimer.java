@@ -152,7 +152,15 @@ final class SpaceReclaimer {
     long writtenBytes = growth.bytes();
     long passed = kept.moveTo(writtenBytes, newest);
     long passedWhenTight = keptWhenTight.moveTo(writtenBytes, newest);
-    if (!isRunning.get() && isDue(newest) && isTurn()) {
+    if (isRunning.get()) {
+      return;
+    }
+    boolean isDue = isDue(newest);
+    if (isDue && !isWaiting) {
+      waitingSinceNanos = clock.nanoTime();
+    }
+    isWaiting = isDue;
+    if (isDue && isTurn()) {
       isWaiting = false;
       isRunning.set(true);
       try {
@@ -165,10 +173,7 @@ final class SpaceReclaimer {
   }
 
   private boolean isDue(long newest) {
-    boolean isDue =
-        isFull() ? rest.isOver(clock.nanoTime(), newest) : quota.usedBytes() >= dueBytes;
-    isWaiting &= isDue;
-    return isDue;
+    return isFull() ? rest.isOver(clock.nanoTime(), newest) : quota.usedBytes() >= dueBytes;
   }
 
   private boolean isFull() {
@@ -177,13 +182,8 @@ final class SpaceReclaimer {
 
   /** Returns whether a run that is due may begin. */
   private boolean isTurn() {
-    long nowNanos = clock.nanoTime();
-    if (!isWaiting) {
-      isWaiting = true;
-      waitingSinceNanos = nowNanos;
-    }
     int turn = turn();
-    if (nowNanos - waitingSinceNanos >= turn * TURN_NANOS) {
+    if (clock.nanoTime() - waitingSinceNanos >= turn * TURN_NANOS) {
       return true;
     }
     return quota.isExceeded()
