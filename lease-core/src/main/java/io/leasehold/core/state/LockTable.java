@@ -178,26 +178,51 @@ public final class LockTable {
     return decided(isHeld ? LockState.HELD : LockState.QUEUED, own.createRevision(), attempt);
   }
 
+  /**
+   * Releases the acquisition that a command names. A token names the key that has or had it. A
+   * release without a token names the key only if that has an attempt: a key of etcd's recipe has
+   * none, and cannot be told from a later acquisition.
+   *
+   * <pre>
+   * the key is  the release is                 outcome     the key  the lease
+   * ----------  -----------------------------  ----------  -------  ---------
+   * named       older than the key's attempt   SUPERSEDED  stays    stays
+   * named       any other                      RELEASED    deleted  ends
+   * not named   a repetition                   RELEASED    stays    stays
+   * not named   any other                      LOST        stays    stays
+   * absent      a repetition                   RELEASED             ends
+   * absent      any other                      LOST                 ends
+   * </pre>
+   *
+   * <p>Only a lease that was granted for one lock ends, and only if it has no other key of a lock.
+   */
   Outcome release(Command.Release release) {
     VersionedKeyValue found = queues().find(release.key(), 0);
     ReleaseRecord released = releases.of(release.key());
     long latest = found == null ? 0 : attemptOf(found);
-    long token = release.token();
-    // Without a token, a key of etcd's recipe cannot be told from a later acquisition.
-    if (found == null || (token == 0 ? latest == 0 : !hasOrHad(found, token))) {
-      boolean isRepeated =
-          token != 0
-              ? token == released.token()
-              : released.token() != 0 && release.attempt() <= released.attempt();
-      if (release.attempt() > released.attempt()) {
-        releases.replace(released, released.token(), release.attempt());
-      }
-      if (found == null && endsLease(release, otherKeys(release))) {
-        ownLeases.revoke(release.endedLeaseId());
-      }
-      return decided(isRepeated ? LockState.RELEASED : LockState.LOST, token, release.attempt());
+    if (found != null && (release.token() == 0 ? latest != 0 : hasOrHad(found, release.token()))) {
+      return releaseNamedKey(release, found, latest, released);
     }
-    token = found.createRevision();
+    LockState state = isRepetition(release, released) ? LockState.RELEASED : LockState.LOST;
+    if (release.attempt() > released.attempt()) {
+      // Its acquire may still be on its way.
+      releases.replace(released, released.token(), release.attempt());
+    }
+    if (found == null && endsLease(release, otherKeys(release))) {
+      ownLeases.revoke(release.endedLeaseId());
+    }
+    return decided(state, release.token(), release.attempt());
+  }
+
+  private static boolean isRepetition(Command.Release release, ReleaseRecord released) {
+    return release.token() != 0
+        ? release.token() == released.token()
+        : released.token() != 0 && release.attempt() <= released.attempt();
+  }
+
+  private Outcome releaseNamedKey(
+      Command.Release release, VersionedKeyValue found, long latest, ReleaseRecord released) {
+    long token = found.createRevision();
     if (release.attempt() != 0 && release.attempt() < latest) {
       return decided(LockState.SUPERSEDED, token, release.attempt());
     }
