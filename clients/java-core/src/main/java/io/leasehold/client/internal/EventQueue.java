@@ -3,7 +3,6 @@ package io.leasehold.client.internal;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,13 +19,12 @@ public final class EventQueue<E> {
   /** The backlog at which the listener counts as slow. */
   private static final int BEHIND = 8;
 
-  private final Executor executor;
+  private final SerialExecutor deliveries;
   private final Consumer<E> listener;
   private final ArrayDeque<E> waiting = new ArrayDeque<>(2);
-  private boolean isDelivering;
 
   public EventQueue(Executor executor, Consumer<E> listener) {
-    this.executor = executor;
+    this.deliveries = new SerialExecutor(executor);
     this.listener = listener;
   }
 
@@ -40,35 +38,20 @@ public final class EventQueue<E> {
   /** Leaves an event for the listener. */
   public void tell(E event) {
     synchronized (waiting) {
-      if (waiting.size() >= WAITING_MAX) {
-        LOG.warn("a listener is {} events behind; the oldest is left out", WAITING_MAX);
-        waiting.remove();
-      }
       waiting.add(event);
-      if (isDelivering) {
+      if (waiting.size() > WAITING_MAX) {
+        LOG.warn("a listener is {} events behind; the oldest is left out", WAITING_MAX);
+        // Its delivery is scheduled already, and takes the next event instead.
+        waiting.remove();
         return;
       }
-      isDelivering = true;
     }
-    executor.execute(this::deliver);
+    deliveries.execute(() -> listener.accept(takeOldest()));
   }
 
-  private void deliver() {
-    for (E event; (event = next()) != null; ) {
-      try {
-        listener.accept(event);
-      } catch (RuntimeException | Error e) {
-        // Even an Error must not stop the delivery of later events.
-        LOG.warn("a listener failed", e);
-      }
-    }
-  }
-
-  private @Nullable E next() {
+  private E takeOldest() {
     synchronized (waiting) {
-      E event = waiting.poll();
-      isDelivering = event != null;
-      return event;
+      return waiting.remove();
     }
   }
 }

@@ -11,9 +11,9 @@ import io.leasehold.client.Watch;
 import io.leasehold.client.WatchEvent;
 import io.leasehold.client.WatchListener;
 import io.leasehold.client.Watcher;
-import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.FailureLog;
 import io.leasehold.client.internal.Namespace;
+import io.leasehold.client.internal.SerialExecutor;
 import io.leasehold.client.internal.Waits;
 import io.leasehold.client.internal.WatchObserver;
 import java.util.List;
@@ -93,10 +93,10 @@ public final class GrpcWatch implements Watch {
 
   /** Passes changes to an executor, and fetches the next message when they are handled. */
   private abstract class Delivery implements ResumedWatch.Sink {
-    final EventQueue<Runnable> events;
+    final SerialExecutor events;
 
     Delivery(Executor executor) {
-      events = new EventQueue<>(executor, Runnable::run);
+      events = new SerialExecutor(executor);
     }
 
     abstract void changed(List<KeyChange> changes);
@@ -108,7 +108,7 @@ public final class GrpcWatch implements Watch {
               .map(ClientMessages::change)
               .map(namespace::outside)
               .toList();
-      events.tell(
+      events.execute(
           () -> {
             try {
               if (!changes.isEmpty()) {
@@ -132,7 +132,7 @@ public final class GrpcWatch implements Watch {
 
     @Override
     public void created() {
-      events.tell(observer::created);
+      events.execute(observer::created);
     }
 
     @Override
@@ -142,12 +142,12 @@ public final class GrpcWatch implements Watch {
 
     @Override
     public void skipped(long lostFrom, long continuesAt, boolean isNewIncarnation) {
-      events.tell(observer::missed);
+      events.execute(observer::missed);
     }
 
     @Override
     public boolean failed(ResumedWatch.Problem problem, String address, Status status) {
-      events.tell(() -> observer.failed(exception(problem, status)));
+      events.execute(() -> observer.failed(exception(problem, status)));
       return false;
     }
 
@@ -183,7 +183,7 @@ public final class GrpcWatch implements Watch {
 
     @Override
     public void skipped(long lostFrom, long continuesAt, boolean isNewIncarnation) {
-      events.tell(() -> listener.on(new WatchEvent.Compacted(lostFrom, continuesAt)));
+      events.execute(() -> listener.on(new WatchEvent.Compacted(lostFrom, continuesAt)));
     }
 
     @Override
@@ -213,7 +213,7 @@ public final class GrpcWatch implements Watch {
       if (hasEnded.compareAndSet(false, true)) {
         failures.forget(this);
         begun.complete(null);
-        events.tell(() -> listener.on(new WatchEvent.Ended(reason)));
+        events.execute(() -> listener.on(new WatchEvent.Ended(reason)));
       }
     }
   }

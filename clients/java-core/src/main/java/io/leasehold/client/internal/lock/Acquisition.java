@@ -10,7 +10,7 @@ import io.leasehold.client.NotAcquiredException;
 import io.leasehold.client.UnavailableException;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
-import io.leasehold.client.internal.EventQueue;
+import io.leasehold.client.internal.SerialExecutor;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
 import io.leasehold.client.internal.protocol.LockProtocol;
@@ -54,7 +54,7 @@ public final class Acquisition implements OpenSessions.Open {
   private final LeaseSource leases;
   private final WaitTimeout timeout;
   private final long firstIncarnation;
-  private final EventQueue<Runnable> events = new EventQueue<>(Runnable::run, Runnable::run);
+  private final SerialExecutor events = new SerialExecutor(Runnable::run);
   private final CompletableFuture<Optional<HeldKey>> result = new CompletableFuture<>();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
@@ -310,7 +310,7 @@ public final class Acquisition implements OpenSessions.Open {
   }
 
   private void stop() {
-    events.tell(() -> handle(Outcome.STOPPED, null));
+    events.execute(() -> handle(Outcome.STOPPED, null));
   }
 
   @Override
@@ -329,7 +329,7 @@ public final class Acquisition implements OpenSessions.Open {
     @Nullable QueueEntry entry;
 
     private void ifCurrent(Runnable event) {
-      events.tell(
+      events.execute(
           () -> {
             if (!over.isDone()) {
               event.run();
@@ -350,7 +350,7 @@ public final class Acquisition implements OpenSessions.Open {
     }
 
     void await(CompletableFuture<OwnedLease> coming) {
-      continueAfter(coming.thenAccept(come -> events.tell(() -> use(come))));
+      continueAfter(coming.thenAccept(come -> events.execute(() -> use(come))));
       if (!ownsLease() && !coming.isDone()) {
         var unused = over.thenRun(() -> coming.cancel(false));
         if (!waits()) {
@@ -414,7 +414,7 @@ public final class Acquisition implements OpenSessions.Open {
 
     @Override
     public void toHolder(Consumer<LockProtocol.HoldListener> event) {
-      events.tell(
+      events.execute(
           () -> {
             if (monitor != null) {
               event.accept(monitor);
