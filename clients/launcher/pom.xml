@@ -27,5 +27,11 @@
       <artifactId>lease-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-test-sockets</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

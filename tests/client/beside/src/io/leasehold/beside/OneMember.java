@@ -1,7 +1,7 @@
 package io.leasehold.beside;
 
+import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
 final class OneMember implements AutoCloseable {
   private static final Path LEASEHOLD =
       Path.of(System.getProperty("leasehold.root")).resolve("leasehold");
-  private static final int LOWEST_PORT = 12_000;
-  private static final int PORTS = 20_000;
 
   private final Path data;
   private final int port;
@@ -24,7 +22,7 @@ final class OneMember implements AutoCloseable {
   }
 
   static OneMember start(Path data) throws IOException {
-    OneMember member = new OneMember(data, freePort());
+    OneMember member = new OneMember(data, FreePorts.run(3));
     member.leasehold(
         "up", "--no-build", "--nodes", "1", "--base-port", Integer.toString(member.port));
     return member;
@@ -52,26 +50,6 @@ final class OneMember implements AutoCloseable {
       throw new AssertionError(e);
     } finally {
       Files.delete(output);
-    }
-  }
-
-  /** Returns the first of three free ports below the ephemeral range. */
-  private static int freePort() {
-    int begin = (int) (ProcessHandle.current().pid() * 7 % PORTS);
-    for (int tried = 0; tried < PORTS; tried += 3) {
-      int port = LOWEST_PORT + (begin + tried) % PORTS;
-      if (isFree(port) && isFree(port + 1) && isFree(port + 2)) {
-        return port;
-      }
-    }
-    throw new AssertionError("no free ports");
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port)) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
     }
   }
 

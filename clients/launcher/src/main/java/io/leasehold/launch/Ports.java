@@ -42,7 +42,7 @@ public final class Ports {
   }
 
   /** Returns the first of several consecutive free ports below the ephemeral range. */
-  static int findFree(int count) {
+  private static int findFree(int count) {
     int free = 0;
     int port = FIRST_TRIED + (int) (ProcessHandle.current().pid() % TRIED_MAX);
     for (int tried = 0; tried < TRIED_MAX && free < count; tried++) {

@@ -3,6 +3,7 @@ package io.leasehold.launch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.sockets.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -32,7 +33,7 @@ final class CommandsTest {
   private final Properties settings = new Properties();
   private final Map<String, String> environment = new HashMap<>(System.getenv());
   private final List<String> steps = new ArrayList<>();
-  private final int port = Ports.findFree(50);
+  private final int port = FreePorts.run(50);
   private String failingStep = "";
   private Path data;
 

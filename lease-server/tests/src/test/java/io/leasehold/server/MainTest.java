@@ -19,6 +19,7 @@ import io.leasehold.raft.FatalError;
 import io.leasehold.server.config.LogSettings;
 import io.leasehold.server.process.Logging;
 import io.leasehold.server.wiring.StartException;
+import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -73,12 +74,6 @@ final class MainTest {
 
   private String errors() throws IOException {
     return Files.readString(directory.resolve("err"));
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private String[] member(int clientPort, int peerPort) {
@@ -200,7 +195,7 @@ final class MainTest {
   @Tag("cluster")
   void portInUseIsOneLineAndExitCodeOne() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Process process = run(member(taken.getLocalPort(), freePort()));
+      Process process = run(member(taken.getLocalPort(), FreePorts.run(1)));
       assertThat(process.waitFor()).isEqualTo(1);
       assertThat(errors().lines().filter(line -> line.startsWith("leasehold: ")).toList())
           .singleElement()
@@ -218,10 +213,11 @@ final class MainTest {
   @Test
   @Tag("cluster")
   void memberServesSaysReadyAndStopsGracefullyOnASignal() throws Exception {
-    int clientPort = freePort();
+    int clientPort = FreePorts.run(1);
     // Native libraries cannot be loaded from there, as from a directory that is mounted noexec.
     String uselessTemporary = "-Djava.io.tmpdir=" + directory.resolve("missing");
-    Process process = run(List.of(uselessTemporary), Main.class, member(clientPort, freePort()));
+    Process process =
+        run(List.of(uselessTemporary), Main.class, member(clientPort, FreePorts.run(1)));
     try {
       await().until(() -> isReady(process));
       ManagedChannel channel =
@@ -252,10 +248,10 @@ final class MainTest {
   @Test
   @Tag("cluster")
   void clientsThatOnlyConnectDoNotTakeTheFilesOfStorage() throws Exception {
-    int clientPort = freePort();
+    int clientPort = FreePorts.run(1);
     List<String> command =
         new ArrayList<>(List.of("bash", "-c", "ulimit -n 1024 && exec \"$@\"", "member"));
-    command.addAll(command(List.of(), Main.class, member(clientPort, freePort())));
+    command.addAll(command(List.of(), Main.class, member(clientPort, FreePorts.run(1))));
     Process process = start(command);
     List<Socket> clients = new ArrayList<>();
     try {

@@ -68,6 +68,11 @@ public final class TcpRelay implements Closeable {
     return listener.getLocalPort();
   }
 
+  /** Returns the sockets of the open connections: one to the caller and one to the target each. */
+  public List<Socket> sockets() {
+    return connections.values().stream().flatMap(List::stream).toList();
+  }
+
   /** Breaks the open connections whose filters match. */
   public void disconnect(Predicate<Filter> which) {
     connections.keySet().stream().filter(which).forEach(this::end);

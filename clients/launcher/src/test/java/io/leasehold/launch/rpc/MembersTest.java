@@ -10,9 +10,7 @@ import io.leasehold.cli.start.StubMember;
 import io.leasehold.launch.ClusterApi;
 import io.leasehold.launch.ClusterApi.Member;
 import io.leasehold.launch.LaunchException;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.leasehold.sockets.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,10 +62,8 @@ final class MembersTest {
         .build();
   }
 
-  private static Member down(int number) throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new Member("n" + number, free.getLocalPort(), DOWN, false);
-    }
+  private static Member down(int number) {
+    return new Member("n" + number, FreePorts.run(1), DOWN, false);
   }
 
   @Test

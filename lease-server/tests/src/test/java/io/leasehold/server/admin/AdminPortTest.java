@@ -15,10 +15,9 @@ import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.wiring.MemberEngine;
 import io.leasehold.server.wiring.StartException;
+import io.leasehold.sockets.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,13 +25,11 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 
@@ -72,11 +69,8 @@ final class AdminPortTest {
 
   @Test
   void memberThatWaitsForAMajorityIsAliveOnBothPortsAndTakesNoClient() throws Exception {
-    List<String> urls = new ArrayList<>();
-    try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Stream.of(one, other).forEach(port -> urls.add("http://127.0.0.1:" + port.getLocalPort()));
-    }
+    int port = FreePorts.run(2);
+    List<String> urls = List.of("http://127.0.0.1:" + port, "http://127.0.0.1:" + (port + 1));
     ServerConfig config =
         ServerConfig.of(
             List.of("--listen-client-urls", urls.get(0), "--listen-metrics-urls", urls.get(1)),
