@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.client;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
@@ -82,12 +83,7 @@ public final class LeaseKeeper implements AutoCloseable {
     this.sink = sink;
     this.thread =
         new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread daemon = new Thread(task, "lease-keeper");
-              daemon.setDaemon(true);
-              return daemon;
-            });
+            1, new ThreadFactoryBuilder().setNameFormat("lease-keeper").setDaemon(true).build());
     thread.setRemoveOnCancelPolicy(true);
     thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }

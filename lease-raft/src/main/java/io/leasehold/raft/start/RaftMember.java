@@ -78,6 +78,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -498,11 +499,7 @@ public final class RaftMember implements AutoCloseable {
   }
 
   private static String rootCause(Throwable error) {
-    Throwable cause = error;
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return Exceptions.message(cause);
+    return Exceptions.message(ExceptionUtils.getRootCause(error));
   }
 
   private static ThreadFactory threads(String name) {

@@ -1,5 +1,6 @@
 package io.leasehold.harness;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
@@ -29,11 +30,7 @@ public final class RenewalLoad implements AutoCloseable {
 
   private final ScheduledExecutorService pacer =
       Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "renewal-load");
-            thread.setDaemon(true);
-            return thread;
-          });
+          new ThreadFactoryBuilder().setNameFormat("renewal-load").setDaemon(true).build());
   private final List<MemberStream> streams = new ArrayList<>();
   private final Map<Long, Renewed> leases = new HashMap<>();
   private final PriorityQueue<Renewed> due =

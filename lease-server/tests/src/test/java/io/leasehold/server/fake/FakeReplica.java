@@ -1,5 +1,6 @@
 package io.leasehold.server.fake;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
@@ -106,11 +107,7 @@ public final class FakeReplica
         new LeaseStateMachine(store, keys, new LessorListener(() -> lessor), new KeyChanges());
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread made = new Thread(task, "fake-" + name);
-              made.setDaemon(true);
-              return made;
-            });
+            new ThreadFactoryBuilder().setNameFormat("fake-" + name).setDaemon(true).build());
     var unused =
         thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
