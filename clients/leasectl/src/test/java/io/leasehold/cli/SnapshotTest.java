@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.io.file.PathUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -207,11 +208,7 @@ final class SnapshotTest {
 
             @Override
             public void forEachChange(ChangeVisitor visitor) throws IOException {
-              try (Stream<Path> files = Files.walk(data)) {
-                for (Path file : files.toList()) {
-                  Files.copy(file, interrupted.resolve(data.relativize(file)));
-                }
-              }
+              PathUtils.copyDirectory(data, interrupted);
               try {
                 assertThat(run(restore).err()).contains("another restore is running");
               } catch (InterruptedException e) {

@@ -3,8 +3,7 @@ package io.leasehold.testkit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 
 /** Creates a temporary directory, and deletes it with its contents on close. */
 record TemporaryDirectory(Path path) implements AutoCloseable {
@@ -19,10 +18,8 @@ record TemporaryDirectory(Path path) implements AutoCloseable {
 
   @Override
   public void close() {
-    try (Stream<Path> files = Files.walk(path)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
+    try {
+      PathUtils.delete(path);
     } catch (IOException e) {
       throw new ClusterException("the members' data could not be deleted: " + e, e);
     }

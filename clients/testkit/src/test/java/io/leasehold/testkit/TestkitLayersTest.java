@@ -37,6 +37,7 @@ final class TestkitLayersTest {
             "org.junit.jupiter.api..",
             "org.junit.platform.commons..",
             "org.slf4j..",
+            "org.apache.commons.io.file",
             "at.favre.lib.crypto.bcrypt",
             "org.jspecify..",
             "com.google.errorprone.annotations",

@@ -3,10 +3,10 @@ package io.leasehold.raft.directory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 
 /**
  * Replaces a member's data with restored data during a recovery, and keeps the former data in a
@@ -52,16 +52,7 @@ public final class RestoredFolder {
 
   /** Deletes restored data that were never moved, complete or not. */
   public static void discard(Path root) throws IOException {
-    if (!Files.exists(restored(root))) {
-      return;
-    }
-    List<Path> paths;
-    try (Stream<Path> walk = Files.walk(restored(root))) {
-      paths = walk.sorted(Comparator.comparingInt(Path::getNameCount).reversed()).toList();
-    }
-    for (Path path : paths) {
-      Files.delete(path);
-    }
+    PathUtils.delete(restored(root));
   }
 
   /** Moves the data, or completes an interrupted move. */

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.commons.io.FileUtils;
+import org.apache.commons.io.file.PathUtils;
 
 /**
  * Marks a data directory while a backup is restored into it. After an interruption, no member
@@ -68,7 +68,7 @@ public final class UnfinishedRestore {
           }
         }
         for (Path file : left) {
-          FileUtils.forceDelete(file.toFile());
+          PathUtils.delete(file);
         }
         end(root);
       }

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.commons.io.FileUtils;
+import org.apache.commons.io.file.PathUtils;
 
 /**
  * Describes a member restored from a backup, and creates its data directory. The restored cluster
@@ -155,7 +155,7 @@ public record RestoredMember(
   private static void empty(Path root) {
     try (Stream<Path> files = Files.list(root)) {
       for (Path file : files.filter(RestoredMember::isData).toList()) {
-        FileUtils.forceDelete(file.toFile());
+        PathUtils.delete(file);
       }
     } catch (IOException e) {
       // The earlier failure is the one that gets reported.

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongSupplier;
+import org.apache.commons.io.file.PathUtils;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
@@ -278,7 +279,7 @@ public final class Database implements DatabaseView, AutoCloseable {
   /** Deletes a copy that {@link #checkpoint} wrote. Any thread. */
   public static void deleteCheckpoint(Path target) {
     try {
-      StateFiles.deleteTree(target);
+      PathUtils.delete(target);
     } catch (IOException e) {
       throw failure(target, "cannot delete a snapshot of the state", e);
     }

@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 
 /**
  * Replaces the state directory in crash-safe steps. After any step, {@link #completeReplacement}
@@ -47,7 +47,7 @@ public final class StateFiles {
   /** Fills the incoming directory from the snapshot, which stays as it is, and syncs it. */
   static void prepareReplacement(Path dir, Path snapshotFiles) throws IOException {
     Path incoming = incoming(dir);
-    deleteTree(incoming);
+    PathUtils.delete(incoming);
     Files.createDirectories(incoming);
     for (Path file : list(snapshotFiles)) {
       linkOrCopy(file, incoming.resolve(file.getFileName()));
@@ -57,11 +57,11 @@ public final class StateFiles {
 
   /** Replaces the state directory, whose database is closed, with the incoming directory. */
   static void replace(Path dir) throws IOException {
-    deleteTree(outgoing(dir));
+    PathUtils.delete(outgoing(dir));
     Files.move(dir, outgoing(dir), StandardCopyOption.ATOMIC_MOVE);
     Files.move(incoming(dir), dir, StandardCopyOption.ATOMIC_MOVE);
     sync(parent(dir));
-    deleteTree(outgoing(dir));
+    PathUtils.delete(outgoing(dir));
   }
 
   /**
@@ -75,12 +75,12 @@ public final class StateFiles {
       Files.move(outgoing, dir, StandardCopyOption.ATOMIC_MOVE);
       sync(parent(dir));
     }
-    deleteTree(outgoing);
-    deleteTree(incoming(dir));
+    PathUtils.delete(outgoing);
+    PathUtils.delete(incoming(dir));
     String copies = dir.getFileName() + COPY_SUFFIX;
     for (Path file : Files.exists(parent(dir)) ? list(parent(dir)) : List.<Path>of()) {
       if (String.valueOf(file.getFileName()).startsWith(copies)) {
-        deleteTree(file);
+        PathUtils.delete(file);
       }
     }
   }
@@ -138,19 +138,5 @@ public final class StateFiles {
       throw new IllegalArgumentException(dir + " has no parent directory");
     }
     return parent;
-  }
-
-  /** Deletes a directory with all that is in it, if it is there. */
-  static void deleteTree(Path root) throws IOException {
-    if (!Files.exists(root)) {
-      return;
-    }
-    List<Path> paths;
-    try (Stream<Path> walk = Files.walk(root)) {
-      paths = walk.sorted(Comparator.comparingInt(Path::getNameCount).reversed()).toList();
-    }
-    for (Path path : paths) {
-      Files.delete(path);
-    }
   }
 }

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -229,7 +230,7 @@ class DataDirectoryTest {
     }
     assertThatThrownBy(() -> DataDirectory.open(dir(), "n1", 5, RANDOM))
         .hasMessageContaining("belongs to cluster");
-    deleteTree(dir());
+    PathUtils.delete(dir());
     memberThatRan(false);
     assertThatThrownBy(() -> DataDirectory.open(dir(), "n1", 5, RANDOM))
         .hasMessageContaining("belongs to cluster");
@@ -239,9 +240,9 @@ class DataDirectoryTest {
   void aMemberThatLostItsLogOrItsVoteMayNotVote() throws Exception {
     for (String lost : new String[] {"raft", "raft/log", "raft/meta"}) {
       memberThatRan();
-      deleteTree(dir().resolve(lost));
+      PathUtils.delete(dir().resolve(lost));
       assertRefused("may not vote", "--replace-member");
-      deleteTree(dir());
+      PathUtils.delete(dir());
     }
   }
 
@@ -249,10 +250,10 @@ class DataDirectoryTest {
   void aMemberWhoseLogOrVoteWasEmptiedMayNotVote() throws Exception {
     for (String emptied : new String[] {"raft/log", "raft/meta"}) {
       memberThatRan();
-      deleteTree(dir().resolve(emptied));
+      PathUtils.delete(dir().resolve(emptied));
       Files.createDirectories(dir().resolve(emptied));
       assertRefused(emptied, "may not vote", "--replace-member");
-      deleteTree(dir());
+      PathUtils.delete(dir());
     }
   }
 
@@ -263,7 +264,7 @@ class DataDirectoryTest {
         memberThatRan(confirmed);
         Files.delete(dir().resolve(lost));
         assertRefused("no longer has", "may not vote", "--replace-member");
-        deleteTree(dir());
+        PathUtils.delete(dir());
       }
     }
   }
@@ -298,7 +299,7 @@ class DataDirectoryTest {
       Files.createDirectories(dir().resolve(file).getParent());
       Files.writeString(dir().resolve(file), "x");
       assertRefused("no member.properties", "--replace-member");
-      deleteTree(dir());
+      PathUtils.delete(dir());
     }
   }
 
@@ -379,13 +380,5 @@ class DataDirectoryTest {
       }
     }
     return contents;
-  }
-
-  private static void deleteTree(Path root) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.sorted(java.util.Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 }

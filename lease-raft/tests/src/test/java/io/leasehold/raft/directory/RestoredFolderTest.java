@@ -57,6 +57,18 @@ class RestoredFolderTest {
   }
 
   @Test
+  void discardingFollowsNoSymbolicLink() throws IOException {
+    Path restored = RestoredFolder.restored(root);
+    Files.createSymbolicLink(restored.resolve("link"), root.resolve("raft"));
+    RestoredFolder.discard(root);
+    Files.createSymbolicLink(restored, root.resolve("raft"));
+    RestoredFolder.discard(root);
+
+    assertThat(restored).doesNotExist();
+    assertThat(root.resolve("raft/log/1")).hasContent("former");
+  }
+
+  @Test
   void restoredDataReplacesTheFormerData() throws IOException {
     assertThat(RestoredFolder.isBeingMoved(root)).isFalse();
     RestoredFolder.move(root);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -218,7 +219,7 @@ class RocksStateStoreTest {
         store.commit(i, 1);
       }
       Path crashed = temp.resolve("crashed");
-      copyAsACrashWould(dir(), crashed);
+      PathUtils.copyDirectory(dir(), crashed);
       try (RocksStateStore after = RocksStateStore.open(crashed)) {
         long index = after.appliedIndex();
         assertThat(index).isBetween(1L, (long) commits - 1);
@@ -379,7 +380,7 @@ class RocksStateStoreTest {
     long bytes = Files.size(table);
     for (long at = 0; at < bytes; at += Math.max(1, bytes / 40)) {
       Path copy = temp.resolve("flipped-" + at);
-      copyAsACrashWould(dir(), copy);
+      PathUtils.copyDirectory(dir(), copy);
       flipByte(copy.resolve(table.getFileName()), at);
       // The damage may hit a filter or properties that are never read; then all data must still be
       // intact.
@@ -411,7 +412,7 @@ class RocksStateStoreTest {
         List.of(
             "no CURRENT", "no manifest", "no table", "cut table", "cut manifest", "junk CURRENT")) {
       Path copy = temp.resolve(damage.replace(' ', '-'));
-      copyAsACrashWould(dir(), copy);
+      PathUtils.copyDirectory(dir(), copy);
       switch (damage) {
         case "no CURRENT" -> Files.delete(copy.resolve("CURRENT"));
         case "no manifest" -> Files.delete(manifest(copy));
@@ -545,15 +546,6 @@ class RocksStateStoreTest {
         store.records().putLease(i, 2_000, 0);
       }
       store.commit(1, 1);
-    }
-  }
-
-  private static void copyAsACrashWould(Path from, Path to) throws IOException {
-    Files.createDirectories(to);
-    try (Stream<Path> files = Files.list(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(file.getFileName()));
-      }
     }
   }
 

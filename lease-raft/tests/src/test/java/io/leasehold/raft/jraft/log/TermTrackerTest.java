@@ -12,8 +12,7 @@ import io.leasehold.core.state.StateStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,11 +43,7 @@ class TermTrackerTest {
   @Test
   void voteThatCannotBeWrittenIsNotGiven() throws IOException {
     RaftMetaStorage storage = open();
-    try (Stream<Path> files = Files.walk(home.resolve("meta"))) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    PathUtils.delete(home.resolve("meta"));
     Files.writeString(home.resolve("meta"), "a file where a directory should be");
     assertThatThrownBy(() -> storage.setVotedFor(CANDIDATE))
         .isInstanceOf(StateStoreException.class)
