@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.apache.commons.io.file.PathUtils;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
@@ -270,7 +271,7 @@ public final class Database implements DatabaseView, AutoCloseable {
   /** Deletes a copy that {@link #checkpoint} wrote. Any thread. */
   public static void deleteCheckpoint(Path target) {
     try {
-      StateFiles.deleteTree(target);
+      PathUtils.delete(target);
     } catch (IOException e) {
       throw failure(target, "cannot delete a snapshot of the state", e);
     }
