@@ -95,12 +95,13 @@ final class SmallDiskIT {
 
   @Test
   void memberWhoseLogIsAboveItsLimitFreesAFullDisk() {
-    MemberProcess member = start(Server.LEASEHOLD, 1, "2g", "--quota-backend-bytes", "1GiB");
+    MemberProcess member = start(Server.LEASEHOLD, 1, "3g");
     long lease = member.grant(0, 3600).getID();
-    int puts = 300;
+    int puts = 250;
     LargeValues.overwrite(member, VALUE_BYTES, puts);
     assertThat(LargeValues.logBytes(member)).isGreaterThan((64 / 4 + 96) * MIB);
     member.kill();
+    HostPrograms.run("mount", "-o", "remount,size=600m", disk.toString());
     HostPrograms.run("rm", "-f", member.dataDirectory().resolve("reserve").toString());
     boolean unused = HostPrograms.works("cp", "/dev/zero", disk.resolve("ballast").toString());
     assertThat(disk.toFile().getUsableSpace()).isZero();

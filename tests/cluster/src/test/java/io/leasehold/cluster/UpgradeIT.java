@@ -1,5 +1,6 @@
 package io.leasehold.cluster;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -42,8 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class UpgradeIT {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration SOON = Duration.ofSeconds(60);
-  private static final Path OF_ETCD =
-      Distribution.ROOT.resolve("lease-backup/src/test/resources/etcd-3.5.db");
   private static final List<String> RESTORE_FLAGS =
       List.of(
           "--name",
@@ -132,6 +131,7 @@ final class UpgradeIT {
 
   @Test
   void twoOfThreeMembersThatWereRestoredFromEtcdTakeLocksAndReplaceTheThird() {
+    assumeEtcd();
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess absent = restoreFromEtcd(cluster, Distribution.ROOT);
       for (MemberProcess member : cluster.running()) {
@@ -150,6 +150,7 @@ final class UpgradeIT {
   /** The last release keeps such a cluster at version 1 while a member is absent. */
   @Test
   void clusterThatTheLastReleaseHasRestoredFromEtcdIsUpgradedUnderLoad() throws Exception {
+    assumeEtcd();
     Server.FORMER.assumeBuilt();
     try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home, "256m", 5)) {
       MemberProcess absent = restoreFromEtcd(cluster, Distribution.FORMER);
@@ -182,23 +183,36 @@ final class UpgradeIT {
     }
   }
 
+  private static void assumeEtcd() {
+    assumeTrue(Server.present().contains(Server.ETCD), "etcd is not installed");
+  }
+
   /** Restores all members with a build's leasectl, and returns the one that it does not start. */
-  private static MemberProcess restoreFromEtcd(LoopbackCluster cluster, Path build) {
+  private MemberProcess restoreFromEtcd(LoopbackCluster cluster, Path build) {
     cluster.members().forEach(MemberProcess::kill);
+    String file = home.resolve("etcd.db").toString();
+    try (LoopbackCluster etcd = LoopbackCluster.start(Server.ETCD, home.resolve("etcd"), "256m", 1)) {
+      LoopbackCluster.grant(etcd.member(0), 3600);
+      runLeasectl(build, List.of("--endpoints=" + etcd.endpoints(), "snapshot", "save", file));
+    }
     for (MemberProcess member : cluster.members()) {
       member.wipe();
-      List<String> words = new ArrayList<>(List.of("snapshot", "restore", OF_ETCD.toString()));
+      List<String> words = new ArrayList<>(List.of("snapshot", "restore", file));
       for (String flag : RESTORE_FLAGS) {
         words.add(flag + "=" + member.setting(flag));
       }
-      try (ChildProcess restore = leasectl(build, words.toArray(String[]::new))) {
-        assertThat(restore.awaitExit(SOON)).as(restore::output).isZero();
-      }
+      runLeasectl(build, words);
     }
     MemberProcess absent = cluster.member(0);
     cluster.members().stream().skip(1).forEach(MemberProcess::start);
     cluster.awaitReady();
     return absent;
+  }
+
+  private static void runLeasectl(Path build, List<String> words) {
+    try (ChildProcess process = leasectl(build, words.toArray(String[]::new))) {
+      assertThat(process.awaitExit(SOON)).as(process::output).isZero();
+    }
   }
 
   private static LockStatus acquire(MemberProcess member, String name) {
