@@ -1,6 +1,5 @@
 package io.leasehold.client;
 
-
 /** Takes part in elections, and observes their leaders. {@link LeaseClient} implements it. */
 public interface ElectionOperations {
   /**

@@ -510,7 +510,9 @@ final class LockRequestsTest {
                         .runAsync(
                             hold -> {
                               threads.add(Thread.currentThread());
-                              return CompletableFuture.completedFuture(hold.confirmHeld());
+                              // Blocks until the network thread has done what is queued.
+                              CompletableFuture.runAsync(() -> {}, network).join();
+                              return CompletableFuture.completedFuture(true);
                             }))
             .toList();
     network.setReady(true);

@@ -133,14 +133,14 @@ final class RefusalTest {
   @Test
   void anOutageIsLoggedWhenItBeginsAndWhenItIsOver() {
     cluster.fallSilent();
-    Leadership election = new TestCandidate(cluster, "e", "me", Duration.ofSeconds(5)).leadership;
+    Session session = Session.start(cluster.core, Duration.ofSeconds(5));
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT.multipliedBy(3));
     assertThat(RecordedLogs.lines(Level.WARN, "does not answer"))
         .singleElement()
         .asString()
         .contains("a:1");
     cluster.speak();
-    cluster.passUntil("it leads", election::isLeader);
+    cluster.passUntil("it has a lease", () -> session.state() == LeaseState.ALIVE);
     assertThat(RecordedLogs.lines(Level.INFO, "answers again")).hasSize(1);
   }
 }
