@@ -12,14 +12,10 @@ import io.leasehold.cli.lock.Signals;
 import io.leasehold.cli.lock.Signals.Signal;
 import io.leasehold.cli.output.InsightPrinter;
 import io.leasehold.client.HandOverRequest;
-import io.leasehold.client.HeldTask;
-import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.RecordedRun;
 import io.leasehold.client.Session;
-import io.leasehold.client.internal.lock.GuardedWork;
-import io.leasehold.client.internal.lock.WorkScope;
 import io.leasehold.core.text.Words;
 import java.io.IOException;
 import java.time.Duration;
@@ -260,49 +256,22 @@ final class LockCommand {
   }
 
   private int runOnce(Session session, Claim lock, String runName) throws InterruptedException {
-    // The command's own guard ends it after a risk, so no interrupt must end the wait for it.
-    HeldTask<Exception> job =
-        hold -> requireSuccess(WorkScope.shield(() -> runUnder(session, lock)), runName);
-    try {
-      // The record is retried through a risk, which would fail work that enclosed it.
-      Hold hold = session.lock(name).runWhileHeld(own -> own);
-      Duration keep = once.keep();
-      Optional<RecordedRun> earlier =
-          keep == null ? hold.once(runName, job) : hold.once(runName, keep, job);
-      earlier.ifPresent(run -> call.note(InsightPrinter.plain("Skipped: " + run)));
-      return ExitCode.OK.number();
-    } catch (InterruptedException e) {
-      throw e;
-    } catch (Exception e) {
-      Throwable cause = Objects.requireNonNullElse(GuardedWork.ownFailure(e), e);
-      if (cause instanceof UnsuccessfulRun run) {
-        return run.code;
-      } else if (cause instanceof LeaseLostException) {
-        throw new CommandException(
-            ExitCode.LOST, "run " + runName + " may run again: " + e.getMessage());
+    try (OnceRun run = OnceRun.begin(session.lock(name), runName, once.keep())) {
+      Optional<RecordedRun> earlier = run.earlier();
+      if (earlier.isPresent()) {
+        call.note(InsightPrinter.plain("Skipped: " + earlier.get()));
+        return ExitCode.OK.number();
       }
-      throw cause instanceof RuntimeException failure ? failure : new IllegalStateException(cause);
-    }
-  }
-
-  private void requireSuccess(int code, String runName) throws UnsuccessfulRun {
-    if (Objects.requireNonNull(running).wasSignalled()) {
-      call.note("Note: run " + runName + " was told to stop, and is not recorded");
-      throw new UnsuccessfulRun(code);
-    } else if (code != 0) {
-      throw new UnsuccessfulRun(code);
-    }
-  }
-
-  /** Ends a run without a record, and carries the command's exit code. */
-  private static final class UnsuccessfulRun extends Exception {
-    private static final long serialVersionUID = 1;
-
-    final int code;
-
-    UnsuccessfulRun(int code) {
-      super("the command has exited with " + code);
-      this.code = code;
+      int code = runUnder(session, lock);
+      if (Objects.requireNonNull(running).wasSignalled()) {
+        call.note("Note: run " + runName + " was told to stop, and is not recorded");
+      } else if (code == 0) {
+        run.record();
+      }
+      return code;
+    } catch (LeaseLostException e) {
+      throw new CommandException(
+          ExitCode.LOST, "run " + runName + " may run again: " + e.getMessage());
     }
   }
 
