@@ -404,7 +404,8 @@ public final class Hold implements AutoCloseable {
    * in the background until the lease ends.
    *
    * @throws LeaseLostException if the hold was lost before, so that its work may have overlapped
-   *     with that of the next holder, or if the latest {@link #requireHeld} has told that work to stop. {@link #release} never throws for that
+   *     with that of the next holder, or if the latest {@link #requireHeld} has told that work to
+   *     stop. {@link #release} never throws for that
    */
   @Override
   public void close() {
@@ -417,7 +418,8 @@ public final class Hold implements AutoCloseable {
     }
     LeaseLostException stop = reportedStop;
     if (stop != null && isToReport) {
-      throw new LeaseLostException("the work was told to stop: " + stop.getMessage(), stop.reason());
+      throw new LeaseLostException(
+          "the work was told to stop: " + stop.getMessage(), stop.reason());
     }
   }
 

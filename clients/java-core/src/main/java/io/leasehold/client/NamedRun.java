@@ -9,7 +9,6 @@ import io.leasehold.client.ScheduledNames.Origin;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
 import io.leasehold.client.internal.cluster.ClientContext;
-import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.lock.ConfirmedWrites;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
@@ -71,7 +70,8 @@ public final class NamedRun {
   private NamedRun(HeldKey held, String name, @Nullable Duration keep) {
     if (keep != null && (keep.isNegative() || keep.isZero() || keep.compareTo(KEEP_MAX) > 0)) {
       throw new IllegalArgumentException(
-          "the time to keep a run must be more than 0 and at most %s seconds: %s".formatted(KEEP_MAX.toSeconds(), keep));
+          "the time to keep a run must be more than 0 and at most %s seconds: %s"
+              .formatted(KEEP_MAX.toSeconds(), keep));
     }
     this.keep = keep;
     this.origin = keep == null ? ScheduledNames.originOf(name) : Optional.empty();

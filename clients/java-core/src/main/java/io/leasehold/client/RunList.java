@@ -51,7 +51,9 @@ record RunList(List<Line> lines) {
         return new Line(
             text,
             new RecordedRun(fields[0], Instant.parse(fields[1]), fields[2]),
-            fields.length < 6 ? null : new Scheduled(fields[3], Long.parseLong(fields[4]), Long.parseLong(fields[5])),
+            fields.length < 6
+                ? null
+                : new Scheduled(fields[3], Long.parseLong(fields[4]), Long.parseLong(fields[5])),
             fields.length == 3);
       } catch (IndexOutOfBoundsException | DateTimeParseException | NumberFormatException e) {
         throw new RefusedException("FAILED_PRECONDITION", "its value is no list of runs", e);
@@ -70,7 +72,10 @@ record RunList(List<Line> lines) {
   Optional<RecordedRun> find(String name, Optional<Origin> origin) {
     return lines.stream()
         .filter(line -> line.run.name().equals(name))
-        .filter(line -> line.scheduled == null || origin.filter(line.scheduled::isOfAnotherJobThan).isEmpty())
+        .filter(
+            line ->
+                line.scheduled == null
+                    || origin.filter(line.scheduled::isOfAnotherJobThan).isEmpty())
         .map(Line::run)
         .findFirst();
   }
@@ -100,7 +105,8 @@ record RunList(List<Line> lines) {
     Map<String, Integer> runsOfJob = new HashMap<>();
     for (Line line : Stream.concat(Stream.of(newest), lines.stream()).toList()) {
       boolean isRecentOfJob =
-          line.scheduled != null && runsOfJob.merge(line.scheduled.job(), 1, Integer::sum) <= RUNS_MAX;
+          line.scheduled != null
+              && runsOfJob.merge(line.scheduled.job(), 1, Integer::sum) <= RUNS_MAX;
       if (kept.size() < RUNS_MAX || isRecentOfJob) {
         kept.add(line);
       }

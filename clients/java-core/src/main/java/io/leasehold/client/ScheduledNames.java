@@ -1,10 +1,10 @@
 package io.leasehold.client;
 
-import java.util.List;
 import io.leasehold.client.internal.time.SystemTimeOfDay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Frees a disk that the Raft log has filled, before the member starts. It saves the state as a
  * snapshot and deletes the entries that the state holds, which needs no leader. It needs a few
- * kilobytes of space. A crash
- * between the steps leaves what a crash of a running member could leave. One thread.
+ * kilobytes of space. A crash between the steps leaves what a crash of a running member could
+ * leave. One thread.
  */
 public final class OfflineLogTrim {
   private static final Logger LOG = LoggerFactory.getLogger(OfflineLogTrim.class);

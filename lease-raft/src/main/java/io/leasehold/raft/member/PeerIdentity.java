@@ -1,6 +1,5 @@
 package io.leasehold.raft.member;
 
-import io.leasehold.raft.proto.v1.RaftLinkGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -22,6 +21,7 @@ import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.MemberIdentity;
+import io.leasehold.raft.proto.v1.RaftLinkGrpc;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -112,7 +112,10 @@ public final class PeerIdentity {
     private @Nullable String objection;
 
     CheckedResponse(
-        ClientCall<?, A> call, @Nullable PeerAddress recipient, boolean isLink, ClientCall.Listener<A> listener) {
+        ClientCall<?, A> call,
+        @Nullable PeerAddress recipient,
+        boolean isLink,
+        ClientCall.Listener<A> listener) {
       super(listener);
       this.call = call;
       this.recipient = recipient;

@@ -8,7 +8,6 @@ import io.leasehold.harness.Distribution;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MetricsPage;
-import io.leasehold.harness.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.leasehold.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.leasehold.api.v1.AcquireRequest;
@@ -191,7 +191,8 @@ final class UpgradeIT {
   private MemberProcess restoreFromEtcd(LoopbackCluster cluster, Path build) {
     cluster.members().forEach(MemberProcess::kill);
     String file = home.resolve("etcd.db").toString();
-    try (LoopbackCluster etcd = LoopbackCluster.start(Server.ETCD, home.resolve("etcd"), "256m", 1)) {
+    try (LoopbackCluster etcd =
+        LoopbackCluster.start(Server.ETCD, home.resolve("etcd"), "256m", 1)) {
       LoopbackCluster.grant(etcd.member(0), 3600);
       runLeasectl(build, List.of("--endpoints=" + etcd.endpoints(), "snapshot", "save", file));
     }
