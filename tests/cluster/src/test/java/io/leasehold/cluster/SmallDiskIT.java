@@ -94,24 +94,23 @@ final class SmallDiskIT {
   }
 
   @Test
-  void memberWhoseLogIsAboveItsLimitFreesAFullDisk() {
+  void memberTrimsItsLogOnAFullDiskBeforeItStarts() {
     MemberProcess member = start(Server.LEASEHOLD, 1, "3g");
     long lease = member.grant(0, 3600).getID();
     int puts = 250;
     LargeValues.overwrite(member, VALUE_BYTES, puts);
-    assertThat(LargeValues.logBytes(member)).isGreaterThan((64 / 4 + 96) * MIB);
+    assertThat(LargeValues.logBytes(member)).isGreaterThan(112 * MIB);
     member.kill();
     HostPrograms.run("mount", "-o", "remount,size=600m", disk.toString());
     HostPrograms.run("rm", "-f", member.dataDirectory().resolve("reserve").toString());
     boolean unused = HostPrograms.works("cp", "/dev/zero", disk.resolve("ballast").toString());
     assertThat(disk.toFile().getUsableSpace()).isZero();
 
-    member.set("--quota-backend-bytes", "64MiB");
     member.start();
     cluster.awaitReady();
 
     LargeValues.awaitGrant(member);
-    assertThat(LargeValues.logBytes(member)).isLessThan((64 / 4 + 96) * MIB);
+    assertThat(LargeValues.logBytes(member)).isLessThan(112 * MIB);
     assertThat(Keys.get(member, "large").getVersion()).isGreaterThanOrEqualTo(puts);
     assertThat(LoopbackCluster.leaseIds(member)).contains(lease);
   }
