@@ -128,7 +128,7 @@ public record ClusterIdentity(
     return message.build();
   }
 
-  /** Parses a message; returns null if it is invalid, or empty, as from an earlier version. */
+  /** Parses a message; returns null if it is invalid or empty. */
   public static @Nullable ClusterIdentity of(FormedCluster message) {
     SortedMap<String, PeerAddress> raftAddresses = new TreeMap<>();
     try {

@@ -61,7 +61,7 @@ public final class InboundLinks {
    * data directory was copied, or its previous process has not exited yet. Returns null when there
    * is no such link.
    *
-   * @param peerUrl null from a member of an earlier version, which is not checked
+   * @param peerUrl null if the member declares none, which is not checked
    */
   public @Nullable String objectionToCopy(String name, String identity, @Nullable String peerUrl) {
     String connected = connectedUrl(identity);

@@ -7,9 +7,8 @@ import org.jspecify.annotations.Nullable;
  * Holds what the member at the other end of a call declares about itself and about this member.
  *
  * @param identity that of its data directory
- * @param peerUrl its own peer URL; null from an earlier version
- * @param called the Raft address of the intended recipient of a call; null in a response, and from
- *     an earlier version
+ * @param peerUrl its own peer URL; null if it declares none
+ * @param called the Raft address of the intended recipient of a call; null in a response
  * @param version the highest cluster version that it supports
  * @param addedId the ID assigned when it was added; 0 for an initial member
  */
