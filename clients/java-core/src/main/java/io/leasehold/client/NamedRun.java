@@ -38,7 +38,7 @@ public final class NamedRun {
   private static final Pattern NAME = Pattern.compile("\\P{Cntrl}{1,200}");
 
   /** The longest TTL that the cluster grants. */
-  private static final Duration KEEP_MAX = Duration.ofSeconds(9_000_000_000L);
+  private static final long KEEP_SECONDS_MAX = 9_000_000_000L;
 
   private final HeldKey held;
   private final Bytes key;
@@ -68,10 +68,10 @@ public final class NamedRun {
   }
 
   private NamedRun(HeldKey held, String name, @Nullable Duration keep) {
-    if (keep != null && (keep.isNegative() || keep.isZero() || keep.compareTo(KEEP_MAX) > 0)) {
+    if (keep != null && (keep.isNegative() || keep.isZero() || keep.toSeconds() >= KEEP_SECONDS_MAX)) {
       throw new IllegalArgumentException(
-          "the time to keep a run must be more than 0 and at most %s seconds: %s"
-              .formatted(KEEP_MAX.toSeconds(), keep));
+          "the time to keep a run must be more than 0 and less than %s seconds: %s"
+              .formatted(KEEP_SECONDS_MAX, keep));
     }
     this.keep = keep;
     this.origin = keep == null ? ScheduledNames.originOf(name) : Optional.empty();
