@@ -71,7 +71,7 @@ final class DocumentsTest {
   @Test
   void everyMessageThatTroubleshootingQuotesIsInTheSources() throws IOException {
     StringBuilder literals = new StringBuilder();
-    for (String module : List.of("lease-raft", "lease-server", "libs")) {
+    for (String module : List.of("lease-core", "lease-raft", "lease-server", "libs")) {
       for (Path file : Repository.sourceFiles(ROOT.resolve(module))) {
         if (SOURCE.matcher(file.toString()).matches()) {
           LITERAL

@@ -177,7 +177,8 @@ class ApplyCacheTest {
 
     assertThat(reads(() -> apply(put(KEY, large, 0)))).isEqualTo(new Reads(0, 0));
     assertThat(reads(() -> assertThat(requireNonNull(get(KEY)).value()).isEqualTo(large)))
-        .isEqualTo(new Reads(0, 1));
+        .as("the current row, and the version row with the value")
+        .isEqualTo(new Reads(0, 2));
   }
 
   @Test

@@ -248,8 +248,11 @@ class KeyCounterTest {
     return counted.intervals().size();
   }
 
+  /** Writes the values into the current rows too, as state layout 2 has them. */
   private void putLarge() {
-    try (RocksStateStore store = RocksStateStore.open(dir())) {
+    CurrentRows rows = new CurrentRows(bytes -> true);
+    try (RocksStateStore store =
+        RocksStateStore.open(dir(), RevokedKeyCleaner.BATCH_KEYS, rows, ApplyCache.BYTES_MAX)) {
       store.keys().write(PUT + 1, largePuts());
       store.commit(2, 1);
     }
