@@ -66,7 +66,8 @@ class Probes {
       });
       this.#delays.set(member.text, clock() - sent);
       const incarnation = String(headers[INCARNATION] ?? "-0");
-      if (incarnation.endsWith("-0")) throw new Error("has no leader yet, or is not a Leasehold member");
+      if (incarnation.endsWith("-0"))
+        throw new Error("awaits a leader or its restored peers, or is no Leasehold member");
       const hasLeader = headers["grpc-metadata-leasehold-has-leader"] === "true";
       if (!hasLeader) this.#note(member, "has no leader");
       const predecessors = String(headers["grpc-metadata-leasehold-predecessors"] ?? "").split(",");

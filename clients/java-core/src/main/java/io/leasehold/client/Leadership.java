@@ -86,7 +86,9 @@ public final class Leadership implements AutoCloseable {
   }
 
   static Leadership start(ClientContext core, String name, LeadOptions options, HeldTask<?> work) {
-    if (core.isClosed()) {
+    if (name.isEmpty()) {
+      throw new IllegalArgumentException("an election needs a name");
+    } else if (core.isClosed()) {
       throw new UnavailableException("the client is closed", null);
     }
     Leadership leadership = new Leadership(core, name, options, work);

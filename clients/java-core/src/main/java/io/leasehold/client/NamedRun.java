@@ -68,7 +68,8 @@ public final class NamedRun {
   }
 
   private NamedRun(HeldKey held, String name, @Nullable Duration keep) {
-    if (keep != null && (keep.isNegative() || keep.isZero() || keep.toSeconds() >= KEEP_SECONDS_MAX)) {
+    if (keep != null
+        && (keep.isNegative() || keep.isZero() || keep.toSeconds() >= KEEP_SECONDS_MAX)) {
       throw new IllegalArgumentException(
           "the time to keep a run must be more than 0 and less than %s seconds: %s"
               .formatted(KEEP_SECONDS_MAX, keep));

@@ -97,6 +97,12 @@ final class LeadershipTest {
   }
 
   @Test
+  void anEmptyNameIsRefusedAtOnce() {
+    assertThatThrownBy(() -> Leadership.start(cluster.core, "", LeadOptions.defaults(), hold -> {}))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
   void aStandbyWorksAfterARefusalAnOutageAndADay() {
     cluster.member.put("e/other", "");
     cluster.refuse(Kind.COMMIT);

@@ -50,7 +50,7 @@ public final class ClusterFile {
           ? new MemberIdentity(formed, name, addedId, List.of())
           : bySettings;
     } catch (IOException | IllegalArgumentException e) {
-      // A new directory, one of an earlier version, or damage, which DataDirectory reports.
+      // A directory without this file, or damage, which DataDirectory reports.
       return bySettings;
     }
   }

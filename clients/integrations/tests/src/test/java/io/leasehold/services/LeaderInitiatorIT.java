@@ -183,6 +183,29 @@ final class LeaderInitiatorIT {
   }
 
   @Test
+  void aCandidateThatHangsWhenItIsRevokedIsSucceeded() {
+    CompletableFuture<Void> isOver = new CompletableFuture<>();
+    Candidate hanging =
+        new DefaultCandidate("hanging", role) {
+          @Override
+          public void onRevoked(Context context) {
+            isOver.join();
+          }
+        };
+    LeaseLeaderInitiator first = start(hanging, events);
+    awaitEvents(events, OnGrantedEvent.class);
+    List<Object> ofSecond = new CopyOnWriteArrayList<>();
+    LeaseLeaderInitiator second = start(new DefaultCandidate("second", role), ofSecond);
+    try {
+      first.stop();
+      awaitEvents(ofSecond, OnGrantedEvent.class);
+    } finally {
+      isOver.complete(null);
+      second.stop();
+    }
+  }
+
+  @Test
   void aCandidateMayStopItsInitiator() throws Exception {
     CountDownLatch stopped = new CountDownLatch(1);
     LeaseLeaderInitiator[] initiator = new LeaseLeaderInitiator[1];

@@ -70,7 +70,9 @@ final class ElectCommand {
   private static void campaign(Invocation call, String name, String proposal)
       throws InterruptedException {
     Duration ttl = call.flags().duration("ttl");
-    if (ttl.isZero()) {
+    if (name.isEmpty()) {
+      throw CommandException.badArguments("the name of the election is empty");
+    } else if (ttl.isZero()) {
       throw CommandException.badArguments("--ttl must be greater than zero");
     }
     boolean hasPriority = call.flags().has("priority");
@@ -125,8 +127,7 @@ final class ElectCommand {
   private static void reportEnd(Invocation call, Hold term, boolean hasPriority) {
     if (!term.isHandOverRequested()) {
       throw new CommandException(
-          ExitCode.LOST,
-          "elect: session expired (the leadership was lost: " + term.lost().join() + ")");
+          ExitCode.LOST, "elect: session expired (the lease was lost: " + term.lost().join() + ")");
     }
     String given = term.handOverRequested().join().reason();
     String reason =

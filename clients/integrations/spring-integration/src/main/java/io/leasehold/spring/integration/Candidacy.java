@@ -35,7 +35,7 @@ final class Candidacy implements AutoCloseable {
   private final Duration ttl;
   private final CompletableFuture<Leadership> leadership = new CompletableFuture<>();
 
-  /** Written by the notifier thread. */
+  /** Set by the notifier thread, and cleared when its term has ended. */
   private volatile @Nullable Term term;
 
   /** The thread that closes this. */
@@ -62,7 +62,15 @@ final class Candidacy implements AutoCloseable {
    * and transactions of listeners after a stop. Another candidate leads when this returns.
    */
   private void serve(Hold hold) {
-    inThread("notifier", () -> new Term(hold).run()).join();
+    CompletableFuture<Void> stop = hold.atRisk();
+    CompletableFuture<Boolean> hasEnded =
+        inThread("notifier", () -> new Term(hold).runUntil(stop)).thenApply(ended -> true);
+    CompletableFuture.anyOf(stop, hasEnded).join();
+    // The lease is renewed until this returns, so a listener that hangs must not keep it waiting.
+    if (!hasEnded.completeOnTimeout(false, ttl.toMillis(), TimeUnit.MILLISECONDS).join()) {
+      LOG.warn("the candidate for {} still works after its term", candidate.getRole());
+    }
+    term = null;
   }
 
   private CompletableFuture<Void> inThread(String job, Runnable task) {
@@ -113,15 +121,12 @@ final class Candidacy implements AutoCloseable {
     }
 
     /** Runs on the notifier thread, until the lease is at risk or the term is given up. */
-    void run() {
+    void runUntil(CompletableFuture<Void> stop) {
       term = this;
       worker.start();
-      hold.atRisk().join();
+      stop.join();
       revoke();
-      if (!hasEndedWithin(ttl)) {
-        LOG.warn("the candidate for {} still works after its term", getRole());
-      }
-      term = null;
+      boolean unused = hasEndedWithin(ttl);
     }
 
     /** Runs on the worker thread. */
