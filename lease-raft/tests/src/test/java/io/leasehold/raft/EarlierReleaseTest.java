@@ -17,6 +17,7 @@ import io.leasehold.raft.proto.v1.RaftFrame;
 import io.leasehold.raft.proto.v1.RaftLinkGrpc;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import io.leasehold.raft.proto.v1.RegisterReply.Result;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +91,7 @@ class EarlierReleaseTest {
     List<RaftFrame> received = new CopyOnWriteArrayList<>();
     CountDownLatch ended = new CountDownLatch(4);
     Server outdated =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(
                 new RaftLinkGrpc.RaftLinkImplBase() {
                   @Override
