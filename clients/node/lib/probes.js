@@ -67,7 +67,7 @@ class Probes {
       this.#delays.set(member.text, clock() - sent);
       const incarnation = String(headers[INCARNATION] ?? "-0");
       if (incarnation.endsWith("-0"))
-        throw new Error("awaits a leader or its restored peers, or is no Leasehold member");
+        throw new Error("has no leader yet, waits for other restored members, or is not Leasehold");
       const hasLeader = headers["grpc-metadata-leasehold-has-leader"] === "true";
       if (!hasLeader) this.#note(member, "has no leader");
       const predecessors = String(headers["grpc-metadata-leasehold-predecessors"] ?? "").split(",");

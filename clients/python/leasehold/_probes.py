@@ -61,7 +61,7 @@ class Probes:
             return None
         self._delays[member] = clock() - sent
         if headers.get(INCARNATION, "-0").endswith("-0"):
-            self._note(member, "awaits a leader or its restored peers, or is no Leasehold member")
+            self._note(member, "has no leader yet, waits for other restored members, or is not Leasehold")
             return None
         has_leader = headers.get("grpc-metadata-leasehold-has-leader") == "true"
         if not has_leader:

@@ -149,7 +149,7 @@ public final class ReleasedProgram {
     HeldTask<Exception> work =
         hold -> {
           terms.add(hold);
-          Thread.sleep(Long.MAX_VALUE);
+          hold.atRisk().join();
         };
     try (Leadership leadership =
             client.lead("released-election", LeadOptions.defaults().ttl(TTL).value("me"), work);
