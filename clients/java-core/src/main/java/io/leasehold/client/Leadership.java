@@ -158,8 +158,10 @@ public final class Leadership implements AutoCloseable {
         Hold.of(
             key,
             isToWarn -> {
+              // After the request, the work may end and release the key at any moment.
+              boolean wasHeld = key.isHeld();
               key.stops().request(Stop.RESIGNED);
-              return key.isHeld();
+              return wasHeld;
             });
     try {
       hold.guard(
