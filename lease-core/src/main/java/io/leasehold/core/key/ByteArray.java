@@ -47,6 +47,14 @@ public final class ByteArray implements Comparable<ByteArray> {
     return new ByteArray(Arrays.copyOf(array, array.length + 1));
   }
 
+  /** Returns this, followed by a text in UTF-8. */
+  public ByteArray plus(String suffix) {
+    byte[] end = utf8(suffix).array;
+    byte[] joined = Arrays.copyOf(array, array.length + end.length);
+    System.arraycopy(end, 0, joined, array.length, end.length);
+    return new ByteArray(joined);
+  }
+
   public boolean startsWith(ByteArray prefix) {
     return array.length >= prefix.array.length
         && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
