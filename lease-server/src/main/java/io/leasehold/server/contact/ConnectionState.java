@@ -14,5 +14,7 @@ public enum ConnectionState {
   /** The client's host acknowledges packets, but its process does not respond. */
   SILENT,
   /** The client's host does not acknowledge packets. */
-  UNREACHABLE
+  UNREACHABLE,
+  /** The connection cannot be probed, because the client sends JSON over HTTP. */
+  UNOBSERVED
 }

@@ -36,7 +36,7 @@ public record ClusterLastRenewals(Map<Long, Contact> latest, List<String> silent
           case CONNECTION_CLOSED -> HolderStatus.DISCONNECTED;
           case CONNECTION_SILENT, CONNECTION_UNREACHABLE -> HolderStatus.UNRESPONSIVE;
           // Clients renew after a third of the TTL.
-          case CONNECTION_ANSWERS, CONNECTION_UNKNOWN, UNRECOGNIZED ->
+          case CONNECTION_ANSWERS, CONNECTION_UNOBSERVED, CONNECTION_UNKNOWN, UNRECOGNIZED ->
               ageMillis > ttlMillis / 2 ? HolderStatus.OVERDUE : HolderStatus.RENEWED;
         };
     // A member that did not answer, or has restarted, may have received a later renewal.

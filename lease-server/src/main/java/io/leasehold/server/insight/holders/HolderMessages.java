@@ -89,6 +89,7 @@ public final class HolderMessages {
               case CONNECTION_CLOSED -> ConnectionState.CLOSED;
               case CONNECTION_SILENT -> ConnectionState.SILENT;
               case CONNECTION_UNREACHABLE -> ConnectionState.UNREACHABLE;
+              case CONNECTION_UNOBSERVED -> ConnectionState.UNOBSERVED;
               case CONNECTION_UNKNOWN, UNRECOGNIZED -> ConnectionState.CONNECTION_STATE_UNSPECIFIED;
             })
         .setConnectionMillis(record.getConnectionMillis())

@@ -40,6 +40,7 @@ public final class LastRenewalMessages {
       case CONNECTION_CLOSED -> ConnectionState.CLOSED;
       case CONNECTION_SILENT -> ConnectionState.SILENT;
       case CONNECTION_UNREACHABLE -> ConnectionState.UNREACHABLE;
+      case CONNECTION_UNOBSERVED -> ConnectionState.UNOBSERVED;
       case CONNECTION_UNKNOWN, UNRECOGNIZED -> ConnectionState.UNKNOWN;
     };
   }
@@ -50,6 +51,7 @@ public final class LastRenewalMessages {
       case ANSWERS -> ConnectionRecord.CONNECTION_ANSWERS;
       case CLOSED -> ConnectionRecord.CONNECTION_CLOSED;
       case SILENT -> ConnectionRecord.CONNECTION_SILENT;
+      case UNOBSERVED -> ConnectionRecord.CONNECTION_UNOBSERVED;
       case UNREACHABLE -> ConnectionRecord.CONNECTION_UNREACHABLE;
     };
   }

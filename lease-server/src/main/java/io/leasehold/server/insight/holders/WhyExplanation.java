@@ -291,6 +291,7 @@ record WhyExplanation(
       case CONNECTION_UNREACHABLE ->
           " Nothing responded at its address, so its host was probably down or unreachable.";
       case CONNECTION_ANSWERS -> " Its process was still responding.";
+      case CONNECTION_UNOBSERVED -> " The cluster could not observe its connection.";
       case CONNECTION_UNKNOWN, UNRECOGNIZED -> "";
     };
   }
