@@ -36,6 +36,7 @@ public final class ClientProber {
    */
   public record Finding(ConnectionState state, long millis) {
     static final Finding NOTHING = new Finding(ConnectionState.UNKNOWN, 0);
+    static final Finding UNOBSERVED = new Finding(ConnectionState.UNOBSERVED, 0);
   }
 
   private final GrpcHttp2ConnectionHandler handler;

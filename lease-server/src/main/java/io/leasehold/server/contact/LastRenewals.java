@@ -70,7 +70,7 @@ public final class LastRenewals {
           leaseId,
           millis,
           renewer.client(),
-          probe == null ? ClientProber.Finding.NOTHING : probe.finding(),
+          probe != null ? probe.finding() : connectionOf(renewer) == null ? ClientProber.Finding.UNOBSERVED : ClientProber.Finding.NOTHING,
           "");
     }
   }
@@ -220,8 +220,10 @@ public final class LastRenewals {
   /** Ignores the result of a ping that is old, or older than the last renewal. */
   private ClientProber.Finding currentFinding(
       @Nullable ClientProber connection, long renewalAgeMillis) {
-    ClientProber.Finding finding =
-        connection == null ? ClientProber.Finding.NOTHING : connection.finding();
+    if (connection == null) {
+      return ClientProber.Finding.UNOBSERVED;
+    }
+    ClientProber.Finding finding = connection.finding();
     boolean isCurrent =
         finding.state() == ConnectionState.CLOSED
             || wallClock.millis() - finding.millis()

@@ -9,6 +9,7 @@ import io.leasehold.api.v1.EventsRequest;
 import io.leasehold.api.v1.EventsResponse;
 import io.leasehold.api.v1.ExamineRequest;
 import io.leasehold.api.v1.ExamineResponse;
+import io.leasehold.api.v1.ExamineResponse.Finding;
 import io.leasehold.api.v1.ExpiryLoadRequest;
 import io.leasehold.api.v1.ExpiryLoadResponse;
 import io.leasehold.api.v1.HoldsRequest;
@@ -38,6 +39,9 @@ import io.leasehold.server.route.LocalReaders;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
 /**
  * Serves the gRPC calls with which operators query lock holders, lease events and cluster health.
@@ -90,7 +94,7 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
     }
     holders.why(
         visibility(),
-        request.getSubject(),
+        request,
         zone,
         response -> answer.send(response.setHeader(headers.current()).build()),
         answer::sendError);
@@ -111,7 +115,7 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
     UnaryAnswer<PartitionsResponse> answer = new UnaryAnswer<>(observer);
     holders.partitions(
         visibility(),
-        request.getName(),
+        request,
         response -> answer.send(response.setHeader(headers.current()).build()),
         answer::fail);
   }
@@ -129,7 +133,18 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
   @Override
   public void examine(ExamineRequest request, StreamObserver<ExamineResponse> observer) {
     UnaryAnswer<ExamineResponse> answer = new UnaryAnswer<>(observer);
-    doctor.examine(response -> answer.send(response.setHeader(headers.current()).build()));
+    Visibility visibility = visibility();
+    doctor.examine(
+        cluster ->
+            holders.blockedLocks(
+                visibility,
+                locks -> answer.send(bySeverity(cluster.mergeFrom(locks)).setHeader(headers.current()).build())));
+  }
+
+  private static ExamineResponse.Builder bySeverity(ExamineResponse.Builder response) {
+    List<Finding> findings = new ArrayList<>(response.getFindingsList());
+    findings.sort(Comparator.comparing(Finding::getSeverity).reversed());
+    return response.clearFindings().addAllFindings(findings);
   }
 
   @Override

@@ -46,7 +46,10 @@ final class InsightCommands {
             "<name or lease>",
             "Shows who holds a lock, election, service or lease, who is waiting, and why previous holders"
                 + " lost it",
-            InsightCommands::why),
+            InsightCommands::why,
+            Flag.toggle("instances", "show the instances under a name that is also a lock or election"),
+            Flag.text("search", "", "list only holders, waiters or instances that match this text"),
+            Flag.number("skip", "0", "skip this many holders, waiters or instances; 100 are listed")),
         CliCommand.of(
             "locks",
             "",
@@ -96,11 +99,15 @@ final class InsightCommands {
   private static void why(Invocation call) throws InterruptedException {
     String subject =
         call.argument("why command needs a lock, election, service or key name, or a lease ID");
+    long skip = call.flags().number("skip");
     WhyResponse answer =
         call.ask(
             InsightGrpc.getWhyMethod(),
             WhyRequest.newBuilder()
                 .setSubject(subject)
+                .setKind(call.flags().isSet("instances") ? HoldKind.SERVICE : HoldKind.HOLD_KIND_UNSPECIFIED)
+                .setSearch(call.flags().text("search"))
+                .setOffset((int) Math.max(0, Math.min(skip, Integer.MAX_VALUE)))
                 .setTimeZone(ZoneId.systemDefault().getId())
                 .build());
     call.print(isJson(call) ? InsightPrinter.json(answer) : printer(call).why(answer));

@@ -2,6 +2,7 @@ package io.leasehold.cli.output;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.leasehold.api.v1.ConnectionState;
 import io.leasehold.api.v1.End;
 import io.leasehold.api.v1.EndingSoonResponse;
 import io.leasehold.api.v1.Event;
@@ -67,11 +68,7 @@ public final class InsightPrinter {
     if (answer.getHoldsCount() > 0) {
       out.append(queue(answer)).append(labels(answer.getHolds(0)));
     }
-    if (answer.getCount() > answer.getHoldsCount()) {
-      out.append(
-          "Showing the first %s of %s.\n"
-              .formatted(answer.getHoldsCount(), Words.number(answer.getCount())));
-    }
+    out.append(extent(answer));
     if (answer.getEndsCount() > 0) {
       out.append(ends(answer));
     }
@@ -85,12 +82,34 @@ public final class InsightPrinter {
     return Text.of(out.toString());
   }
 
+  /** Says which holds are listed, unless all are. */
+  private static String extent(WhyResponse answer) {
+    int listed = answer.getHoldsCount();
+    if (listed == answer.getCount()) {
+      return "";
+    }
+    if (answer.getMatching() == 0) {
+      // A member of 0.6 does not count the matches, and lists the first holds.
+      return listed == 0
+          ? "None of %s matches.\n".formatted(Words.number(answer.getCount()))
+          : "Showing the first %s of %s.\n".formatted(listed, Words.number(answer.getCount()));
+    }
+    int next = answer.getOffset() + listed;
+    return "Showing %s of %s%s.%s\n"
+        .formatted(
+            listed == 0 ? "none" : Words.number(answer.getOffset() + 1L) + " to " + Words.number(next),
+            Words.number(answer.getMatching()),
+            answer.getMatching() < answer.getCount() ? " matching, of " + Words.number(answer.getCount()) + " in all" : "",
+            next < answer.getMatching() ? " For more, use --skip " + next + "." : "");
+  }
+
   private String queue(WhyResponse answer) {
     boolean showsKeys = answer.getIsLease() || answer.getKind() == HoldKind.SERVICE;
     List<String> headings = new ArrayList<>(List.of("client", "state", "duration"));
     headings.addAll(showsKeys ? List.of("key", "value") : List.of("token"));
     headings.addAll(List.of("lease", "ttl left", "last renewal"));
     TextTable table = new TextTable(headings.toArray(String[]::new));
+    boolean isFromHead = answer.getOffset() == 0 && (answer.getMatching() == 0 || answer.getMatching() == answer.getCount());
     for (int i = 0; i < answer.getHoldsCount(); i++) {
       Hold hold = answer.getHolds(i);
       boolean isChosen = i > 0 && hold.getKey().equals(answer.getHolds(0).getHandOver().getTo());
@@ -103,7 +122,7 @@ public final class InsightPrinter {
       row.addAll(
           List.of(
               GoText.leaseId(hold.getLeaseId()),
-              i == 0 && answer.getRemainingMillis() >= 0
+              i == 0 && isFromHead && answer.getRemainingMillis() >= 0
                   ? duration(answer.getRemainingMillis())
                   : "",
               hold.hasLastRenewal() ? renewal(hold.getLastRenewal()) : ""));
@@ -113,10 +132,32 @@ public final class InsightPrinter {
   }
 
   private static String role(WhyResponse answer, int position) {
-    boolean isWaiting = position >= answer.getCount() - answer.getWaiting();
     if (answer.getIsLease() || answer.getKind() == HoldKind.SERVICE) {
       return answer.getIsLease() ? "holding the lease" : "registered";
     }
+    Hold hold = answer.getHolds(position);
+    return hold.getState() == Hold.State.STATE_UNSPECIFIED ? roleByPosition(answer, position) : role(answer.getKind(), hold);
+  }
+
+  private static String role(HoldKind kind, Hold hold) {
+    boolean isElection = kind == HoldKind.ELECTION && hold.getMode() == Hold.Mode.EXCLUSIVE;
+    return switch (hold.getState()) {
+          case HOLDING -> isElection ? "leading" : "holding";
+          case WAITING -> isElection ? "on standby" : "waiting";
+          case HOLDING_OR_WAITING, STATE_UNSPECIFIED, UNRECOGNIZED -> "holding or waiting";
+        }
+        + switch (hold.getMode()) {
+          case READ -> ", reader";
+          case WRITE -> ", writer";
+          case PERMIT -> kind == HoldKind.SEMAPHORE ? "" : ", permit";
+          case EXCLUSIVE, MODE_UNSPECIFIED, UNRECOGNIZED -> "";
+        }
+        + (hold.getIsInDoubt() ? ", in doubt" : "");
+  }
+
+  /** A member of 0.6 sends no states. */
+  private static String roleByPosition(WhyResponse answer, int position) {
+    boolean isWaiting = position >= answer.getCount() - answer.getWaiting();
     if (answer.getIsPartial() || (answer.getKind() == HoldKind.SEMAPHORE && position > 0)) {
       return "holding or waiting";
     }
@@ -128,7 +169,8 @@ public final class InsightPrinter {
 
   private static String status(Hold hold) {
     return (hold.getPriority() == 0 ? "" : ", priority " + hold.getPriority())
-        + (hold.hasHandOver() ? ", asked to hand over" : "")
+        + (hold.getMissedHandOver() ? ", missed a hand-over" : hold.hasHandOver() ? ", asked to hand over" : "")
+        + (hold.getLastRenewal().getConnection() == ConnectionState.UNOBSERVED ? ", connection not visible" : "")
         + switch (hold.getStatus()) {
           case DISCONNECTED -> ", disconnected";
           case UNRESPONSIVE -> ", unresponsive";
@@ -196,13 +238,20 @@ public final class InsightPrinter {
     for (End end : answer.getEndsList()) {
       table.row(
           List.of(
-              holder(end.getHold()),
+              holder(end.getHold()) + (end.getHold().getState() == Hold.State.HOLDING_OR_WAITING ? ", held or waited" : ""),
               number(end.getHold().getFencingToken()),
               time(end.getMillis()),
-              end.getReleased() ? "released" : end.getCause().name().toLowerCase(Locale.ROOT),
+              reason(end),
               by(end.getByUser(), end.getByAddress())));
     }
     return table.text();
+  }
+
+  private static String reason(End end) {
+    if (end.getHold().getMissedHandOver()) {
+      return "expired after a missed hand-over";
+    }
+    return end.getReleased() ? "released" : end.getCause().name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns a table of locks, read-write locks and semaphores. */
@@ -218,8 +267,15 @@ public final class InsightPrinter {
     TextTable table = new TextTable(headings);
     for (HoldsResponse.Group group : groups) {
       Hold first = group.getHolds(0);
+      if (first.getState() == Hold.State.WAITING) {
+        String blocker = plain(group.getBlocker().getKey().toStringUtf8());
+        table.row(List.of(plain(group.getName().toStringUtf8()), "none: blocked by " + blocker, "", "", number(group.getWaiting())));
+        continue;
+      }
       int others = group.getCount() - 1;
-      int waiting = group.getKind() == HoldKind.READ_WRITE_LOCK ? group.getWaiting() : others;
+      // Only its clients know how many permits a semaphore has.
+      boolean isUnknown = group.getHoldsList().stream().anyMatch(hold -> hold.getState() == Hold.State.HOLDING_OR_WAITING) || group.getKind() == HoldKind.SEMAPHORE;
+      int waiting = isUnknown ? others : group.getWaiting();
       table.row(
           List.of(
               plain(group.getName().toStringUtf8()),
@@ -227,8 +283,7 @@ public final class InsightPrinter {
                   + (others > waiting ? " and " + Words.count(others - waiting, "other") : ""),
               since(first),
               number(first.getFencingToken()),
-              // Only its clients know how many permits a semaphore has.
-              (group.getKind() == HoldKind.SEMAPHORE && waiting > 0 ? "up to " : "")
+              (waiting > group.getWaiting() ? "up to " : "")
                   + number(waiting)));
     }
     return Text.of(table.text());
@@ -317,7 +372,7 @@ public final class InsightPrinter {
     String actor = by.isEmpty() ? "" : " by " + by;
     String because =
         switch (event.getCause()) {
-          case EXPIRED -> " (lease expired)";
+          case EXPIRED -> " (lease expired" + missed(event.getFormer()) + ")";
           case REVOKED -> " (lease revoked" + actor + ")";
           case DELETED -> " (key deleted" + actor + ")";
           case OVERWRITTEN -> " (key overwritten" + actor + ")";
@@ -328,7 +383,7 @@ public final class InsightPrinter {
     return switch (event.getType()) {
       case LEASE_GRANTED -> lease + " granted" + (now.isEmpty() ? "" : " to " + now);
       case LEASE_AT_RISK -> held + " is at risk: less than a third of its TTL is left";
-      case LEASE_EXPIRED -> held + " expired";
+      case LEASE_EXPIRED -> held + " expired" + missed(event.getHold());
       case LEASE_REVOKED -> held + " revoked" + actor;
       case ACQUIRED -> name + " acquired by " + now;
       case HANDED_OVER -> name + " passed from " + former + because + " to " + now;
@@ -344,6 +399,10 @@ public final class InsightPrinter {
       case RESTORED_CLUSTER -> "cluster restored from a backup";
       case TYPE_UNSPECIFIED, UNRECOGNIZED -> "unknown event; upgrade leasectl to display it";
     };
+  }
+
+  private static String missed(Hold hold) {
+    return hold.getMissedHandOver() ? " after a missed hand-over" : "";
   }
 
   private static String holder(Hold hold) {
@@ -390,8 +449,9 @@ public final class InsightPrinter {
     return TIME.format(Instant.ofEpochMilli(millis).atZone(zone));
   }
 
+  /** A holder may have waited first, so the time at which it asked is no substitute. */
   private String since(Hold hold) {
-    return age(Math.max(hold.getSinceMillis(), hold.getAcquiredMillis()));
+    return age(hold.getState() == Hold.State.HOLDING ? hold.getAcquiredMillis() : Math.max(hold.getSinceMillis(), hold.getAcquiredMillis()));
   }
 
   private String age(long millis) {

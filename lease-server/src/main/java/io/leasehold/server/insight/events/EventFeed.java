@@ -1,6 +1,7 @@
 package io.leasehold.server.insight.events;
 
 import io.leasehold.api.v1.Event;
+import io.leasehold.api.v1.Hold;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.event.ClusterEvent;
 import io.leasehold.core.event.EndCause;
@@ -12,11 +13,13 @@ import io.leasehold.server.insight.holders.ClusterLastRenewals;
 import io.leasehold.server.insight.holders.CurrentKeys;
 import io.leasehold.server.insight.holders.HolderMessages;
 import io.leasehold.server.insight.holders.LeasedKey;
+import io.leasehold.server.insight.holders.Rivalry;
 import io.leasehold.server.insight.holders.Visibility;
 import io.leasehold.server.keys.HandOverMessages;
 import io.leasehold.server.keys.KeyMessages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,15 +57,26 @@ final class EventFeed {
   Batch behind(EventPosition position, Visibility visibility) {
     try (KeyReadTransaction view = state.openKeys()) {
       RecentEventBuffer.Behind behind = journal.behind(position, view.revision());
-      QueueEvents queues = new QueueEvents(view, present, behind.events());
+      QueueEvents queues = new QueueEvents(view, present, Rivalry.of(state.clusterVersion()), behind.events());
       List<Event> events = new ArrayList<>();
       EventPosition last = behind.start();
       for (TimedEvent timed : behind.events()) {
         add(timed, queues.redo(timed.event()), visibility, events);
         last = timed.position();
       }
+      events.replaceAll(event -> withMissedHandOver(event, behind.overdue()));
       return new Batch(events, last, behind.isMissing());
     }
+  }
+
+  /** Marks the hold that an expiry ended, if its holder had missed the deadline of a hand-over. */
+  private static Event withMissedHandOver(Event event, Set<Long> overdue) {
+    Hold ended = event.hasFormer() ? event.getFormer() : event.getHold();
+    if (event.getCause() != io.leasehold.api.v1.EndCause.EXPIRED || !overdue.contains(ended.getLeaseId())) {
+      return event;
+    }
+    Hold marked = ended.toBuilder().setMissedHandOver(true).build();
+    return (event.hasFormer() ? event.toBuilder().setFormer(marked) : event.toBuilder().setHold(marked)).build();
   }
 
   private void add(
@@ -117,7 +131,7 @@ final class EventFeed {
           begin(
                   timed,
                   asked.isOverdue() ? Event.Type.HAND_OVER_OVERDUE : Event.Type.HAND_OVER_REQUESTED)
-              .setName(KeyMessages.field(CurrentKeys.roleOf(leased).name()))
+              .setName(KeyMessages.field(leased.role().name()))
               .setHold(
                   messages.hold(leased, ClusterLastRenewals.NONE).toBuilder()
                       .setHandOver(HandOverMessages.pending(asked.request())))

@@ -5,14 +5,18 @@ import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
+import io.leasehold.core.key.LockKey;
 import io.leasehold.server.insight.holders.CurrentKeys;
 import io.leasehold.server.insight.holders.KeyRole;
 import io.leasehold.server.insight.holders.LeasedKey;
+import io.leasehold.server.insight.holders.Rivalry;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  *
  * <p>Reads the current queues, undoes the events in reverse order, then replays them while tracking
- * the head of each queue.
+ * the head of each queue. Reports a change only if a plain lock or an election takes part.
  */
 final class QueueEvents {
 
@@ -30,15 +34,20 @@ final class QueueEvents {
 
   private final KeyReadTransaction view;
   private final CurrentKeys present;
+  private final Rivalry rivalry;
   private final Map<ByteArray, NavigableMap<Long, LeasedKey>> queues = new HashMap<>();
+
+  /** The current heads that wait for a key outside their queue. */
+  private final Set<ByteArray> blocked = new HashSet<>();
 
   /**
    * @param view the keys after the last of the events
    * @param events a batch, in order; the size of the {@link RecentEventBuffer} limits it
    */
-  QueueEvents(KeyReadTransaction view, CurrentKeys present, List<TimedEvent> events) {
+  QueueEvents(KeyReadTransaction view, CurrentKeys present, Rivalry rivalry, List<TimedEvent> events) {
     this.view = view;
     this.present = present;
+    this.rivalry = rivalry;
     for (int i = events.size() - 1; i >= 0; i--) {
       ClusterEvent event = events.get(i).event();
       for (LeasedKey leased : ended(event)) {
@@ -57,18 +66,40 @@ final class QueueEvents {
 
   /** Returns the queue that a key belongs to; null if none. */
   private @Nullable NavigableMap<Long, LeasedKey> queueOf(LeasedKey leased) {
-    KeyRole role = CurrentKeys.roleOf(leased);
-    if (!role.isQueue() || leased.token() == 0) {
+    KeyRole role = leased.role();
+    if (!competes(leased) || leased.token() == 0) {
       return null;
     }
     NavigableMap<Long, LeasedKey> known = queues.get(role.name());
     if (known == null) {
       NavigableMap<Long, LeasedKey> read = new TreeMap<>();
-      present.ofName(view, role.name(), any -> true).forEach(one -> read.put(one.token(), one));
+      List<LeasedKey> now = present.queueOf(view, role.name(), rivalry);
+      now.stream().filter(this::competes).forEach(one -> read.put(one.token(), one));
+      if (!now.isEmpty() && now.get(0).isWaiting()) {
+        blocked.add(now.get(0).key().key());
+      }
       queues.put(role.name(), read);
       return read;
     }
     return known;
+  }
+
+  private boolean competes(LeasedKey leased) {
+    return leased.role().isRival() && rivalry.competes(leased.role().rivalKind(), LockKey.Kind.EXCLUSIVE);
+  }
+
+  /** Adds the change of a queue's head, in which readers, writers and permits count only as successors. */
+  private void add(List<Change> changes, @Nullable LeasedKey former, @Nullable LeasedKey head) {
+    LeasedKey now = head == null || blocked.contains(head.key().key()) ? null : head;
+    if (former != null && isExclusive(former)) {
+      changes.add(new Change(former.role().name(), former, now));
+    } else if (now != null && isExclusive(now)) {
+      changes.add(new Change(now.role().name(), null, now));
+    }
+  }
+
+  private static boolean isExclusive(LeasedKey leased) {
+    return leased.role().mode() == LockKey.Kind.EXCLUSIVE;
   }
 
   /** Replays an event of the batch. Call in order. */
@@ -79,7 +110,7 @@ final class QueueEvents {
       if (queue != null && !queue.isEmpty() && queue.firstKey() == leased.token()) {
         queue.remove(leased.token());
         LeasedKey next = queue.isEmpty() ? null : queue.firstEntry().getValue();
-        changes.add(new Change(CurrentKeys.roleOf(leased).name(), leased, next));
+        add(changes, leased, next);
       } else if (queue != null) {
         queue.remove(leased.token());
       }
@@ -89,7 +120,7 @@ final class QueueEvents {
     if (taken != null && queue != null) {
       queue.put(taken.token(), taken);
       if (queue.firstKey() == taken.token()) {
-        changes.add(new Change(CurrentKeys.roleOf(taken).name(), null, taken));
+        add(changes, null, taken);
       }
     }
     return changes;

@@ -1,15 +1,19 @@
 package io.leasehold.server.insight.events;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.core.event.EndCause;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.EventPosition;
 import io.leasehold.core.event.EventReader;
 import io.leasehold.core.event.TimedEvent;
+import io.leasehold.core.lease.Lease;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Buffers recent lease, lock and member events in memory, so that event streams can resume after an
@@ -39,8 +43,9 @@ final class RecentEventBuffer {
    *
    * @param start the position after the events that are missing, or the requested one
    * @param isMissing whether some were already discarded
+   * @param overdue the leases among them that expired after a missed hand-over
    */
-  record Behind(List<TimedEvent> events, boolean isMissing, EventPosition start) {}
+  record Behind(List<TimedEvent> events, boolean isMissing, EventPosition start, Set<Long> overdue) {}
 
   /**
    * @param appliedIndex index of the last entry whose events this journal does not receive
@@ -96,7 +101,13 @@ final class RecentEventBuffer {
       }
     }
     List<TimedEvent> events = new ArrayList<>();
+    Set<Long> overdue = new HashSet<>();
     for (EntryEvents entry : wanted) {
+      for (EntryEvents.EndedLeases ended : entry.ended()) {
+        if (ended.cause() == EndCause.EXPIRED) {
+          ended.leases().stream().filter(Lease::areRenewalsStopped).forEach(lease -> overdue.add(lease.id()));
+        }
+      }
       List<TimedEvent> ofEntry = new ArrayList<>();
       EventReader.read(entry.index(), entry.kept(), ofEntry::add);
       EventReader.read(entry.index(), entry.passing(), ofEntry::add);
@@ -107,6 +118,6 @@ final class RecentEventBuffer {
         }
       }
     }
-    return new Behind(events, isMissing, start);
+    return new Behind(events, isMissing, start, overdue);
   }
 }

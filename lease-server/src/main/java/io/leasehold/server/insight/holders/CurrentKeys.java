@@ -1,5 +1,6 @@
 package io.leasehold.server.insight.holders;
 
+import io.leasehold.api.v1.Hold;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
@@ -12,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the current holders and waiters of a lock, election or service, or the keys of a lease, in
@@ -20,12 +23,12 @@ import java.util.function.Predicate;
  */
 public final class CurrentKeys {
   /** Maximum keys scanned for one name among many. */
-  private static final int VISITED_MAX = 10_000;
+  static final int VISITED_MAX = 10_000;
 
   /** Maximum reported length of a current value: enough for a URL or a small JSON object. */
   private static final int VALUE_BYTES_MAX = 256;
 
-  private static final Comparator<LeasedKey> BY_TOKEN = Comparator.comparingLong(LeasedKey::token);
+  static final Comparator<LeasedKey> BY_TOKEN = Comparator.comparingLong(LeasedKey::token);
 
   private final LeaseTable leases;
 
@@ -34,49 +37,71 @@ public final class CurrentKeys {
   }
 
   /**
-   * The holders and waiters of a name, in queue order.
+   * The keys of a name.
    *
-   * @param isComplete whether all keys below the name were read
+   * @param rivals its queue, in the order of the tokens
+   * @param instances its other leased keys, in the same order
+   * @param read how many keys below the name were read
+   * @param isComplete whether those were all
    */
-  record Queue(List<LeasedKey> keys, boolean isComplete) {}
+  record Keys(List<LeasedKey> rivals, List<LeasedKey> instances, ForeignKeys foreign, int read, boolean isComplete) {}
 
-  /** Returns the holders and waiters of a name, in queue order. */
-  public List<LeasedKey> ofName(
-      KeyReadTransaction view, ByteArray name, Predicate<LeasedKey> isVisible) {
-    return ofName(view, name, isVisible, VISITED_MAX).keys();
+  /** Returns the holders and then the waiters of a name, with their states. */
+  public List<LeasedKey> queueOf(KeyReadTransaction view, ByteArray name, Rivalry rivalry) {
+    Keys keys = ofName(view, name, any -> true, VISITED_MAX);
+    return LockQueue.of(view, rivalry, keys.rivals(), keys.foreign()).keys();
   }
 
-  /** Finds the holders and waiters of a name among a limited number of keys. */
-  Queue ofName(
-      KeyReadTransaction view, ByteArray name, Predicate<LeasedKey> isVisible, int keysMax) {
-    List<LeasedKey> found = new ArrayList<>();
-    VersionedKeyValue self = view.get(name, view.revision());
-    if (self != null && self.leaseId() != 0) {
-      found.add(leased(self, 0));
+  /** Finds the keys of a name among a limited number of keys. */
+  Keys ofName(KeyReadTransaction view, ByteArray name, Predicate<LeasedKey> isVisible, int keysMax) {
+    return ofName(view, view.revision(), name, isVisible, keysMax);
+  }
+
+  /** Finds the keys that a name had at a revision, which must not be compacted. */
+  Keys ofName(KeyReadTransaction view, long revision, ByteArray name, Predicate<LeasedKey> isVisible, int keysMax) {
+    List<LeasedKey> rivals = new ArrayList<>();
+    List<LeasedKey> instances = new ArrayList<>();
+    ForeignKeys foreign = new ForeignKeys(name);
+    Consumer<VersionedKeyValue> add =
+        one -> {
+          LeasedKey leased = one.leaseId() == 0 ? null : leased(one, 0);
+          boolean isOwn = leased != null && leased.role().name().equals(name);
+          boolean isRival = leased != null && leased.role().isRival();
+          if (leased != null && isOwn && isVisible.test(leased)) {
+            (isRival ? rivals : instances).add(leased);
+          }
+          if (!(isOwn && isRival) && !one.key().equals(name)) {
+            foreign.add(one, isRival);
+          }
+        };
+    VersionedKeyValue self = view.get(name, revision);
+    if (self != null) {
+      add.accept(self);
     }
-    int[] left = {keysMax};
+    int[] read = {0};
     view.forEach(
         below(name),
-        view.revision(),
-        keyValue -> {
-          if (left[0]-- > 0 && keyValue.leaseId() != 0) {
-            LeasedKey leased = leased(keyValue, 0);
-            if (roleOf(leased).name().equals(name)) {
-              found.add(leased);
-            }
+        revision,
+        one -> {
+          if (++read[0] <= keysMax) {
+            add.accept(one);
           }
-          return left[0] >= 0;
+          return read[0] <= keysMax;
         });
-    found.removeIf(isVisible.negate());
-    found.sort(BY_TOKEN);
-    return new Queue(found, left[0] >= 0);
+    rivals.sort(BY_TOKEN);
+    instances.sort(BY_TOKEN);
+    return new Keys(rivals, instances, foreign, read[0], read[0] <= keysMax);
+  }
+
+  /** Returns a key; null if it does not exist or has no lease. */
+  @Nullable LeasedKey ofKey(KeyReadTransaction view, ByteArray key) {
+    VersionedKeyValue now = view.get(key, view.revision());
+    return now == null || now.leaseId() == 0 ? null : leased(now, 0);
   }
 
   /** Returns the range of the keys below a name. */
   static KeyBounds below(ByteArray name) {
-    byte[] prefix = Arrays.copyOf(name.array(), name.length() + 1);
-    prefix[name.length()] = '/';
-    return KeyBounds.prefix(ByteArray.wrap(prefix));
+    return KeyBounds.prefix(name.plus("/"));
   }
 
   /** Returns the keys of a lease, or the lease itself if it has none. */
@@ -94,11 +119,7 @@ public final class CurrentKeys {
     return found;
   }
 
-  public static KeyRole roleOf(LeasedKey leased) {
-    return KeyRole.of(leased.key().key(), leased.leaseId(), leased.key().value());
-  }
-
-  Holder holderOf(long leaseId) {
+  private Holder holderOf(long leaseId) {
     Lease lease = leases.get(leaseId);
     return lease == null ? Holder.UNKNOWN : lease.holder();
   }
@@ -114,7 +135,7 @@ public final class CurrentKeys {
             keyValue.createRevision(),
             sinceMillis,
             isCut ? ByteArray.wrap(Arrays.copyOf(value.array(), VALUE_BYTES_MAX)) : value),
-        isCut);
+        isCut, KeyRole.of(keyValue), Hold.State.STATE_UNSPECIFIED, 0);
   }
 
   /**
@@ -124,7 +145,7 @@ public final class CurrentKeys {
   LeasedKey withValue(KeyReadTransaction view, LeasedKey leased) {
     VersionedKeyValue now =
         leased.key().key().isEmpty() ? null : view.get(leased.key().key(), view.revision());
-    return now == null ? leased : leased(now, leased.key().sinceMillis());
+    return now == null ? leased : leased(now, leased.key().sinceMillis()).in(leased.state(), leased.acquiredMillis());
   }
 
   /** Returns the leased key with its start time, if recorded. */
@@ -135,15 +156,14 @@ public final class CurrentKeys {
         leased.leaseId(),
         leased.holder(),
         new Attachment(now.key(), now.createRevision(), sinceMillis, now.value()),
-        leased.isValueCut());
+        leased.isValueCut(), leased.role(), leased.state(), leased.acquiredMillis());
   }
 
   /**
-   * Returns the leased key of an attachment record. A key attached before cluster version 3 has an
-   * empty record, and is read.
+   * Returns the leased key of an attachment record. The key itself is read if its role depends on it, or if it was attached before cluster version 3 and so has an empty record.
    */
   LeasedKey recorded(KeyReadTransaction view, long leaseId, Attachment attachment) {
     LeasedKey leased = new LeasedKey(leaseId, holderOf(leaseId), attachment);
-    return attachment.isDescribed() ? leased : withValue(view, leased);
+    return attachment.isDescribed() && !KeyRole.dependsOnKey(attachment.key(), leaseId) ? leased : withValue(view, leased);
   }
 }

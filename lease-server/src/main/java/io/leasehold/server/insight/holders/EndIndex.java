@@ -1,6 +1,7 @@
 package io.leasehold.server.insight.holders;
 
 import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.LockKey;
 import java.util.Arrays;
 
 /**
@@ -17,7 +18,7 @@ final class EndIndex {
   private static final long FNV_PRIME = 0x100000001b3L;
 
   /**
-   * Each end has a row of its name's hash, its token, its time, and the next row of its bucket. Row
+   * Each end has a row of the hash of its name and kind, its token, its time, and the next row of its bucket. Row
    * 0 ends a chain.
    */
   private static final int COLUMNS = 4;
@@ -26,11 +27,11 @@ final class EndIndex {
   private long[] rows = new long[FIRST_CAPACITY * COLUMNS];
   private int used = COLUMNS;
 
-  void add(ByteArray name, long token, long millis) {
+  void add(ByteArray name, LockKey.Kind kind, long token, long millis) {
     if (used == rows.length) {
       rows = Arrays.copyOf(rows, 2 * used);
     }
-    long hash = hash(name);
+    long hash = hash(name, kind);
     rows[used] = hash;
     rows[used + 1] = token;
     rows[used + 2] = millis;
@@ -39,9 +40,9 @@ final class EndIndex {
     used += COLUMNS;
   }
 
-  /** Returns when a key of the name with a lower token last ended; 0 if none did. */
-  long lastEndBefore(ByteArray name, long token) {
-    long hash = hash(name);
+  /** Returns when a key of the name and kind with a lower token last ended; 0 if none did. */
+  long lastEndBefore(ByteArray name, LockKey.Kind kind, long token) {
+    long hash = hash(name, kind);
     long latest = 0;
     for (int row = buckets[bucket(hash)]; row != 0; row = (int) rows[row + 3]) {
       if (rows[row] == hash && rows[row + 1] < token) {
@@ -55,8 +56,8 @@ final class EndIndex {
     return Long.hashCode(hash) & (BUCKETS - 1);
   }
 
-  private static long hash(ByteArray name) {
-    long hash = FNV_OFFSET;
+  private static long hash(ByteArray name, LockKey.Kind kind) {
+    long hash = (FNV_OFFSET ^ kind.name().hashCode()) * FNV_PRIME;
     for (byte next : name.array()) {
       hash = (hash ^ Byte.toUnsignedInt(next)) * FNV_PRIME;
     }

@@ -1,5 +1,6 @@
 package io.leasehold.server.insight.holders;
 
+import io.leasehold.api.v1.End;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.event.ClusterEvent;
 import io.leasehold.core.event.EndCause;
@@ -8,9 +9,11 @@ import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.LockKey;
 import io.leasehold.raft.ReplicatedState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -73,7 +76,8 @@ final class EndedKeys {
                     end.cause(),
                     end.by(),
                     end.millis(),
-                    overdue.contains(end.leased().leaseId()),
+                    end.entry(),
+                    end.cause() == EndCause.EXPIRED && overdue.contains(end.leased().leaseId()),
                     end.leased().token() != 0
                         && state
                             .locks()
@@ -81,36 +85,59 @@ final class EndedKeys {
         .toList();
   }
 
+  /** Returns the latest end of a wanted key; null if none is on record. */
+  LeasedKey.@Nullable End latest(Predicate<LeasedKey> isWanted) {
+    List<LeasedKey.End> found = new ArrayList<>();
+    newestFirst(
+        Long.MIN_VALUE,
+        event -> {
+          addEnds(event, isWanted, found);
+          found.removeIf(LeasedKey.End::isRestore);
+          return found.isEmpty();
+        });
+    return found.isEmpty() ? null : found.get(0);
+  }
+
   /**
-   * Returns when the predecessor of each holder ended, where that is on record.
+   * Returns when the last older key of each kind ended, for the holder of each name. Omits ends that cannot have made it the holder.
    *
-   * @param tokens the fencing token of the holder of each name
-   * @param sinceMillis earlier ends need not be read
    * @param isLongList whether more pages are likely to follow
    */
-  Map<ByteArray, Long> successions(
-      Map<ByteArray, Long> tokens, long sinceMillis, boolean isLongList) {
+  Map<ByteArray, Map<LockKey.Kind, Long>> olderEnds(Map<ByteArray, LeasedKey> holders, Rivalry rivalry, boolean isLongList) {
     IndexedEnds indexed = isLongList ? index() : null;
-    long afterEntry = indexed == null ? Long.MIN_VALUE : indexed.lastEntry();
-    Map<ByteArray, Long> times = new HashMap<>();
+    long earliest = holders.values().stream().mapToLong(holder -> holder.key().sinceMillis()).min().orElse(0);
+    Map<ByteArray, Map<LockKey.Kind, Long>> times = new HashMap<>();
+    Map<ByteArray, LeasedKey> open = new HashMap<>(holders);
     newestFirst(
-        afterEntry,
+        indexed == null ? Long.MIN_VALUE : indexed.lastEntry(),
         event -> {
           List<LeasedKey.End> ends = new ArrayList<>();
-          addEnds(event, leased -> true, ends);
+          addEnds(event, leased -> leased.role().isRival(), ends);
           for (LeasedKey.End end : ends) {
-            ByteArray name = CurrentKeys.roleOf(end.leased()).name();
-            if (end.leased().token() < tokens.getOrDefault(name, 0L)) {
-              times.putIfAbsent(name, end.millis());
+            KeyRole role = end.leased().role();
+            LeasedKey holder = open.get(role.name());
+            if (holder != null && end.leased().token() < holder.token()) {
+              timesOf(times, role.name()).putIfAbsent(role.rivalKind(), end.millis());
+              if (rivalry.excludes(role.rivalKind(), holder.role().rivalKind())) {
+                open.remove(role.name());
+              }
             }
           }
-          return times.size() < tokens.size() && event.timeMillis() >= sinceMillis;
+          return !open.isEmpty() && event.timeMillis() >= earliest;
         });
     if (indexed != null) {
-      tokens.forEach(
-          (name, token) -> times.putIfAbsent(name, indexed.ends().lastEndBefore(name, token)));
+      for (LeasedKey holder : open.values()) {
+        ByteArray name = holder.role().name();
+        for (LockKey.Kind kind : LockKey.Kind.values()) {
+          timesOf(times, name).putIfAbsent(kind, indexed.ends().lastEndBefore(name, kind, holder.token()));
+        }
+      }
     }
     return times;
+  }
+
+  private static Map<LockKey.Kind, Long> timesOf(Map<ByteArray, Map<LockKey.Kind, Long>> times, ByteArray name) {
+    return times.computeIfAbsent(name, any -> new EnumMap<>(LockKey.Kind.class));
   }
 
   private IndexedEnds index() {
@@ -127,9 +154,9 @@ final class EndedKeys {
           List<LeasedKey.End> found = new ArrayList<>();
           addEnds(event, leased -> true, found);
           for (LeasedKey.End end : found) {
-            KeyRole role = CurrentKeys.roleOf(end.leased());
-            if (role.isQueue()) {
-              ends.add(role.name(), end.leased().token(), end.millis());
+            KeyRole role = end.leased().role();
+            if (role.isRival()) {
+              ends.add(role.name(), role.rivalKind(), end.leased().token(), end.millis());
             }
           }
           return true;
@@ -168,18 +195,18 @@ final class EndedKeys {
       for (Attachment key : keys) {
         LeasedKey leased = new LeasedKey(end.leaseId(), end.holder(), key);
         if (isWanted.test(leased)) {
-          found.add(new LeasedKey.End(leased, end.cause(), end.by(), timed.timeMillis()));
+          found.add(new LeasedKey.End(leased, end.cause(), end.by(), timed.timeMillis(), timed.position().index()));
         }
       }
     } else if (timed.event() instanceof ClusterEvent.KeyDetached lost) {
       LeasedKey leased = new LeasedKey(lost.leaseId(), lost.holder(), lost.key());
       if (isWanted.test(leased)) {
-        found.add(new LeasedKey.End(leased, lost.cause(), lost.by(), timed.timeMillis()));
+        found.add(new LeasedKey.End(leased, lost.cause(), lost.by(), timed.timeMillis(), timed.position().index()));
       }
     } else if (timed.event() instanceof ClusterEvent.StateRestored) {
       found.add(
           new LeasedKey.End(
-              LeasedKey.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, timed.timeMillis()));
+              LeasedKey.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, timed.timeMillis(), timed.position().index()));
     }
   }
 }

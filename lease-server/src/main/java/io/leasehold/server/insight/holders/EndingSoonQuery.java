@@ -3,12 +3,12 @@ package io.leasehold.server.insight.holders;
 import io.leasehold.api.v1.EndingSoonRequest;
 import io.leasehold.api.v1.EndingSoonResponse;
 import io.leasehold.api.v1.EndingSoonResponse.EndingLease;
-import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HolderStatus;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.proto.v1.MemberEndingSoonRequest;
 import io.leasehold.raft.proto.v1.MemberEndingSoonResponse;
 import io.leasehold.raft.time.WallClock;
@@ -40,6 +40,7 @@ final class EndingSoonQuery {
   /** Maximum keys of one lease that are read to find its names. */
   private static final int KEYS_MAX = 100;
 
+  private final ReplicatedState state;
   private final LeaseTable leases;
   private final CurrentKeys present;
   private final AtRiskLeases leader;
@@ -48,12 +49,13 @@ final class EndingSoonQuery {
   private final WallClock clock;
 
   EndingSoonQuery(
-      LeaseTable leases,
+      ReplicatedState state,
       AtRiskLeases leader,
       LastRenewalQuery renewals,
       KeyScanLimiter scans,
       WallClock clock) {
-    this.leases = leases;
+    this.state = state;
+    this.leases = state.leases();
     this.present = new CurrentKeys(leases);
     this.leader = leader;
     this.renewals = renewals;
@@ -114,7 +116,7 @@ final class EndingSoonQuery {
         new HashMap<>();
 
     /** The waiters' keys of each name that was read. */
-    private final Map<KeyRole, Set<ByteArray>> waiters = new HashMap<>();
+    private final Map<GroupId, Set<ByteArray>> waiters = new HashMap<>();
 
     Listing(
         KeyReadTransaction view,
@@ -153,7 +155,7 @@ final class EndingSoonQuery {
               .setHolder(holders.computeIfAbsent(lease.holder(), HolderMessages::holder))
               .setDisplayName(leased.name())
               .setTtlMillis(lease.ttlMillis())
-              .setRemainingMillis(remainingMillis);
+              .setRemainingMillis(remainingMillis).setMissedHandOver(lease.areRenewalsStopped());
       if (request.getAtRisk()) {
         message.setStatus(
             seen.status(lease.id(), lease.ttlMillis(), remainingMillis, clock.millis()));
@@ -174,10 +176,11 @@ final class EndingSoonQuery {
 
     private void addNames(Lease lease, EndingLease.Builder message) {
       List<LeasedKey> keys = present.ofLease(view, lease, KEYS_MAX + 1);
-      Map<KeyRole, LeasedKey> names = new LinkedHashMap<>();
+      Map<GroupId, LeasedKey> names = new LinkedHashMap<>();
       keys.stream()
           .filter(leased -> !leased.key().key().isEmpty() && visibility.isVisible(leased))
-          .forEach(leased -> names.putIfAbsent(CurrentKeys.roleOf(leased), leased));
+          .map(leased -> present.recorded(view, lease.id(), leased.key()))
+.forEach(leased -> names.putIfAbsent(leased.role().group(), leased));
       message.setMoreNames(names.size() > NAMES_MAX || keys.size() > KEYS_MAX);
       names.entrySet().stream()
           .limit(NAMES_MAX)
@@ -186,20 +189,19 @@ final class EndingSoonQuery {
                   message
                       .addNamesBuilder()
                       .setName(KeyMessages.field(name.getKey().name()))
-                      .setKind(name.getKey().kind())
+                      .setKind(name.getValue().role().kind())
                       .setIsWaiting(
                           waiters
                               .computeIfAbsent(name.getKey(), this::waitersOf)
                               .contains(name.getValue().key().key())));
     }
 
-    private Set<ByteArray> waitersOf(KeyRole role) {
-      if (role.kind() == HoldKind.SERVICE || role.kind() == HoldKind.SEMAPHORE) {
+    private Set<ByteArray> waitersOf(GroupId id) {
+      if (id.isService()) {
         return Set.of();
       }
-      List<LeasedKey> queue = present.ofName(view, role.name(), any -> true);
-      return queue.stream()
-          .skip(queue.size() - QueueOrder.waiting(role.kind(), queue))
+      return present.queueOf(view, id.name(), Rivalry.of(state.clusterVersion())).stream()
+          .filter(LeasedKey::isWaiting)
           .map(leased -> leased.key().key())
           .collect(Collectors.toSet());
     }

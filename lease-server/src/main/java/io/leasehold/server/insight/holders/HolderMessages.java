@@ -1,5 +1,6 @@
 package io.leasehold.server.insight.holders;
 
+import io.leasehold.api.v1.Blocker;
 import io.leasehold.api.v1.ConnectionState;
 import io.leasehold.api.v1.End;
 import io.leasehold.api.v1.EndCause;
@@ -36,18 +37,38 @@ public final class HolderMessages {
             .setSinceMillis(leased.key().sinceMillis())
             .setDisplayName(leased.name())
             .setValue(KeyMessages.field(leased.key().value()))
-            .setIsValueCut(leased.isValueCut());
+            .setIsValueCut(leased.isValueCut()).setState(leased.state()).setAcquiredMillis(leased.acquiredMillis()).setMode(mode(leased.role())).setIsInDoubt(leased.role().isInDoubt());
     Lease lease = leases.get(leased.leaseId());
     if (lease != null) {
-      hold.setTtlMillis(lease.ttlMillis());
+      hold.setTtlMillis(lease.ttlMillis()).setMissedHandOver(lease.areRenewalsStopped());
     }
     ClusterLastRenewals.Contact contact = seen.latest().get(leased.leaseId());
     return contact == null ? hold.build() : hold.setLastRenewal(renewal(contact)).build();
   }
 
+  private static Hold.Mode mode(KeyRole role) {
+    if (!role.isRival()) {
+      return Hold.Mode.MODE_UNSPECIFIED;
+    }
+    return switch (role.rivalKind()) {
+      case EXCLUSIVE -> Hold.Mode.EXCLUSIVE;
+      case PERMIT -> Hold.Mode.PERMIT;
+      case READ -> Hold.Mode.READ;
+      case WRITE -> Hold.Mode.WRITE;
+    };
+  }
+
+  static Blocker blocker(LockQueue.Blocked blocked) {
+    return Blocker.newBuilder()
+        .setKey(KeyMessages.field(blocked.by().key()))
+        .setLeaseId(blocked.by().leaseId())
+        .setWaiter(KeyMessages.field(blocked.waiter().key().key()))
+        .build();
+  }
+
   End end(LeasedKey.End end, ClusterLastRenewals seen) {
     return End.newBuilder()
-        .setHold(hold(end.leased(), seen))
+        .setHold(hold(end.leased(), seen).toBuilder().setMissedHandOver(end.wasOverdue()))
         .setCause(cause(end.cause()))
         .setMillis(end.millis())
         .setReleased(end.wasReleased())

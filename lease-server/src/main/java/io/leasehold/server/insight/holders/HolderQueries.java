@@ -3,10 +3,13 @@ package io.leasehold.server.insight.holders;
 import io.grpc.Status;
 import io.leasehold.api.v1.EndingSoonRequest;
 import io.leasehold.api.v1.EndingSoonResponse;
+import io.leasehold.api.v1.ExamineResponse;
 import io.leasehold.api.v1.ExpiryLoadResponse;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
+import io.leasehold.api.v1.PartitionsRequest;
 import io.leasehold.api.v1.PartitionsResponse;
+import io.leasehold.api.v1.WhyRequest;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.raft.Environment;
@@ -47,7 +50,9 @@ public final class HolderQueries {
   private final LastRenewals renewals;
   private final ScheduledExecutorService thread;
   private final WhyQuery why;
+  private final NameCountCache counts;
   private final HoldsQuery table;
+  private final BlockedLocksQuery blocked;
   private final LastRenewalBroadcaster sharing;
   private final AtRiskLeases soonest;
   private final EndingSoonQuery ending;
@@ -75,9 +80,11 @@ public final class HolderQueries {
     LastRenewalQuery contacts = new LastRenewalQuery(renewals, peers);
     this.why = new WhyQuery(state, contacts, router, clock);
     this.sharing = new LastRenewalBroadcaster(renewals, peers, thread);
-    this.table = new HoldsQuery(state);
+    this.counts = new NameCountCache(state, environment.leaseClock());
+    this.table = new HoldsQuery(state, counts, clock);
+    this.blocked = new BlockedLocksQuery(state, counts);
     this.soonest = new AtRiskLeases(log, state, environment.leaseClock(), clock, peers);
-    this.ending = new EndingSoonQuery(state.leases(), soonest, contacts, scans, clock);
+    this.ending = new EndingSoonQuery(state, soonest, contacts, scans, clock);
     this.recentEnds = new EndedLeaseCounter(clock);
   }
 
@@ -113,12 +120,11 @@ public final class HolderQueries {
   /**
    * Reports a subject's holder, waiters and previous holders.
    *
-   * @param subject the name of a lock, election or service, a key, or the ID of a lease
    * @param zone for the times in the summary
    */
   public void why(
       Visibility visibility,
-      String subject,
+      WhyRequest request,
       ZoneId zone,
       Consumer<WhyResponse.Builder> answer,
       Consumer<Status> failed) {
@@ -126,7 +132,7 @@ public final class HolderQueries {
         isStale ->
             keyReads.read(
                 false,
-                view -> why.answer(view, visibility, subject, zone, isStale, answer, failed),
+                view -> why.answer(view, visibility, request, zone, isStale, answer, failed),
                 error -> failed.accept(error.status())));
   }
 
@@ -159,16 +165,21 @@ public final class HolderQueries {
   /** Describes the partitions of a name, or lists all names that have some. */
   public void partitions(
       Visibility visibility,
-      String name,
+      PartitionsRequest request,
       Consumer<PartitionsResponse.Builder> answer,
       Consumer<EtcdError> failed) {
     afterBarrier(
         isStale ->
             scans.read(
                 view ->
-                    new PartitionsQuery(state, view, visibility).answer(name).setIsStale(isStale),
+                    new PartitionsQuery(state, view, visibility).answer(request, counts).setIsStale(isStale),
                 answer,
                 failed));
+  }
+
+  /** Finds keys that block locks. The answer is empty if the keys cannot be read now. */
+  public void blockedLocks(Visibility visibility, Consumer<ExamineResponse> answer) {
+    scans.read(view -> blocked.examine(view, visibility), answer, error -> answer.accept(ExamineResponse.getDefaultInstance()));
   }
 
   /** Lists the leases that end soonest. */

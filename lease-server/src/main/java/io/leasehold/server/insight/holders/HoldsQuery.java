@@ -1,21 +1,22 @@
 package io.leasehold.server.insight.holders;
 
+import com.google.common.collect.Lists;
 import io.leasehold.api.v1.Hold;
-import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
-import io.leasehold.core.state.LockNotes;
 import io.leasehold.raft.ReplicatedState;
+import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.keys.KeyMessages;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.function.BiConsumer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Answers the RPC Holds: lists the current holders and waiters of locks, elections and other leased
@@ -27,166 +28,193 @@ final class HoldsQuery {
   private static final int LIMIT = 100;
   private static final int LIMIT_MAX = 1000;
 
-  private final CurrentKeys present;
-  private final EndedKeys past;
-  private final LockNotes notes;
-  private final HolderMessages messages;
+  /** A lock whose first waiter has waited longer than this needs attention. */
+  static final long LONG_WAIT_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
-  HoldsQuery(ReplicatedState state) {
+  private static final int LONG_WAITS_MAX = 20;
+
+  private final ReplicatedState state;
+  private final NameCountCache counts;
+  private final WallClock clock;
+  private final CurrentKeys present;
+  private final AcquisitionTimes acquisitions;
+  private final ExactSubjects subjects;
+
+  HoldsQuery(ReplicatedState state, NameCountCache counts, WallClock clock) {
+    this.state = state;
+    this.counts = counts;
+    this.clock = clock;
     this.present = new CurrentKeys(state.leases());
-    this.notes = state.locks().notes();
-    this.past = new EndedKeys(state);
-    this.messages = new HolderMessages(state.leases());
+    EndedKeys past = new EndedKeys(state);
+    this.acquisitions = new AcquisitionTimes(past);
+    this.subjects = new ExactSubjects(state.leases(), past);
   }
 
   HoldsResponse.Builder list(KeyReadTransaction view, Visibility visibility, HoldsRequest request) {
-    int limit = request.getLimit() <= 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
-    ListingFilter filter =
-        new ListingFilter(
-            request,
-            visibility,
-            request.getWithoutPartitions() ? new PartitionNames(view, visibility) : name -> false);
-    HoldsResponse.Builder page =
-        NameSelector.isNeeded(request)
-            ? listChosen(view, filter, limit)
-            : listInOrder(view, filter, limit);
-    page.setIsFiltered(!visibility.seesAllKeys());
-    if (request.getWithAcquired()) {
-      addAcquired(page, !request.getAfter().isEmpty());
+    return new Listing(view, visibility, request).response();
+  }
+
+  /** Builds one response. */
+  private final class Listing {
+    private final KeyReadTransaction view;
+    private final Visibility visibility;
+    private final HoldsRequest request;
+    private final int limit;
+    private final ListingFilter filter;
+    private final HoldSearch search;
+    private final NameSelector choice;
+    private final GroupMessages messages;
+    private final HoldsResponse.Builder response = HoldsResponse.newBuilder();
+
+    Listing(KeyReadTransaction view, Visibility visibility, HoldsRequest request) {
+      this.view = view;
+      this.visibility = visibility;
+      this.request = request;
+      this.limit = request.getLimit() <= 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
+      this.filter = new ListingFilter(view, visibility, request);
+      this.search = new HoldSearch(request.getSearch());
+      this.choice = new NameSelector(request, search);
+      this.messages = new GroupMessages(state, view, visibility);
     }
-    return page;
-  }
 
-  /** Sets when each holder acquired its lock: for one that waited, when its predecessor ended. */
-  private void addAcquired(HoldsResponse.Builder page, boolean isLongList) {
-    Map<ByteArray, Hold.Builder> holders = new HashMap<>();
-    Map<ByteArray, Long> tokens = new HashMap<>();
-    long earliest = Long.MAX_VALUE;
-    for (HoldsResponse.Group.Builder group : page.getGroupsBuilderList()) {
-      Hold.Builder holder = group.getHoldsBuilder(0);
-      if (KeyRole.isQueue(group.getKind()) && holder.getSinceMillis() > 0) {
-        ByteArray name = KeyMessages.bytes(group.getName());
-        holders.put(name, holder);
-        tokens.put(name, holder.getFencingToken());
-        earliest = Math.min(earliest, holder.getSinceMillis());
-      }
-    }
-    Map<ByteArray, Long> successions =
-        tokens.isEmpty() ? Map.of() : past.successions(tokens, earliest, isLongList);
-    holders.forEach(
-        (name, holder) ->
-            holder.setAcquiredMillis(
-                Math.max(holder.getSinceMillis(), successions.getOrDefault(name, 0L))));
-  }
-
-  private HoldsResponse.Builder listInOrder(
-      KeyReadTransaction view, ListingFilter filter, int limit) {
-    ByteArray after = KeyMessages.bytes(filter.request().getAfter());
-    SortedMap<ByteArray, NameGroup> page =
-        new NameOrderScan(view, present, filter, after, limit + 1).run();
-    return response(view, List.copyOf(page.keySet()), page, limit);
-  }
-
-  /**
-   * Reads all keys of leases to choose the names, and then the keys of each name on the page. Only
-   * if a name has too many keys, or too many other keys lie between them, are all read a second
-   * time.
-   */
-  private HoldsResponse.Builder listChosen(
-      KeyReadTransaction view, ListingFilter filter, int limit) {
-    NameSelector choice = new NameSelector(filter.request());
-    NameTotals totals = new NameTotals();
-    visit(
-        view,
-        (role, leased) -> {
-          if (filter.request().getWithTotals() && filter.isCounted(role, leased)) {
-            totals.add(role, leased);
-          }
-          if (filter.accepts(role, leased)) {
-            choice.add(role, leased);
-          }
-        });
-    List<ByteArray> names = choice.names(limit + 1);
-    Map<ByteArray, NameGroup> page = new HashMap<>();
-    Set<ByteArray> incomplete = new HashSet<>();
-    for (ByteArray name : names.subList(0, Math.min(limit, names.size()))) {
-      List<LeasedKey> keys =
-          present.ofName(view, name, leased -> filter.accepts(CurrentKeys.roleOf(leased), leased));
-      if (keys.size() == choice.count(name)) {
-        page.put(name, NameGroup.of(view, keys));
+    HoldsResponse.Builder response() {
+      NameCount count = request.getWithTotals() ? addCount() : null;
+      boolean isByWaiters = request.getOrder() == HoldsRequest.Order.BY_WAITERS;
+      if (!isByWaiters && search.isEmpty()) {
+        addPage(NameOrderScan.groups(view, present, filter, KeyMessages.bytes(request.getAfter()), limit + 1));
+      } else if (count != null && search.isEmpty() && filter.isOpen()) {
+        addPage(contendedFirst(count));
       } else {
-        incomplete.add(name);
+        addPage(chosen());
       }
+      if (!search.isEmpty() && request.getAfter().isEmpty()) {
+        HoldsResponse.Subject exact = subjects.find(view, filter, request.getSearch());
+        if (exact != null) {
+          response.setExact(exact);
+        }
+      }
+      return response.setIsFiltered(!visibility.seesAllKeys()).setIsPartial(response.getIsPartial() || choice.isPartial());
     }
-    if (!incomplete.isEmpty()) {
+
+    /** A wait that is long now had begun before the count, so the count knows its lock. */
+    private NameCount addCount() {
+      NameCountCache.Aged aged = counts.get(view, visibility, request.getWithoutPartitions());
+      NameCount count = aged.count();
+      response.addAllTotals(count.totals()).setCountAgeMillis(aged.ageMillis()).setIsPartial(count.isPartial());
+      long before = clock.millis() - LONG_WAIT_MILLIS;
+      List<GroupId> candidates =
+          count.waits().stream().takeWhile(wait -> wait.sinceMillis() < before).map(NameCount.Wait::id).distinct().toList();
+      List<HoldsResponse.Group> found = new ArrayList<>();
+      for (List<GroupId> some : Lists.partition(candidates, LONG_WAITS_MAX + 1)) {
+        if (found.size() <= LONG_WAITS_MAX) {
+          read(some).stream()
+              .map(group -> messages.describe(group).message().build())
+              .filter(group -> group.getWaitingSinceMillis() > 0 && group.getWaitingSinceMillis() < before)
+              .forEach(found::add);
+        }
+      }
+      found.stream()
+          .sorted(Comparator.comparingLong(HoldsResponse.Group::getWaitingSinceMillis))
+          .limit(LONG_WAITS_MAX)
+          .forEach(response::addLongWaits);
+      response.setMoreLongWaits(found.size() > LONG_WAITS_MAX);
+      return count;
+    }
+
+    /** Reads the locks that had the most waiters in a count, and the first names in order. */
+    private List<NameGroup> contendedFirst(NameCount count) {
+      Map<GroupId, NameGroup> groups = new HashMap<>();
+      read(count.contended().stream().limit(limit + 1L).toList()).forEach(group -> groups.put(group.id(), group));
+      NameOrderScan.groups(view, present, filter, ByteArray.EMPTY, limit + 1).forEach(group -> groups.putIfAbsent(group.id(), group));
+      return groups.values().stream()
+          .sorted(Comparator.comparing(group -> Map.entry(group.id(), group.tally()), NameTally.BY_WAITERS))
+          .toList();
+    }
+
+    /** Reads all leased keys to choose the names. */
+    private List<NameGroup> chosen() {
       visit(
-          view,
-          (role, leased) -> {
-            if (incomplete.contains(role.name()) && filter.accepts(role, leased)) {
-              NameGroup.add(page, role, leased);
+          leased -> {
+            if (filter.accepts(leased)) {
+              // An instance may have changed its address since it registered.
+              boolean needsValue = !search.isEmpty() && !leased.role().isRival();
+              choice.add(needsValue ? present.withValue(view, leased) : leased);
             }
           });
+      // The last name of the page may have two groups.
+      return read(choice.groups(filter, limit + 2));
     }
-    HoldsResponse.Builder response =
-        response(view, names, page, limit).setIsPartial(choice.isPartial());
-    totals.addTo(response);
-    return response;
-  }
 
-  private void visit(KeyReadTransaction view, BiConsumer<KeyRole, LeasedKey> visitor) {
-    view.forEachAttachment(
-        (leaseId, attachment) -> {
-          LeasedKey leased = present.recorded(view, leaseId, attachment);
-          visitor.accept(CurrentKeys.roleOf(leased), leased);
-          return true;
-        });
-  }
+    /**
+     * Reads the keys of each group that still has some. Only if too many keys lie below a name are all leased keys read.
+     */
+    private List<NameGroup> read(List<GroupId> ids) {
+      Map<GroupId, NameGroup> groups = new LinkedHashMap<>();
+      Map<GroupId, NameGroup> incomplete = new HashMap<>();
+      for (GroupId id : ids) {
+        CurrentKeys.Keys keys = present.ofName(view, id.name(), visibility::isVisible, CurrentKeys.VISITED_MAX);
+        NameGroup group = keys.isComplete() ? NameGroup.of(view, id, keys) : new NameGroup(id);
+        groups.put(id, group);
+        if (!keys.isComplete()) {
+          incomplete.put(id, group);
+        }
+      }
+      if (!incomplete.isEmpty()) {
+        visit(
+            leased -> {
+              NameGroup group = incomplete.get(leased.role().group());
+              if (group != null && visibility.isVisible(leased)) {
+                group.add(leased);
+              }
+            });
+      }
+      return groups.values().stream().filter(group -> group.tally().keys() > 0).toList();
+    }
 
-  /**
-   * Builds the response.
-   *
-   * @param names in their order; one more than the limit if there are more
-   */
-  private HoldsResponse.Builder response(
-      KeyReadTransaction view, List<ByteArray> names, Map<ByteArray, NameGroup> page, int limit) {
-    HoldsResponse.Builder response = HoldsResponse.newBuilder().setMore(names.size() > limit);
-    for (ByteArray name : names.subList(0, Math.min(limit, names.size()))) {
-      NameGroup group = page.get(name);
-      if (group != null) {
-        response.addGroups(message(view, name, group));
+    private void visit(Consumer<LeasedKey> visitor) {
+      view.forEachAttachment(
+          (leaseId, attachment) -> {
+            visitor.accept(present.recorded(view, leaseId, attachment));
+            return true;
+          });
+    }
+
+    /**
+     * Adds the first groups.
+     *
+     * @param groups in their order; more than fit on the page if there are more
+     */
+    private void addPage(List<NameGroup> groups) {
+      int size = Math.min(limit, groups.size());
+      // The next page begins after a name, so this one needs both its groups.
+      if (size < groups.size() && groups.get(size).id().name().equals(groups.get(size - 1).id().name())) {
+        size++;
+      }
+      response.setMore(size < groups.size());
+      List<GroupMessages.Described> page = groups.stream().limit(size).map(messages::describe).toList();
+      if (request.getWithAcquired()) {
+        addAcquired(page);
+      }
+      for (GroupMessages.Described group : page) {
+        ByteArray key = choice.match(group.first().role().group());
+        LeasedKey match = key.isEmpty() ? null : present.ofKey(view, key);
+        if (match != null) {
+          group.message().setMatch(messages.hold(CurrentKeys.withTime(view, match)));
+        }
+        response.addGroups(group.message());
       }
     }
-    return response;
-  }
 
-  private HoldsResponse.Group message(KeyReadTransaction view, ByteArray name, NameGroup group) {
-    HoldsResponse.Group.Builder message =
-        HoldsResponse.Group.newBuilder()
-            .setName(KeyMessages.field(name))
-            .setKind(group.kind())
-            .setCount(group.count())
-            .setWaiting(waiting(view, name, group));
-    boolean valuesChange = group.kind() == HoldKind.SERVICE || group.kind() == HoldKind.ELECTION;
-    for (LeasedKey leased : group.first()) {
-      message.addHolds(
-          messages.hold(
-              valuesChange ? present.withValue(view, leased) : leased, ClusterLastRenewals.NONE));
+    private void addAcquired(List<GroupMessages.Described> page) {
+      List<GroupMessages.Described> held = page.stream().filter(group -> group.first().state() == Hold.State.HOLDING).toList();
+      Map<ByteArray, Long> times =
+          acquisitions.of(
+              held.stream().map(GroupMessages.Described::first).toList(),
+              Rivalry.of(state.clusterVersion()),
+              !request.getAfter().isEmpty());
+      for (GroupMessages.Described group : held) {
+        group.message().getHoldsBuilder(0).setAcquiredMillis(times.getOrDefault(group.first().role().name(), 0L));
+      }
     }
-    HolderMessages.addNote(notes, message.getHoldsBuilder(0));
-    return message.build();
-  }
-
-  private int waiting(KeyReadTransaction view, ByteArray name, NameGroup group) {
-    List<LeasedKey> first = group.first();
-    int waiting = QueueOrder.waiting(group.kind(), first);
-    if (waiting > 0) {
-      return waiting + group.count() - first.size();
-    }
-    // A writer may wait behind more readers than were kept.
-    return group.kind() == HoldKind.READ_WRITE_LOCK && group.count() > first.size()
-        ? Math.min(
-            group.count() - first.size(),
-            QueueOrder.waiting(group.kind(), present.ofName(view, name, any -> true)))
-        : 0;
   }
 }

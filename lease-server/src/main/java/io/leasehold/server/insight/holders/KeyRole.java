@@ -1,90 +1,76 @@
 package io.leasehold.server.insight.holders;
 
 import io.leasehold.api.v1.HoldKind;
+import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
-import java.nio.charset.StandardCharsets;
+import io.leasehold.core.key.LockKey;
+import io.leasehold.core.key.VersionedKeyValue;
 import java.util.Arrays;
-import java.util.regex.Pattern;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies a leased key as part of a lock, election or service, by the key layouts of etcd's
- * clients and ours.
+ * Classifies a leased key as part of a lock or election, if {@link LockKey} says so, and otherwise as an instance of a service.
  *
  * @param name of the lock, election or service
+ * @param mode null for an instance
+ * @param isInDoubt see {@link LockKey#isInDoubt}
  */
-public record KeyRole(HoldKind kind, ByteArray name) {
-  private static final ByteArray READ = ByteArray.utf8("/read");
-  private static final ByteArray WRITE = ByteArray.utf8("/write");
+public record KeyRole(HoldKind kind, ByteArray name, LockKey.@Nullable Kind mode, boolean isInDoubt) {
+  private static final ByteArray OWN_VALUE = ByteArray.utf8("value");
 
-  /** The value that our client writes to a lock key: the request time and its name. */
-  private static final Pattern LOCK_VALUE = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z .*");
+  /** Returns the role of a key, which must have its value. */
+  static KeyRole of(VersionedKeyValue now) {
+    return of(now.key(), now.value(), LockKey.of(now));
+  }
 
   /**
-   * Returns the role of a key.
-   *
-   * @param value the beginning of the key's value; that of an election's candidate is not empty
+   * Returns the role of a key by its attachment record, which does not say whether the key was rewritten. A key counts as moved from another lease only if both its name and its value are a lock's.
    */
-  static KeyRole of(ByteArray key, long leaseId, ByteArray value) {
-    int slash = lastSlash(key);
-    if (slash <= 0) {
-      return new KeyRole(HoldKind.SERVICE, key);
+  static KeyRole ofRecord(long leaseId, Attachment record) {
+    LockKey lock = LockKey.of(record.key(), leaseId, record.value(), true);
+    return of(record.key(), record.value(), lock == null || lock.isInDoubt() ? null : lock);
+  }
+
+  /** Returns whether only a key's current value and version show whether it is a lock's. */
+  static boolean dependsOnKey(ByteArray key, long leaseId) {
+    return LockKey.of(key, leaseId, OWN_VALUE, false) == null
+        && LockKey.of(key, leaseId, ByteArray.EMPTY, true) != null;
+  }
+
+  private static KeyRole of(ByteArray key, ByteArray value, @Nullable LockKey lock) {
+    if (lock == null) {
+      return new KeyRole(HoldKind.SERVICE, parentOf(key), null, false);
     }
-    ByteArray parent = cut(key, slash);
-    String last = text(key, slash + 1);
-    String id = last;
-    boolean isNumbered = false;
-    int dash = last.indexOf('-', 1);
-    if (dash > 0) {
-      id = last.substring(0, dash);
-      isNumbered = true;
+    HoldKind kind =
+        switch (lock.kind()) {
+          case EXCLUSIVE -> LockKey.isLockValue(value) ? HoldKind.LOCK : HoldKind.ELECTION;
+          case PERMIT -> HoldKind.SEMAPHORE;
+          case READ, WRITE -> HoldKind.READ_WRITE_LOCK;
+        };
+    return new KeyRole(kind, lock.name(), lock.kind(), lock.isInDoubt());
+  }
+
+  /** Returns what precedes the last slash of a key; the key itself if nothing does. */
+  static ByteArray parentOf(ByteArray key) {
+    int slash = key.length() - 1;
+    while (slash > 0 && key.array()[slash] != '/') {
+      slash--;
     }
-    if (!id.equals(Long.toHexString(leaseId)) && !id.equals(Long.toString(leaseId, 16))) {
-      return new KeyRole(HoldKind.SERVICE, parent);
-    }
-    if (!isNumbered) {
-      boolean isLock = value.isEmpty() || LOCK_VALUE.matcher(text(value, 0)).matches();
-      return new KeyRole(isLock ? HoldKind.LOCK : HoldKind.ELECTION, parent);
-    }
-    for (ByteArray side : new ByteArray[] {READ, WRITE}) {
-      if (endsWith(parent, side)) {
-        return new KeyRole(HoldKind.READ_WRITE_LOCK, cut(parent, parent.length() - side.length()));
-      }
-    }
-    return new KeyRole(HoldKind.SEMAPHORE, parent);
+    return slash <= 0 ? key : ByteArray.wrap(Arrays.copyOf(key.array(), slash));
   }
 
-  /** Returns whether the keys form a queue of one holder and its waiters. */
-  public boolean isQueue() {
-    return isQueue(kind);
+  /** Returns whether the key is in the queue of its name. */
+  public boolean isRival() {
+    return mode != null;
   }
 
-  static boolean isQueue(HoldKind kind) {
-    return kind == HoldKind.LOCK || kind == HoldKind.ELECTION;
+  /** Returns how a rival takes part in its queue. */
+  public LockKey.Kind rivalKind() {
+    return Objects.requireNonNull(mode, "an instance is in no queue");
   }
 
-  /** Returns whether a key of a read-write lock is a writer's. */
-  static boolean isOfWriter(ByteArray key) {
-    return endsWith(cut(key, Math.max(0, lastSlash(key))), WRITE);
-  }
-
-  private static int lastSlash(ByteArray key) {
-    int at = key.length() - 1;
-    while (at >= 0 && key.array()[at] != '/') {
-      at--;
-    }
-    return at;
-  }
-
-  private static boolean endsWith(ByteArray key, ByteArray end) {
-    int from = key.length() - end.length();
-    return from > 0 && Arrays.equals(key.array(), from, key.length(), end.array(), 0, end.length());
-  }
-
-  private static ByteArray cut(ByteArray key, int length) {
-    return ByteArray.wrap(Arrays.copyOf(key.array(), length));
-  }
-
-  private static String text(ByteArray bytes, int from) {
-    return new String(bytes.array(), from, bytes.length() - from, StandardCharsets.UTF_8);
+  GroupId group() {
+    return new GroupId(name, !isRival());
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.server.insight.holders;
 
+import io.leasehold.api.v1.Hold;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.event.EndCause;
 import io.leasehold.core.key.Attachment;
@@ -18,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key empty for a lease without keys
  * @param isValueCut whether the key's value may be longer than the part in {@code key}
+ * @param state unspecified unless its queue was read
+ * @param acquiredMillis when it began to hold its lock; 0 if unknown
  */
-public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isValueCut) {
+public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isValueCut, KeyRole role, Hold.State state, long acquiredMillis) {
   public static final Attachment NO_KEY = Attachment.of(ByteArray.EMPTY);
 
   /** Placeholder for a leased key that was not recorded. */
@@ -33,7 +36,15 @@ public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isV
 
   /** Describes a leased key by its record, which keeps only the beginning of a value. */
   public LeasedKey(long leaseId, Holder holder, Attachment key) {
-    this(leaseId, holder, key, key.value().length() >= Attachment.VALUE_BYTES_MAX);
+    this(leaseId, holder, key, key.value().length() >= Attachment.VALUE_BYTES_MAX, KeyRole.ofRecord(leaseId, key), Hold.State.STATE_UNSPECIFIED, 0);
+  }
+
+  LeasedKey in(Hold.State newState, long newAcquiredMillis) {
+    return new LeasedKey(leaseId, holder, key, isValueCut, role, newState, newAcquiredMillis);
+  }
+
+  public boolean isWaiting() {
+    return state == Hold.State.WAITING;
   }
 
   /**
@@ -41,6 +52,7 @@ public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isV
    *
    * @param leased {@link #UNKNOWN} where a restore may have ended anything
    * @param by who revoked the lease, or took the key
+   * @param entry the index of the log entry that ended it
    * @param wasOverdue whether its renewals had been stopped at the deadline of a hand-over
    * @param wasReleased whether a release, which names the token, has deleted the key
    */
@@ -49,10 +61,15 @@ public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isV
       EndCause cause,
       ClientIdentity by,
       long millis,
+      long entry,
       boolean wasOverdue,
       boolean wasReleased) {
-    End(LeasedKey leased, EndCause cause, ClientIdentity by, long millis) {
-      this(leased, cause, by, millis, false, false);
+    End(LeasedKey leased, EndCause cause, ClientIdentity by, long millis, long entry) {
+      this(leased, cause, by, millis, entry, false, false);
+    }
+
+    End of(LeasedKey described) {
+      return new End(described, cause, by, millis, entry, wasOverdue, wasReleased);
     }
 
     /**
@@ -114,6 +131,16 @@ public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isV
     String host = holder.description().labels().getOrDefault("host", "");
     String process = holder.description().labels().get("process");
     return host.isEmpty() || process == null ? host : "process " + process + " on " + host;
+  }
+
+  /** Parses a lease ID; null if the text is not one. */
+  static @Nullable Long parseId(String text, int radix) {
+    try {
+      long leaseId = Long.parseUnsignedLong(text, radix);
+      return leaseId == 0 ? null : leaseId;
+    } catch (NumberFormatException e) {
+      return null;
+    }
   }
 
   /** Returns the ID of a lease as etcdctl prints it. */

@@ -1,65 +1,65 @@
 package io.leasehold.server.insight.holders;
 
-import io.leasehold.api.v1.HoldKind;
-import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Counts the leased keys of one name, and keeps the first few of its queue. One thread. */
+/** Counts the leased keys of one queue or service, and keeps the oldest few. One thread. */
 final class NameGroup {
   /** Maximum leased keys reported per name. */
   static final int LISTED_MAX = 20;
 
-  private final HoldKind kind;
+  private final GroupId id;
+  private final NameTally tally = new NameTally();
 
   /** At most twice as many as are reported. */
   private final List<LeasedKey> keys = new ArrayList<>();
 
-  private int count;
+  private @Nullable ForeignKeys foreign;
 
-  private NameGroup(HoldKind kind) {
-    this.kind = kind;
+  NameGroup(GroupId id) {
+    this.id = id;
   }
 
-  /** Adds a leased key to the group of its name. */
-  static void add(Map<ByteArray, NameGroup> groups, KeyRole role, LeasedKey leased) {
-    NameGroup group = groups.computeIfAbsent(role.name(), name -> new NameGroup(role.kind()));
-    group.count++;
-    group.keys.add(leased);
-    if (group.keys.size() > 2 * LISTED_MAX) {
-      group.keepFirst();
-    }
-  }
-
-  /** Groups all leased keys of a name, which are in queue order. */
-  static NameGroup of(KeyReadTransaction view, List<LeasedKey> keys) {
-    NameGroup group = new NameGroup(CurrentKeys.roleOf(keys.get(0)).kind());
-    group.count = keys.size();
-    keys.stream()
-        .limit(LISTED_MAX)
-        .forEach(leased -> group.keys.add(CurrentKeys.withTime(view, leased)));
+  /** Groups the keys that were read below a name. */
+  static NameGroup of(KeyReadTransaction view, GroupId id, CurrentKeys.Keys read) {
+    NameGroup group = new NameGroup(id);
+    (id.isService() ? read.instances() : read.rivals()).forEach(group::add);
+    group.first().replaceAll(leased -> CurrentKeys.withTime(view, leased));
+    group.foreign = read.foreign();
     return group;
   }
 
-  HoldKind kind() {
-    return kind;
+  void add(LeasedKey leased) {
+    tally.add(leased);
+    keys.add(leased);
+    if (keys.size() > 2 * LISTED_MAX) {
+      keepFirst();
+    }
   }
 
-  int count() {
-    return count;
+  GroupId id() {
+    return id;
   }
 
-  /** Returns the first leased keys, in queue order. */
+  NameTally tally() {
+    return tally;
+  }
+
+  /** Returns the other keys below the name; null if they were not read. */
+  @Nullable ForeignKeys foreign() {
+    return foreign;
+  }
+
+  /** Returns the first leased keys, in the order of their tokens. */
   List<LeasedKey> first() {
     keepFirst();
     return keys;
   }
 
   private void keepFirst() {
-    keys.sort(Comparator.comparingLong(LeasedKey::token));
+    keys.sort(CurrentKeys.BY_TOKEN);
     if (keys.size() > LISTED_MAX) {
       keys.subList(LISTED_MAX, keys.size()).clear();
     }

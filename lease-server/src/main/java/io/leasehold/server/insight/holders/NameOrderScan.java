@@ -5,7 +5,10 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.VersionedKeyValue;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class NameOrderScan {
   private static final int BUDGET_GROWTH = 4;
 
+  /** Maximum names that are kept at once, of which the filter may accept few. */
+  private static final int BATCH_MAX = 10_000;
+
   private final KeyReadTransaction view;
   private final CurrentKeys present;
   private final ListingFilter filter;
   private final ByteArray after;
   private final int names;
-  private final TreeMap<ByteArray, NameGroup> page = new TreeMap<>();
+  private final TreeMap<ByteArray, Map<GroupId, NameGroup>> page = new TreeMap<>();
 
   /** Rows that the current scan may still spend. */
   private long budget;
@@ -33,7 +39,7 @@ final class NameOrderScan {
   /** Where the scan of keys continues after skipping some; null at its end. */
   private @Nullable ByteArray next;
 
-  NameOrderScan(
+  private NameOrderScan(
       KeyReadTransaction view,
       CurrentKeys present,
       ListingFilter filter,
@@ -46,8 +52,27 @@ final class NameOrderScan {
     this.names = names;
   }
 
-  /** Returns the groups of the names, in order. */
-  SortedMap<ByteArray, NameGroup> run() {
+  /** Returns the groups of the first names that a filter accepts, in order; of at most {@code names} names. */
+  static List<NameGroup> groups(KeyReadTransaction view, CurrentKeys present, ListingFilter filter, ByteArray after, int names) {
+    List<NameGroup> found = new ArrayList<>();
+    int accepted = 0;
+    ByteArray last = after;
+    for (int batch = names; ; batch = Math.min(batch * BUDGET_GROWTH, BATCH_MAX)) {
+      SortedMap<ByteArray, Map<GroupId, NameGroup>> page = new NameOrderScan(view, present, filter, last, batch).run();
+      for (Map<GroupId, NameGroup> ofName : page.values()) {
+        List<NameGroup> wanted = ofName.values().stream().filter(group -> filter.accepts(group.tally())).toList();
+        if (found.addAll(wanted) && ++accepted == names) {
+          return found;
+        }
+      }
+      if (page.size() < batch) {
+        return found;
+      }
+      last = page.lastKey();
+    }
+  }
+
+  private SortedMap<ByteArray, Map<GroupId, NameGroup>> run() {
     long rows = names;
     while (!scanKeys(rows) && !scanAttachments(rows)) {
       rows *= BUDGET_GROWTH;
@@ -82,8 +107,9 @@ final class NameOrderScan {
     if (leaseId == 0) {
       return --budget >= 0;
     }
-    KeyRole role = KeyRole.of(key, leaseId, ByteArray.EMPTY);
-    if (isOnPage(role.name()) && filter.mayAccept(role)) {
+    ByteArray parent = KeyRole.parentOf(key);
+    // The name of a reader or writer ends one slash earlier.
+    if (isOnPage(parent) || isOnPage(KeyRole.parentOf(parent))) {
       add(leaseId, view.attachment(leaseId, key));
     }
     return true;
@@ -139,9 +165,9 @@ final class NameOrderScan {
 
   private void add(long leaseId, Attachment attachment) {
     LeasedKey leased = present.recorded(view, leaseId, attachment);
-    KeyRole role = CurrentKeys.roleOf(leased);
-    if (isOnPage(role.name()) && filter.accepts(role, leased)) {
-      NameGroup.add(page, role, leased);
+    KeyRole role = leased.role();
+    if (isOnPage(role.name()) && filter.accepts(leased)) {
+      page.computeIfAbsent(role.name(), any -> new TreeMap<>()).computeIfAbsent(role.group(), NameGroup::new).add(leased);
       if (page.size() > names) {
         page.pollLastEntry();
       }

@@ -1,63 +1,47 @@
 package io.leasehold.server.insight.holders;
 
 import io.leasehold.api.v1.HoldsRequest;
-import io.leasehold.api.v1.HoldsRequest.Order;
-import io.leasehold.core.command.Description;
 import io.leasehold.core.key.ByteArray;
-import io.leasehold.core.lease.Holder;
 import io.leasehold.server.keys.KeyMessages;
-import java.nio.charset.StandardCharsets;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * Selects the locks, elections and services for one page of a listing, by holder or by number of
+ * Selects the locks, elections and services for one page of a listing, by a search or by number of
  * waiters. All attached keys must be scanned before the first name is certain. One thread.
  */
 final class NameSelector {
-
-  private static final Comparator<Map.Entry<ByteArray, NameTally>> BY_NAME =
-      Map.Entry.comparingByKey();
-  private static final Comparator<Map.Entry<ByteArray, NameTally>> BY_WAITERS =
-      Comparator.comparingInt(entry -> -entry.getValue().contenders());
-
-  private final String search;
-  private final Order order;
+  private final HoldSearch search;
+  private final boolean isByWaiters;
   private final ByteArray after;
-  private final Map<ByteArray, NameTally> tallies = new HashMap<>();
-  private final Set<ByteArray> found = new HashSet<>();
+  private final Map<GroupId, NameTally> tallies = new HashMap<>();
+
+  /** The first matching key of each group; empty if its name matches. */
+  private final Map<GroupId, ByteArray> found = new HashMap<>();
+
   private boolean isPartial;
 
-  NameSelector(HoldsRequest request) {
-    this.search = request.getSearch().toLowerCase(Locale.ROOT);
-    this.order = request.getOrder();
+  NameSelector(HoldsRequest request, HoldSearch search) {
+    this.search = search;
+    this.isByWaiters = request.getOrder() == HoldsRequest.Order.BY_WAITERS;
     this.after = KeyMessages.bytes(request.getAfter());
   }
 
-  /** Returns whether a request needs this selection. */
-  static boolean isNeeded(HoldsRequest request) {
-    return !request.getSearch().isEmpty()
-        || request.getOrder() == Order.BY_WAITERS
-        || request.getWithTotals();
-  }
-
-  void add(KeyRole role, LeasedKey leased) {
-    if (order != Order.BY_WAITERS && role.name().compareTo(after) <= 0) {
+  void add(LeasedKey leased) {
+    GroupId id = leased.role().group();
+    if (!isByWaiters && id.name().compareTo(after) <= 0) {
       return;
     }
-    if (tallies.size() >= NameTally.NAMES_MAX && !tallies.containsKey(role.name())) {
+    if (tallies.size() >= NameTally.NAMES_MAX && !tallies.containsKey(id)) {
       isPartial = true;
       return;
     }
-    tallies.computeIfAbsent(role.name(), any -> new NameTally()).add(role, leased);
-    if (isFound(role, leased)) {
-      found.add(role.name());
+    tallies.computeIfAbsent(id, any -> new NameTally()).add(leased);
+    if (search.matches(id.name())) {
+      found.put(id, ByteArray.EMPTY);
+    } else if (!found.containsKey(id) && search.matches(leased)) {
+      found.put(id, leased.key().key());
     }
   }
 
@@ -66,32 +50,16 @@ final class NameSelector {
     return isPartial;
   }
 
-  private boolean isFound(KeyRole role, LeasedKey leased) {
-    Holder holder = leased.holder();
-    Description description = holder.description();
-    return search.isEmpty()
-        || Stream.concat(
-                Stream.of(text(role.name()), leased.name(), holder.user(), holder.host()),
-                description.labels().values().stream())
-            .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(search));
+  /** Returns the key by which a group was found; empty if it was found by its name. */
+  ByteArray match(GroupId id) {
+    return found.getOrDefault(id, ByteArray.EMPTY);
   }
 
-  private static String text(ByteArray name) {
-    return new String(name.array(), StandardCharsets.UTF_8);
-  }
-
-  /** Returns the number of holders and waiters of a name. */
-  int count(ByteArray name) {
-    NameTally tally = tallies.get(name);
-    return tally == null ? 0 : tally.keys();
-  }
-
-  /** Returns the chosen names in the order that was asked for. */
-  List<ByteArray> names(int most) {
-    boolean isByName = order != Order.BY_WAITERS;
+  /** Returns the chosen groups in the order that was asked for. */
+  List<GroupId> groups(ListingFilter filter, int most) {
     return tallies.entrySet().stream()
-        .filter(entry -> found.contains(entry.getKey()))
-        .sorted(isByName ? BY_NAME : BY_WAITERS.thenComparing(BY_NAME))
+        .filter(entry -> found.containsKey(entry.getKey()) && filter.accepts(entry.getValue()))
+        .sorted(isByWaiters ? NameTally.BY_WAITERS : Map.Entry.comparingByKey())
         .limit(most)
         .map(Map.Entry::getKey)
         .toList();

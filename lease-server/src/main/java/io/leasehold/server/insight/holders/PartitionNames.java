@@ -34,7 +34,12 @@ final class PartitionNames implements Predicate<ByteArray> {
 
   @Override
   public boolean test(ByteArray name) {
-    Matcher part = PART.matcher(new String(name.array(), StandardCharsets.UTF_8) + "/");
+    String text = new String(name.array(), StandardCharsets.UTF_8) + "/";
+    // A count tests every key, and the pattern is slow.
+    if (!text.contains(PartitionMap.LOCKS) && !text.endsWith(PartitionMap.INSTANCES) && !text.endsWith(PartitionMap.LEAVING)) {
+      return false;
+    }
+    Matcher part = PART.matcher(text);
     if (known.size() > NameTally.NAMES_MAX) {
       known.clear();
     }

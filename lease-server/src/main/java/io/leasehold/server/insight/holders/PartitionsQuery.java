@@ -2,6 +2,7 @@ package io.leasehold.server.insight.holders;
 
 import io.leasehold.api.partition.PartitionMap;
 import io.leasehold.api.v1.PartitionSet;
+import io.leasehold.api.v1.PartitionsRequest;
 import io.leasehold.api.v1.PartitionsResponse;
 import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
@@ -12,20 +13,16 @@ import io.leasehold.core.text.Words;
 import io.leasehold.raft.ReplicatedState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 
 /**
  * Answers one call of the RPC Partitions: reports which instance holds each partition, and which
  * should. One thread.
  */
 final class PartitionsQuery {
-  private static final int NAMES_MAX = 1000;
-
   /** Bounds the keys and values that one call reads. */
   private static final int BYTES_MAX = 16 << 20;
 
@@ -48,37 +45,20 @@ final class PartitionsQuery {
     this.visibility = visibility;
   }
 
-  /** Describes one name, or all in brief if it is empty. */
-  PartitionsResponse.Builder answer(String wanted) {
+  /** Describes one name, or all in brief if the request has none. */
+  PartitionsResponse.Builder answer(PartitionsRequest request, NameCountCache counts) {
+    String wanted = request.getName();
     boolean isList = wanted.isEmpty();
     PartitionsResponse.Builder response =
         PartitionsResponse.newBuilder().setIsFiltered(isList && !visibility.seesAllKeys());
-    Collection<String> names = isList ? names() : List.of(wanted);
-    for (String name : names.stream().limit(NAMES_MAX).toList()) {
+    List<String> names = !isList ? List.of(wanted) : request.getFromCount() ? counts.get(view, visibility, true).count().partitionSets() : PartitionSetNames.of(view, visibility);
+    for (String name : names.stream().limit(PartitionSetNames.NAMES_MAX).toList()) {
       PartitionSet.Builder set = describe(name, read(name));
       if (set.getCount() > 0) {
         response.addSets(isList ? set.clearInstances().clearMoves() : set);
       }
     }
-    return response.setIsPartial(bytesLeft < 0 || names.size() > NAMES_MAX);
-  }
-
-  /** Finds the first names that have an instance; one more than the limit if there are more. */
-  private Collection<String> names() {
-    TreeSet<String> names = new TreeSet<>();
-    view.forEachAttachment(
-        (leaseId, attachment) -> {
-          String key = attachment.value().startsWith(INSTANCE_VALUE) ? text(attachment.key()) : "";
-          int end = key.lastIndexOf("/" + PartitionMap.INSTANCES);
-          if (end > 0
-              && visibility.mayRead(CurrentKeys.below(ByteArray.utf8(key.substring(0, end))))
-              && names.add(key.substring(0, end))
-              && names.size() > NAMES_MAX + 1) {
-            names.pollLast();
-          }
-          return true;
-        });
-    return names;
+    return response.setIsPartial(bytesLeft < 0 || names.size() > PartitionSetNames.NAMES_MAX);
   }
 
   private PartitionMap read(String name) {

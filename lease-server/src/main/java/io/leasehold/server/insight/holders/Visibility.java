@@ -1,5 +1,6 @@
 package io.leasehold.server.insight.holders;
 
+import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
@@ -12,6 +13,17 @@ import io.leasehold.server.auth.Caller;
  * thread.
  */
 public record Visibility(AccessChecker access, Caller caller) {
+  /** Is equal for requests that see the same keys. */
+  record Scope(long userId, long authRevision) {
+    private static final Scope ALL = new Scope(User.NO_ID, -1);
+  }
+
+  Scope scope() {
+    AuthState auth = access.auth();
+    User user = caller.userIn(auth);
+    return seesAllKeys() ? Scope.ALL : new Scope(user == null ? User.NO_ID : user.id(), auth.revision());
+  }
+
   public boolean isVisible(LeasedKey leased) {
     if (seesAllLeases()) {
       return true;

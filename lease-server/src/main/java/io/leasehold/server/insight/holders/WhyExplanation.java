@@ -1,8 +1,10 @@
 package io.leasehold.server.insight.holders;
 
+import io.leasehold.api.v1.Hold;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HolderStatus;
 import io.leasehold.api.v1.PendingHandOver;
+import io.leasehold.core.key.LockKey;
 import io.leasehold.core.text.Words;
 import io.leasehold.raft.proto.v1.ConnectionRecord;
 import io.leasehold.raft.proto.v1.ContactRecord;
@@ -60,10 +62,35 @@ record WhyExplanation(
     } else if (found.kind() == HoldKind.SERVICE && found.queue().size() > 1) {
       sentences.add(Words.number(found.queue().size()) + " instances are registered.");
     } else {
-      sentences.addAll(List.of(holder(), warning(), others()));
+      sentences.addAll(first().isWaiting() ? List.of(absence(), others()) : List.of(holder(), warning(), others()));
     }
+    sentences.addAll(surroundings());
     sentences.removeIf(String::isEmpty);
     return String.join(" ", sentences);
+  }
+
+  /** Names the keys that affect a lock unexpectedly, and those that only seem to. */
+  private List<String> surroundings() {
+    List<String> sentences = new ArrayList<>();
+    WhySubject.Surroundings around = found.surroundings();
+    LockQueue.Blocked blocked = around.blocked();
+    if (blocked != null) {
+      sentences.add(QueueAdvice.problem(blocked) + ". To fix this, " + QueueAdvice.remedy(blocked) + ".");
+    }
+    List<KeyRole> rivals = found.isLease() ? List.of() : found.queue().stream().map(LeasedKey::role).filter(KeyRole::isRival).toList();
+    if (!rivals.isEmpty()) {
+      found.queue().stream().filter(key -> key.role().isInDoubt()).findFirst().ifPresent(key -> sentences.add(QueueAdvice.doubt(key)));
+    }
+    if (around.rivalry() == Rivalry.BY_PREFIX
+        && rivals.stream().map(role -> Rivalry.isReadOrWrite(role.rivalKind())).distinct().count() > 1) {
+      sentences.add("Until all members run 0.7, a read-write lock and another lock of the same name do not exclude each other.");
+    }
+    if (around.instances() > 0) {
+      sentences.add(
+          "%s under %s/ %s not part of it."
+              .formatted(Words.count(around.instances(), "other leased key"), found.name(), around.instances() == 1 ? "is" : "are"));
+    }
+    return sentences;
   }
 
   /**
@@ -94,7 +121,7 @@ record WhyExplanation(
               + " does not exist, and there is no record of it expiring or being revoked."
           : "";
     }
-    if (found.ends().isEmpty()) {
+    if (found.ends().isEmpty() && found.queue().isEmpty()) {
       return "Nobody holds " + found.name() + ", and no previous holder is on record.";
     }
     return switch (found.kind()) {
@@ -105,8 +132,8 @@ record WhyExplanation(
   }
 
   private String holder() {
-    long since = found.isLease() ? 0 : heldSince();
-    String state =
+    long since = found.isLease() ? 0 : found.kind() == HoldKind.SERVICE ? first().key().sinceMillis() : first().acquiredMillis();
+    String state = first().state() == Hold.State.HOLDING_OR_WAITING ? " holds or is waiting for a permit" :
         switch (found.kind()) {
           case ELECTION -> since > 0 ? " has been the leader" : " is the leader";
           case SERVICE -> since > 0 ? " has been registered" : " is registered";
@@ -168,8 +195,9 @@ record WhyExplanation(
                       : "Its next renewal is overdue.";
           case RENEWED, HOLDER_STATUS_UNSPECIFIED, UNRECOGNIZED -> "";
         };
+    boolean isUnobserved = last.getConnection() == ConnectionRecord.CONNECTION_UNOBSERVED;
     return problem.isEmpty()
-        ? ""
+        ? isUnobserved ? "The cluster cannot observe its connection, so its process may have exited since." : ""
         : problem
             + " The lease expires in "
             + Words.duration(remainingMillis)
@@ -188,21 +216,16 @@ record WhyExplanation(
       };
     }
     int waiting = found.waiting();
-    int sharing = size - 1 - waiting;
+    List<LeasedKey> rest = found.queue().subList(1, size);
+    long sharing = rest.stream().filter(key -> key.state() == Hold.State.HOLDING).count();
+    long unknown = rest.stream().filter(key -> key.state() == Hold.State.HOLDING_OR_WAITING).count();
     String shared =
-        sharing == 0
-            ? ""
-            : found.kind() == HoldKind.SEMAPHORE
-                ? Words.count(
-                        sharing,
-                        "other client holds or is waiting for",
-                        "other clients hold or are waiting for")
-                    + " a permit. "
-                : Words.count(sharing, "other client shares", "other clients share") + " it. ";
+        (sharing == 0 ? "" : Words.count(sharing, "other client shares", "other clients share") + " it. ")
+            + (unknown == 0 ? "" : Words.count(unknown, "other client holds or is waiting for", "other clients hold or are waiting for") + " a permit. ");
     String queued =
         waiting == 0
             ? ""
-            : found.kind() == HoldKind.ELECTION
+            : !first().isWaiting() && found.queue().stream().allMatch(key -> key.role().kind() == HoldKind.ELECTION)
                 ? Words.count(waiting, "candidate is", "candidates are") + " on standby."
                 : Words.count(waiting, "client is", "clients are") + " waiting.";
     return (shared + queued).strip();
@@ -216,15 +239,15 @@ record WhyExplanation(
     return seen.latest().get(leased.leaseId());
   }
 
-  /** Returns when the head of a queue became the holder: it may have waited first. */
-  long heldSince() {
-    long since = first().key().sinceMillis();
-    return KeyRole.isQueue(found.kind()) && !found.ends().isEmpty() && since > 0
-        ? Math.max(since, found.ends().get(0).millis())
-        : since;
+  private String end(LeasedKey.End end) {
+    if (end.leased().state() != Hold.State.HOLDING_OR_WAITING) {
+      return cause(end) + "." + successor(end);
+    }
+    boolean isPermit = end.leased().role().mode() == LockKey.Kind.PERMIT;
+    return cause(end) + ". The cluster cannot tell whether it held " + (isPermit ? "a permit" : "the lock") + " or only waited.";
   }
 
-  private String end(LeasedKey.End end) {
+  private String cause(LeasedKey.End end) {
     String name = end.leased().name();
     ClusterLastRenewals.Contact contact = contact(end.leased());
     String at = time(end.millis());
@@ -237,13 +260,11 @@ record WhyExplanation(
     String released =
         found.isLease() || found.kind() == HoldKind.SERVICE
             ? " deleted its key at "
-            : found.kind() == HoldKind.ELECTION ? " resigned at " : " released it at ";
+            : end.leased().state() == Hold.State.HOLDING_OR_WAITING ? " left the queue at " : end.leased().role().kind() == HoldKind.ELECTION ? " resigned at " : " released it at ";
     if (end.wasReleased() && !found.isLease()) {
-      return (isOwn ? name + released + at : name + "'s key was released at " + at + by)
-          + "."
-          + successor(end);
+      return isOwn ? name + released + at : name + "'s key was released at " + at + by;
     }
-    String what =
+    return
         switch (end.cause()) {
           case EXPIRED ->
               end.wasOverdue()
@@ -265,7 +286,6 @@ record WhyExplanation(
                   + at
                   + "; leases granted after the backup was taken no longer exist";
         };
-    return what + "." + successor(end);
   }
 
   private String expiry(
@@ -305,12 +325,15 @@ record WhyExplanation(
 
   /** Says how soon the next holder took over. */
   private String successor(LeasedKey.End end) {
-    if (!KeyRole.isQueue(found.kind())
-        || found.queue().isEmpty()
-        || first().key().sinceMillis() == 0) {
+    if (found.queue().isEmpty() || first().acquiredMillis() == 0) {
       return "";
     }
-    long gap = first().key().sinceMillis() - end.millis();
+    KeyRole former = end.leased().role();
+    boolean waitedFor = former.isRival() && end.leased().token() < first().token() && found.surroundings().rivalry().excludes(former.rivalKind(), first().role().rivalKind());
+    if (!waitedFor && !end.isRestore()) {
+      return "";
+    }
+    long gap = first().acquiredMillis() - end.millis();
     return " "
         + first().name()
         + (gap <= 0

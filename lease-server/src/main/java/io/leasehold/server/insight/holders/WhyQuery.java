@@ -1,8 +1,11 @@
 package io.leasehold.server.insight.holders;
 
+import static io.leasehold.server.insight.holders.WhySubjectFinder.ENDS_MAX;
+import static io.leasehold.server.insight.holders.WhySubjectFinder.LISTED_MAX;
+
 import io.grpc.Status;
 import io.leasehold.api.v1.Hold;
-import io.leasehold.api.v1.HoldKind;
+import io.leasehold.api.v1.WhyRequest;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
@@ -17,9 +20,7 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.insight.holders.WhySubject.Coverage;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
-import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,25 +29,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the RPC Why: finds who holds a lock, an election, a service, a key or a lease, who waits,
  * and who held it before. Any thread.
  */
 final class WhyQuery {
-  /** Maximum past holders reported. */
-  private static final int ENDS_MAX = 20;
-
-  /** Maximum ended leased keys scanned to find them: these include waiters. */
-  private static final int ENDS_READ_MAX = 2000;
-
-  /** Maximum holders and waiters reported. */
-  private static final int LISTED_MAX = 100;
-
-  /** Maximum keys scanned for one name, or for one lease. */
-  private static final int KEYS_MAX = 200_000;
-
   /** Maximum length of a subject in a refusal, which travels in a header. */
   private static final int SUBJECT_LENGTH_MAX = 200;
 
@@ -57,7 +45,7 @@ final class WhyQuery {
   private final LeaseTable leases;
   private final LockNotes notes;
   private final CurrentKeys present;
-  private final EndedKeys past;
+  private final WhySubjectFinder finder;
   private final LastRenewalQuery contacts;
   private final RequestRouter router;
   private final HolderMessages messages;
@@ -68,7 +56,7 @@ final class WhyQuery {
     this.leases = state.leases();
     this.notes = state.locks().notes();
     this.present = new CurrentKeys(leases);
-    this.past = new EndedKeys(state);
+    this.finder = new WhySubjectFinder(state);
     this.contacts = contacts;
     this.router = router;
     this.messages = new HolderMessages(leases);
@@ -85,12 +73,13 @@ final class WhyQuery {
   void answer(
       KeyReadTransaction view,
       Visibility visibility,
-      String subject,
+      WhyRequest request,
       ZoneId zone,
       boolean isStale,
       Consumer<WhyResponse.Builder> done,
       Consumer<Status> refused) {
-    WhySubject found = find(view, visibility, subject);
+    String subject = request.getSubject();
+    WhySubject found = finder.find(view, visibility, subject, request.getKind());
     if (found.isUnknown() && !mayKnowAbsence(visibility, subject)) {
       refused.accept(
           EtcdError.PERMISSION_DENIED.because(
@@ -99,27 +88,44 @@ final class WhyQuery {
       return;
     }
     String lastRun = LastRun.describe(view, visibility, found.name());
+    Page page = page(view, found, request);
     Consumer<WhyExplanation> respond =
         explanation -> {
-          WhyResponse.Builder response = response(explanation).setIsStale(isStale);
+          WhyResponse.Builder response = response(explanation, page).setIsStale(isStale);
           done.accept(response.setSummary(response.getSummary() + lastRun));
         };
     explain(
-        found,
+        found, page,
         zone,
         isStale,
         first -> {
           if (isStale || !first.awaitsPing()) {
             respond.accept(first);
           } else {
-            AFTER_PING.execute(() -> explain(found, zone, false, respond));
+            AFTER_PING.execute(() -> explain(found, page, zone, false, respond));
           }
         });
   }
 
+  /** The holds to list, of those that match the request's search. */
+  private record Page(List<LeasedKey> keys, int offset, int matching) {}
+
+  private Page page(KeyReadTransaction view, WhySubject found, WhyRequest request) {
+    HoldSearch search = new HoldSearch(request.getSearch());
+    List<LeasedKey> matching = found.queue().stream().filter(search::matches).toList();
+    int offset = (int) Math.min(Integer.toUnsignedLong(request.getOffset()), matching.size());
+    List<LeasedKey> keys =
+        matching.stream()
+            .skip(offset)
+            .limit(LISTED_MAX)
+            .map(leased -> found.isLease() ? present.withValue(view, leased) : CurrentKeys.withTime(view, leased))
+            .toList();
+    return new Page(keys, offset, matching.size());
+  }
+
   /** Depends only on permissions, so that a refusal does not reveal whether the subject exists. */
   private static boolean mayKnowAbsence(Visibility visibility, String subject) {
-    if (subject.length() == LeasedKey.idOf(0).length() && leaseId(subject) != null) {
+    if (subject.length() == LeasedKey.idOf(0).length() && LeasedKey.parseId(subject, 16) != null) {
       return visibility.seesAllLeases();
     }
     ByteArray name = ByteArray.utf8(subject);
@@ -128,11 +134,10 @@ final class WhyQuery {
   }
 
   private void explain(
-      WhySubject found, ZoneId zone, boolean isStale, Consumer<WhyExplanation> done) {
+      WhySubject found, Page page, ZoneId zone, boolean isStale, Consumer<WhyExplanation> done) {
     Set<Long> leaseIds = new LinkedHashSet<>();
-    Stream.concat(
-            found.queue().stream().limit(LISTED_MAX),
-            found.ends().stream().limit(ENDS_MAX).map(LeasedKey.End::leased))
+    Stream.of(found.queue().stream().limit(1), page.keys().stream(), found.ends().stream().limit(ENDS_MAX).map(LeasedKey.End::leased))
+        .flatMap(keys -> keys)
         .forEach(leased -> leaseIds.add(leased.leaseId()));
     Lease first = found.queue().isEmpty() ? null : leases.get(found.queue().get(0).leaseId());
     long ttlMillis = first == null ? 0 : first.ttlMillis();
@@ -146,7 +151,7 @@ final class WhyQuery {
                         new WhyExplanation(found, seen, ttlMillis, left, clock.millis(), zone))));
   }
 
-  private WhyResponse.Builder response(WhyExplanation explanation) {
+  private WhyResponse.Builder response(WhyExplanation explanation, Page page) {
     WhySubject found = explanation.found();
     ClusterLastRenewals seen = explanation.seen();
     WhyResponse.Builder response =
@@ -158,11 +163,14 @@ final class WhyQuery {
             .setIsPartial(found.coverage() != Coverage.COMPLETE)
             .setCount(found.queue().size())
             .setWaiting(found.waiting())
+            .setMatching(page.matching()).setOffset(page.offset()).setInstances(found.surroundings().instances())
             .setMoreEnds(found.ends().size() > ENDS_MAX)
             .addAllSilentMembers(seen.silentMembers());
-    found.queue().stream()
-        .limit(LISTED_MAX)
-        .forEach(leased -> response.addHolds(messages.hold(leased, seen)));
+    LockQueue.Blocked blocked = found.surroundings().blocked();
+    if (blocked != null) {
+      response.setBlocker(HolderMessages.blocker(blocked));
+    }
+    page.keys().forEach(leased -> response.addHolds(messages.hold(leased, seen)));
     found.ends().stream().limit(ENDS_MAX).forEach(end -> response.addEnds(messages.end(end, seen)));
     for (Hold.Builder hold : response.getHoldsBuilderList()) {
       HolderMessages.addNote(notes, hold);
@@ -176,16 +184,15 @@ final class WhyQuery {
             seen.status(hold.getLeaseId(), hold.getTtlMillis(), left, explanation.nowMillis()));
       }
     }
-    if (KeyRole.isQueue(found.kind()) && !found.queue().isEmpty()) {
-      response.getHoldsBuilder(0).setAcquiredMillis(explanation.heldSince());
-      Hold.Builder holder = response.getHoldsBuilder(0);
+    if (!found.isLease() && !found.queue().isEmpty()) {
+      Hold.Builder holder = messages.hold(found.queue().get(0), seen).toBuilder();
+      HolderMessages.addNote(notes, holder);
       if (holder.hasHandOver()) {
-        Lease lease = leases.get(holder.getLeaseId());
         response.setSummary(
             response.getSummary()
                 + " "
                 + explanation.handOver(
-                    holder.getHandOver(), lease != null && lease.areRenewalsStopped()));
+                    holder.getHandOver(), holder.getMissedHandOver()));
       }
     }
     return response;
@@ -201,111 +208,4 @@ final class WhyQuery {
         Reply.of(left -> done.accept(left.remainingMillis()), failure -> done.accept(-1L)));
   }
 
-  private WhySubject find(KeyReadTransaction view, Visibility visibility, String subject) {
-    WhySubject found = findName(view, visibility, subject, ByteArray.utf8(subject));
-    Long leaseId = leaseId(subject);
-    if (!found.isUnknown() || leaseId == null) {
-      return found;
-    }
-    WhySubject lease = findLease(view, visibility, subject, leaseId);
-    // A word such as "db" is hexadecimal too.
-    return lease.isUnknown() && subject.length() != LeasedKey.idOf(0).length() ? found : lease;
-  }
-
-  private WhySubject findName(
-      KeyReadTransaction view, Visibility visibility, String subject, ByteArray name) {
-    CurrentKeys.Queue current =
-        name.isEmpty()
-            ? new CurrentKeys.Queue(List.of(), true)
-            : present.ofName(view, name, visibility::isVisible, KEYS_MAX);
-    List<LeasedKey.End> ends =
-        past.find(
-            leased ->
-                (leased.key().key().equals(name) || CurrentKeys.roleOf(leased).name().equals(name))
-                    && !leased.key().key().isEmpty()
-                    && visibility.isVisible(leased),
-            ENDS_READ_MAX);
-    KeyRole role =
-        Stream.concat(
-                current.keys().stream(),
-                ends.stream().filter(end -> !end.isRestore()).map(LeasedKey.End::leased))
-            .findFirst()
-            .map(CurrentKeys::roleOf)
-            .orElse(new KeyRole(HoldKind.HOLD_KIND_UNSPECIFIED, name));
-    boolean isOneKey = !role.name().equals(name);
-    if (isOneKey && role.kind() != HoldKind.SERVICE) {
-      // Only the whole queue shows whether a key holds the lock or waits for it.
-      return findName(view, visibility, subject, role.name());
-    }
-    List<LeasedKey> queue = new ArrayList<>(current.keys());
-    queue
-        .subList(0, Math.min(queue.size(), LISTED_MAX))
-        .replaceAll(leased -> CurrentKeys.withTime(view, leased));
-    boolean isReadable = isOneKey || visibility.mayRead(CurrentKeys.below(name));
-    return new WhySubject(
-        subject,
-        new String(name.array(), StandardCharsets.UTF_8),
-        role.kind(),
-        false,
-        !isReadable
-            ? Coverage.RESTRICTED
-            : current.isComplete() ? Coverage.COMPLETE : Coverage.TOO_MANY_KEYS,
-        queue,
-        QueueOrder.formerHolders(role.kind(), queue, withoutHarmlessRestores(queue, ends)));
-  }
-
-  /** Omits restores that the next holder survived. */
-  private static List<LeasedKey.End> withoutHarmlessRestores(
-      List<LeasedKey> keys, List<LeasedKey.End> ends) {
-    List<LeasedKey.End> told = new ArrayList<>();
-    LeasedKey next = keys.isEmpty() ? null : keys.get(0);
-    for (LeasedKey.End end : ends) {
-      if (!end.isRestore() || next == null || next.key().sinceMillis() > end.millis()) {
-        told.add(end);
-        next = end.leased();
-      }
-    }
-    return told;
-  }
-
-  private WhySubject findLease(
-      KeyReadTransaction view, Visibility visibility, String subject, long leaseId) {
-    Lease lease = leases.get(leaseId);
-    List<LeasedKey> all = lease == null ? List.of() : present.ofLease(view, lease, KEYS_MAX + 1);
-    List<LeasedKey> keys = new ArrayList<>(all);
-    keys.removeIf(leased -> !visibility.isVisible(leased));
-    Coverage coverage =
-        keys.size() < all.size()
-            ? Coverage.RESTRICTED
-            : all.size() > KEYS_MAX ? Coverage.TOO_MANY_KEYS : Coverage.COMPLETE;
-    if (lease != null && keys.isEmpty() && visibility.isOwn(lease.holder())) {
-      keys.add(new LeasedKey(leaseId, lease.holder(), LeasedKey.NO_KEY));
-    }
-    keys.subList(0, Math.min(keys.size(), LISTED_MAX))
-        .replaceAll(leased -> present.withValue(view, leased));
-    List<LeasedKey.End> ends =
-        past.find(
-            leased -> leased.leaseId() == leaseId && visibility.isVisible(leased), ENDS_MAX + 1);
-    List<LeasedKey.End> own = ends.stream().filter(end -> !end.isRestore()).toList();
-    // It may have been granted after the backup, from which the cluster was restored later.
-    boolean mayBeLost = lease == null && own.isEmpty();
-    return new WhySubject(
-        subject,
-        subject,
-        HoldKind.HOLD_KIND_UNSPECIFIED,
-        true,
-        coverage,
-        keys,
-        mayBeLost ? ends.stream().limit(1).toList() : own);
-  }
-
-  /** Parses a lease ID; null if the text is not one. */
-  private static @Nullable Long leaseId(String text) {
-    try {
-      long leaseId = Long.parseUnsignedLong(text, 16);
-      return leaseId == 0 ? null : leaseId;
-    } catch (NumberFormatException e) {
-      return null;
-    }
-  }
 }

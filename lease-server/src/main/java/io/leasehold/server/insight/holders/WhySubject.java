@@ -2,14 +2,16 @@ package io.leasehold.server.insight.holders;
 
 import io.leasehold.api.v1.HoldKind;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the current and past holders that one member found for a name, a key or a lease.
  *
  * @param subject as requested
  * @param name the subject, or the lock or election that it is a key of
- * @param queue current leased keys, in queue order; for a lease, its keys
+ * @param queue the holders and then the waiters; the instances of a service; or the keys of a lease
  * @param ends previous holders, newest first
+ * @param surroundings what else affects a lock or election
  */
 record WhySubject(
     String subject,
@@ -18,7 +20,16 @@ record WhySubject(
     boolean isLease,
     Coverage coverage,
     List<LeasedKey> queue,
-    List<LeasedKey.End> ends) {
+    List<LeasedKey.End> ends, Surroundings surroundings) {
+  /**
+   * Describes what affects a lock besides its own keys.
+   *
+   * @param instances the number of other leased keys of its name
+   */
+  record Surroundings(Rivalry rivalry, LockQueue.@Nullable Blocked blocked, int instances) {
+    static final Surroundings NONE = new Surroundings(Rivalry.ONE_QUEUE, null, 0);
+  }
+
   /** Whether the queue has all leased keys, and if not, why. */
   enum Coverage {
     COMPLETE,
@@ -33,6 +44,6 @@ record WhySubject(
   }
 
   int waiting() {
-    return QueueOrder.waiting(kind, queue);
+    return (int) queue.stream().filter(LeasedKey::isWaiting).count();
   }
 }

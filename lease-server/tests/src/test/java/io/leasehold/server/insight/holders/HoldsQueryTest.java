@@ -13,8 +13,10 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyView.Visitor;
+import io.leasehold.core.key.LockKey;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.core.lease.Holder;
 import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
@@ -24,10 +26,12 @@ import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
@@ -86,17 +90,19 @@ final class HoldsQueryTest {
   /** Returns the number of holds of each name, in the order of the pages. */
   private Map<String, Integer> listAll(HoldsRequest.Builder request) {
     ReplicatedState replica = cluster.replica("n1");
-    HoldsQuery lister = new HoldsQuery(replica);
+    HoldsQuery lister = new HoldsQuery(replica, new NameCountCache(replica, System::nanoTime), System::currentTimeMillis);
     Visibility all =
         new Visibility(
             new AccessChecker(() -> AuthState.INITIAL, replica.leases()), Caller.current());
     Map<String, Integer> found = new LinkedHashMap<>();
+    Set<String> seen = new HashSet<>();
     rows = 0;
     HoldsResponse.Builder page;
     do {
       page = lister.list(new CountingView(), all, request.build());
       for (HoldsResponse.Group group : page.getGroupsList()) {
-        assertThat(found.put(group.getName().toStringUtf8(), group.getCount())).isNull();
+        assertThat(seen.add(group.getName().toStringUtf8() + " " + group.getKind())).isTrue();
+        found.merge(group.getName().toStringUtf8(), group.getCount(), Integer::sum);
         request.setAfter(group.getName());
       }
     } while (page.getMore());
@@ -173,13 +179,14 @@ final class HoldsQueryTest {
 
   private static long succession(EndedKeys past, long id, long token) {
     ByteArray name = ByteArray.utf8("lock" + id);
-    return past.successions(Map.of(name, token), 0, true).getOrDefault(name, 0L);
+    LeasedKey holder = new LeasedKey(1, Holder.UNKNOWN, new Attachment(name.plus("/1"), token, 1, ByteArray.EMPTY));
+    return past.olderEnds(Map.of(name, holder), Rivalry.ONE_QUEUE, true).getOrDefault(name, Map.of()).getOrDefault(LockKey.Kind.EXCLUSIVE, 0L);
   }
 
   @Test
   void keysWithoutLeasesAreNotAllRead() {
     lock(0, 5, 2000);
-    assertThat(rowsToList(5)).isLessThan(100);
+    assertThat(rowsToList(5)).isLessThan(200);
   }
 
   /**

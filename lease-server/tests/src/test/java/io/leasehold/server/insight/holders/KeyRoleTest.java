@@ -3,18 +3,21 @@ package io.leasehold.server.insight.holders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.v1.HoldKind;
+import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 final class KeyRoleTest {
   private static final long LEASE = 0x3f20;
 
-  private static KeyRole of(String key, String value) {
-    return KeyRole.of(ByteArray.utf8(key), LEASE, ByteArray.utf8(value));
+  private static String of(String key, String value) {
+    KeyRole role = KeyRole.ofRecord(LEASE, new Attachment(ByteArray.utf8(key), 1, 1, ByteArray.utf8(value)));
+    return role(role.kind(), new String(role.name().array(), StandardCharsets.UTF_8));
   }
 
-  private static KeyRole role(HoldKind kind, String name) {
-    return new KeyRole(kind, ByteArray.utf8(name));
+  private static String role(HoldKind kind, String name) {
+    return kind + " " + name;
   }
 
   @Test
@@ -29,9 +32,9 @@ final class KeyRoleTest {
   }
 
   @Test
-  void etcdWritesNegativeLeasesWithASign() {
-    assertThat(KeyRole.of(ByteArray.utf8("a/-1f"), -0x1f, ByteArray.EMPTY))
-        .isEqualTo(role(HoldKind.LOCK, "a"));
+  void anEndedKeyCountsAsMovedIfItsNameAndItsValueAreALocks() {
+    assertThat(of("nightly/694d8e2f1a3b5c07", "")).isEqualTo(role(HoldKind.LOCK, "nightly"));
+    assertThat(of("web/694d8e2f1a3b5c07", "10.0.0.7:80")).isEqualTo(role(HoldKind.SERVICE, "web"));
   }
 
   @Test

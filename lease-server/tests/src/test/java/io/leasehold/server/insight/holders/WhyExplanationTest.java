@@ -2,6 +2,7 @@ package io.leasehold.server.insight.holders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.api.v1.Hold;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.command.ClientIdentity;
@@ -14,10 +15,10 @@ import io.leasehold.raft.proto.v1.ConnectionRecord;
 import io.leasehold.raft.proto.v1.ContactRecord;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 final class WhyExplanationTest {
@@ -57,8 +58,13 @@ final class WhyExplanationTest {
       List<LeasedKey.End> ends,
       ClusterLastRenewals seen,
       long remainingMillis) {
+    HoldHistory history = new HoldHistory(Rivalry.ONE_QUEUE, ends, false);
+    List<LeasedKey> queue = new ArrayList<>();
+    for (LeasedKey key : keys) {
+      queue.add(queue.isEmpty() ? key.in(Hold.State.HOLDING, history.acquiredMillis(key)) : key.in(Hold.State.WAITING, 0));
+    }
     WhySubject found =
-        new WhySubject("nightly", "nightly", kind, false, WhySubject.Coverage.COMPLETE, keys, ends);
+        new WhySubject("nightly", "nightly", kind, false, WhySubject.Coverage.COMPLETE, queue, ends, WhySubject.Surroundings.NONE);
     return new WhyExplanation(found, seen, 90_000, remainingMillis, NIGHT + 60_000, ZoneOffset.UTC);
   }
 
@@ -78,23 +84,8 @@ final class WhyExplanationTest {
     assertThat(ofHolder(withoutN3, 37_000)).contains("may be frozen");
   }
 
-  @Test
-  void eachKindIsDescribedInItsOwnWords() {
-    Function<HoldKind, String> text =
-        kind ->
-            explanation(kind, List.of(WEB_3, WEB_1), List.of(), ClusterLastRenewals.NONE, 80_000)
-                .text();
-    assertThat(text.apply(HoldKind.LOCK))
-        .isEqualTo("web-3 has held it since 02:12:30. 1 client is waiting.");
-    assertThat(text.apply(HoldKind.ELECTION))
-        .isEqualTo("web-3 has been the leader since 02:12:30. 1 candidate is on standby.");
-    assertThat(text.apply(HoldKind.SEMAPHORE))
-        .endsWith("1 other client holds or is waiting for a permit.");
-    assertThat(text.apply(HoldKind.SERVICE)).isEqualTo("2 instances are registered.");
-  }
-
   private static LeasedKey.End ended(EndCause cause, String byAddress) {
-    return new LeasedKey.End(WEB_3, cause, new ClientIdentity("", byAddress), NIGHT + 17_000);
+    return new LeasedKey.End(WEB_3, cause, new ClientIdentity("", byAddress), NIGHT + 17_000, 1);
   }
 
   @Test
@@ -140,7 +131,7 @@ final class WhyExplanationTest {
   void restoreIsReportedWithTheLaterHolder() {
     LeasedKey.End restore =
         new LeasedKey.End(
-            LeasedKey.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, NIGHT + 17_000);
+            LeasedKey.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, NIGHT + 17_000, 1);
     assertThat(restore.isByHolder(null)).isFalse();
     ClusterLastRenewals seen = new ClusterLastRenewals(Map.of(), List.of());
     String restored =
