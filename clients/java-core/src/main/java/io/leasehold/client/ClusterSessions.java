@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +21,7 @@ final class ClusterSessions {
   private final Session main;
 
   /** Completes when the lease is granted; failed ones are removed. */
-  private final Map<ClientContext, CompletableFuture<Session>> all = new ConcurrentHashMap<>();
+  private final Map<LockContext, CompletableFuture<Session>> all = new ConcurrentHashMap<>();
 
   /** Completed by the loss of a lease in any cluster. */
   private final Set<CompletableFuture<LossReason>> waiting = ConcurrentHashMap.newKeySet();
@@ -36,12 +36,12 @@ final class ClusterSessions {
    * @throws LeaseholdException if no lease can be granted there
    */
   Session of(String name) {
-    ClientContext cluster = main.core().at(Bytes.of(name + "/"));
-    return cluster.equals(main.core()) ? main : CallFutures.await(at(cluster));
+    LockContext cluster = main.context().clusterOf().apply(Bytes.of(name + "/"));
+    return cluster.equals(main.context()) ? main : CallFutures.await(at(cluster));
   }
 
   /** Returns the ID of the session's lease in a cluster, which is granted if there is none. */
-  CompletableFuture<Long> leaseAt(ClientContext cluster) {
+  CompletableFuture<Long> leaseAt(LockContext cluster) {
     return at(cluster)
         .thenApply(
             session -> {
@@ -53,7 +53,7 @@ final class ClusterSessions {
             });
   }
 
-  private CompletableFuture<Session> at(ClientContext cluster) {
+  private CompletableFuture<Session> at(LockContext cluster) {
     CompletableFuture<Session> opened = new CompletableFuture<>();
     CompletableFuture<Session> known = all.putIfAbsent(cluster, opened);
     if (known != null) {
@@ -61,7 +61,7 @@ final class ClusterSessions {
     }
     var unused =
         cluster
-            .leases()
+            .leasing().leases()
             .granted(main.ttl())
             .whenComplete(
                 (granted, failure) -> {

@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.LeaseSource;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DistributedLock implements Lock {
   private final Session session;
-  private final ClientContext core;
+  private final LockContext context;
   private final SessionLocks table;
   private final WaitQueue queue;
 
@@ -53,7 +53,7 @@ public final class DistributedLock implements Lock {
 
   DistributedLock(Session session, SessionLocks table, WaitQueue queue) {
     this.session = session;
-    this.core = session.core();
+    this.context = session.context();
     this.table = table;
     this.queue = queue;
   }
@@ -78,7 +78,7 @@ public final class DistributedLock implements Lock {
     }
     acquireOrFree(
         session::currentLease,
-        WaitTimeout.endless(core.clock()),
+        WaitTimeout.endless(context.clock()),
         PendingLock::awaitUninterruptibly);
   }
 
@@ -90,7 +90,7 @@ public final class DistributedLock implements Lock {
   @Override
   public void lockInterruptibly() throws InterruptedException {
     if (lockLocally(Long.MAX_VALUE)) {
-      acquireOrFree(session::currentLease, WaitTimeout.endless(core.clock()), PendingLock::await);
+      acquireOrFree(session::currentLease, WaitTimeout.endless(context.clock()), PendingLock::await);
     }
   }
 
@@ -105,7 +105,7 @@ public final class DistributedLock implements Lock {
     return local.tryLock()
         && acquireOrFree(
             session::currentLease,
-            WaitTimeout.of(core.clock(), Duration.ZERO),
+            WaitTimeout.of(context.clock(), Duration.ZERO),
             PendingLock::awaitUninterruptibly);
   }
 
@@ -121,7 +121,7 @@ public final class DistributedLock implements Lock {
   }
 
   private boolean tryLock(Supplier<LeaseSource> leases, Duration most) throws InterruptedException {
-    WaitTimeout timeout = WaitTimeout.of(core.clock(), most);
+    WaitTimeout timeout = WaitTimeout.of(context.clock(), most);
     return lockLocally(timeout.leftNanos()) && acquireOrFree(leases, timeout, PendingLock::await);
   }
 
@@ -166,7 +166,7 @@ public final class DistributedLock implements Lock {
       HeldKey key = held;
       if (key == null) {
         PendingLock pending =
-            Acquisition.startBlocking(core, session.lockSpec(queue, 0), leases.get(), timeout);
+            Acquisition.startBlocking(context, session.lockSpec(queue, 0), leases.get(), timeout);
         Optional<HeldKey> taken = waiter.await(pending);
         held = taken.orElse(null);
         taken.ifPresent(UnguardedLock::ofThread);
@@ -315,7 +315,7 @@ public final class DistributedLock implements Lock {
    */
   public CompletableFuture<HandOverRequest> handOverRequested() {
     HeldKey key = ownKey();
-    return key.core().executors().asLeaseEvent(key.handOvers().heed());
+    return key.context().executors().asLeaseEvent(key.handOvers().heed());
   }
 
   /** Returns whether the lock is held in this session, and its holder was asked to hand over. */

@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
@@ -76,7 +76,7 @@ public final class Hold implements AutoCloseable {
 
   private static Hold closedByCaller(HeldKey held, Kind kind) {
     Hold hold = new Hold(held, held::release, kind);
-    held.core().droppedHolds().track(hold, held.key(), held.ended());
+    held.context().droppedHolds().track(hold, held.key(), held.ended());
     return hold;
   }
 
@@ -90,27 +90,27 @@ public final class Hold implements AutoCloseable {
 
   /** Takes a hold however long that takes. */
   static Hold await(Session session, WaitQueue queue) throws InterruptedException {
-    return take(session, queue, WaitTimeout.endless(session.core().clock())).orElseThrow();
+    return take(session, queue, WaitTimeout.endless(session.context().clock())).orElseThrow();
   }
 
   /** Acquires a hold within a timeout; with zero, tries once without waiting. */
   static Optional<Hold> within(Session session, WaitQueue queue, Duration most)
       throws InterruptedException {
-    return take(session, queue, WaitTimeout.of(session.core().clock(), most));
+    return take(session, queue, WaitTimeout.of(session.context().clock(), most));
   }
 
   private static Optional<Hold> take(Session session, WaitQueue queue, WaitTimeout timeout)
       throws InterruptedException {
-    ClientContext core = session.core();
+    LockContext context = session.context();
     boolean isRead = queue.mode() == WaitQueue.Mode.READ;
-    boolean isNested = isRead && timeout.leftNanos() > 0 && ReadLocks.isReading(core, queue);
+    boolean isNested = isRead && timeout.leftNanos() > 0 && ReadLocks.isReading(context, queue);
     LockSpec lock = session.lockSpec(queue, session.nextHold());
     PendingLock pending =
         Acquisition.startBlocking(
-            core,
+            context,
             lock,
             session.currentLease(),
-            isNested ? WaitTimeout.of(core.clock(), Duration.ZERO) : timeout);
+            isNested ? WaitTimeout.of(context.clock(), Duration.ZERO) : timeout);
     Optional<HeldKey> taken = pending.await();
     if (isNested && taken.isEmpty() && timeout.isUnlimited()) {
       throw pending.whyNot() instanceof NotAcquiredException
@@ -163,9 +163,9 @@ public final class Hold implements AutoCloseable {
     if (kind != Kind.OWN_LEASE) {
       throw new UnsupportedOperationException("this hold shares its lease with a session");
     }
-    long endNanos = held.core().clock().nanoTime() + WaitTimeout.nanos(most);
+    long endNanos = held.context().clock().nanoTime() + WaitTimeout.nanos(most);
     atMost(most);
-    held.core().kept().endAt(held.lease().kept(), endNanos);
+    held.lease().endAt(endNanos);
     return this;
   }
 
@@ -183,7 +183,7 @@ public final class Hold implements AutoCloseable {
     if (kind == Kind.REUSED_KEY) {
       throw new UnsupportedOperationException("this hold is always released when it is closed");
     }
-    notBeforeNanos = held.core().clock().nanoTime() + WaitTimeout.nanos(least);
+    notBeforeNanos = held.context().clock().nanoTime() + WaitTimeout.nanos(least);
     return this;
   }
 
@@ -192,7 +192,7 @@ public final class Hold implements AutoCloseable {
    * reason is {@link LossReason#CLOSED}. Call this method once and keep the future.
    */
   public CompletableFuture<LossReason> lost() {
-    return held.core().executors().asLeaseEvent(held.ended());
+    return held.context().executors().asLeaseEvent(held.ended());
   }
 
   /**
@@ -201,7 +201,7 @@ public final class Hold implements AutoCloseable {
    * process. Call this method once and keep the future.
    */
   public CompletableFuture<Void> atRisk() {
-    return held.core().executors().asLeaseEvent(held.stops().signal());
+    return held.context().executors().asLeaseEvent(held.stops().signal());
   }
 
   /**
@@ -212,7 +212,7 @@ public final class Hold implements AutoCloseable {
    * <p>{@link LeaseClient#lead} always stops its work on a request.
    */
   public CompletableFuture<HandOverRequest> handOverRequested() {
-    return held.core().executors().asLeaseEvent(held.handOvers().heed());
+    return held.context().executors().asLeaseEvent(held.handOvers().heed());
   }
 
   /** Returns whether the holder was asked to hand over; see {@link #handOverRequested}. */
@@ -487,6 +487,6 @@ public final class Hold implements AutoCloseable {
   /** Returns how long the lock must stay taken after a release. */
   private long restNanos() {
     Long notBefore = notBeforeNanos;
-    return notBefore == null || !held.isHeld() ? 0 : notBefore - held.core().clock().nanoTime();
+    return notBefore == null || !held.isHeld() ? 0 : notBefore - held.context().clock().nanoTime();
   }
 }

@@ -93,7 +93,7 @@ public final class Holds implements Iterable<Hold> {
     }
     releases.add(ended);
     return CallFutures.on(
-        all().get(0).held().core().executors().lockResults(),
+        all().get(0).held().context().executors().lockResults(),
         CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new))
             .thenCompose(left -> outcome));
   }

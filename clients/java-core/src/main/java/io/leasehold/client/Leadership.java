@@ -2,7 +2,7 @@ package io.leasehold.client;
 
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.ShutdownLimit;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.Campaign;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
@@ -31,7 +31,7 @@ public final class Leadership implements AutoCloseable {
 
   private static final long SHUTDOWN_POLL_MILLIS = 250;
 
-  private final ClientContext core;
+  private final LockContext context;
   private final String name;
   private final Duration ttl;
   private final HeldTask<?> work;
@@ -59,7 +59,7 @@ public final class Leadership implements AutoCloseable {
     final CompletableFuture<Long> resigned = new CompletableFuture<>();
 
     final Thread thread =
-        core.executors().threads().adopt(new Thread(this::run, "leasehold-lead-" + name));
+        context.executors().threads().adopt(new Thread(this::run, "leasehold-lead-" + name));
 
     private void run() {
       next = new Term();
@@ -67,31 +67,31 @@ public final class Leadership implements AutoCloseable {
     }
   }
 
-  private Leadership(ClientContext core, String name, LeadOptions options, HeldTask<?> work) {
-    this.core = core;
+  private Leadership(LockContext context, String name, LeadOptions options, HeldTask<?> work) {
+    this.context = context;
     this.name = name;
     this.ttl = options.ttl;
     this.work = Objects.requireNonNull(work);
     String value =
         Objects.requireNonNullElse(
             options.value,
-            core.identity().name().isEmpty()
-                ? core.identity().describeProcess()
-                : core.identity().name());
+            context.identity().name().isEmpty()
+                ? context.identity().describeProcess()
+                : context.identity().name());
     LockSpec candidate = options.priority.candidate(name, Bytes.of(value));
-    campaign = new Campaign(core, candidate, LeaseSource.own(core, ttl), this::begin);
-    ended = CallFutures.on(core.executors().waiting(), campaign.ended());
-    shutdownLimit = new ShutdownLimit(core.clock(), options.shutdownWaitOrDefault());
+    campaign = new Campaign(context, candidate, LeaseSource.own(context.leasing(), ttl), this::begin);
+    ended = CallFutures.on(context.executors().waiting(), campaign.ended());
+    shutdownLimit = new ShutdownLimit(context.clock(), options.shutdownWaitOrDefault());
     next = new Term();
   }
 
-  static Leadership start(ClientContext core, String name, LeadOptions options, HeldTask<?> work) {
+  static Leadership start(LockContext context, String name, LeadOptions options, HeldTask<?> work) {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("an election needs a name");
-    } else if (core.isClosed()) {
+    } else if (context.isClosed()) {
       throw new UnavailableException("the client is closed", null);
     }
-    Leadership leadership = new Leadership(core, name, options, work);
+    Leadership leadership = new Leadership(context, name, options, work);
     leadership.campaign.start();
     return leadership;
   }
@@ -114,12 +114,12 @@ public final class Leadership implements AutoCloseable {
   /** Runs the work and resigns. Returns the pause before the next campaign, in nanoseconds. */
   private long serve(Term term) {
     HeldKey key = term.key.join();
-    long begunNanos = core.clock().nanoTime();
+    long begunNanos = context.clock().nanoTime();
     CompletableFuture<Void> workEnded = new CompletableFuture<>();
     var unused =
         key.stops()
             .signal()
-            .thenCompose(any -> core.scheduler().within(WaitTimeout.nanos(ttl), workEnded))
+            .thenCompose(any -> context.scheduler().within(WaitTimeout.nanos(ttl), workEnded))
             .thenAccept(this::warnUnless);
     unused = key.handOvers().request().thenRun(() -> key.stops().request(Stop.HAND_OVER));
 
@@ -130,7 +130,7 @@ public final class Leadership implements AutoCloseable {
     boolean wasTold = !key.stops().isUndisturbed();
     key.release(false);
 
-    if (core.clock().nanoTime() - begunNanos >= PAUSE_MAX_NANOS) {
+    if (context.clock().nanoTime() - begunNanos >= PAUSE_MAX_NANOS) {
       pauseNanos = PAUSE_MIN_NANOS;
     }
     if (wasTold) {

@@ -118,7 +118,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
    * cluster that has no prefix.
    */
   public Leases leases() {
-    return clusters.main().leases();
+    return clusters.main().leasing().leases();
   }
 
   /** Returns the API for reading and writing keys. */
@@ -136,12 +136,12 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
    * one without a prefix.
    */
   public Cluster cluster() {
-    return clusters.main().cluster();
+    return clusters.mainCluster();
   }
 
   /** Returns the cluster API for the cluster that owns the named lock, election or key. */
   public Cluster cluster(String name) {
-    return clusters.ofName(name).cluster();
+    return clusters.clusterOfName(name);
   }
 
   /**
@@ -192,7 +192,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
 
   @Override
   public HandOver handOver(String name) {
-    return new HandOver(clusters.ofName(name).handOvers(), Bytes.of(name));
+    return new HandOver(clusters.handOversOfName(name), Bytes.of(name));
   }
 
   /**
@@ -268,7 +268,7 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
 
   /** Returns a service registry with a custom key prefix. No slash is appended to the prefix. */
   public ServiceRegistry registry(String prefix) {
-    return new ServiceRegistry(clusters.main(), Bytes.of(prefix));
+    return new ServiceRegistry(clusters::of, Bytes.of(prefix));
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.UnguardedLock;
@@ -12,22 +12,22 @@ final class LeasedLocks {
   private LeasedLocks() {}
 
   /** Takes a lock within a timeout; with zero, only if it is free now. */
-  static Optional<Hold> take(ClientContext core, String name, Duration wait, Duration ttl)
+  static Optional<Hold> take(LockContext context, String name, Duration wait, Duration ttl)
       throws InterruptedException {
     return take(
-        core,
+        context,
         name,
         LockOptions.defaults().ttl(ttl).maxWait(wait.isNegative() ? Duration.ZERO : wait));
   }
 
-  static Optional<Hold> take(ClientContext core, String name, LockOptions options)
+  static Optional<Hold> take(LockContext context, String name, LockOptions options)
       throws InterruptedException {
     Optional<HeldKey> taken =
         Acquisition.startBlocking(
-                core,
-                options.lock(core, name),
-                options.ownLease(core),
-                options.beginWait(core.clock()))
+                context,
+                options.lock(context.identity(), name),
+                options.ownLease(context.leasing()),
+                options.beginWait(context.clock()))
             .await();
     taken.ifPresent(UnguardedLock::ofHold);
     return taken.map(Hold::withOwnLease).map(options::limit);

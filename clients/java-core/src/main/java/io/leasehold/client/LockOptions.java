@@ -1,6 +1,8 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.ClientIdentity;
+import io.leasehold.client.internal.cluster.LeaseContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.WaitTimeout;
@@ -85,12 +87,12 @@ public final class LockOptions {
     return new LockOptions(ttl, maxWait, maxHold, isGuarding);
   }
 
-  LockSpec lock(ClientContext core, String name) {
-    return core.identity().lockSpec(WaitQueue.of(name), 0).guardingDatabase(guardsDatabase);
+  LockSpec lock(ClientIdentity identity, String name) {
+    return identity.lockSpec(WaitQueue.of(name), 0).guardingDatabase(guardsDatabase);
   }
 
-  LeaseSource ownLease(ClientContext core) {
-    return LeaseSource.own(core, ttl == null ? DEFAULT_TTL : ttl);
+  LeaseSource ownLease(LeaseContext leasing) {
+    return LeaseSource.own(leasing, ttl == null ? DEFAULT_TTL : ttl);
   }
 
   WaitTimeout beginWait(MonotonicClock clock) {

@@ -2,7 +2,7 @@ package io.leasehold.client;
 
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.EnclosingWork;
 import io.leasehold.client.internal.lock.GuardedWork;
@@ -18,17 +18,17 @@ import java.util.function.Function;
 /** Takes a lock with a lease of its own, runs work under it, and releases it. Serves one call. */
 final class LockedCall {
 
-  private final ClientContext core;
+  private final LockContext context;
   private final String name;
   private final LockOptions options;
   private final WaitTimeout timeout;
   private final EnclosingWork enclosing = EnclosingWork.ofThisThread();
 
-  LockedCall(ClientContext core, String name, LockOptions options) {
-    this.core = core;
+  LockedCall(LockContext context, String name, LockOptions options) {
+    this.context = context;
     this.name = name;
     this.options = options;
-    timeout = options.beginWait(core.clock());
+    timeout = options.beginWait(context.clock());
   }
 
   /** Runs the work on this thread. */
@@ -38,7 +38,7 @@ final class LockedCall {
     while (taken.isEmpty()) {
       PendingLock pending =
           Acquisition.startBlocking(
-              core, options.lock(core, name), options.ownLease(core), timeout);
+              context, options.lock(context.identity(), name), options.ownLease(context.leasing()), timeout);
       taken = usable(pending.await().orElseThrow(pending::whyNot));
     }
 
@@ -90,7 +90,7 @@ final class LockedCall {
 
   private void acquireFor(CompletableFuture<?> result, Consumer<Hold> next) {
     PendingLock pending =
-        Acquisition.start(core, options.lock(core, name), options.ownLease(core), timeout);
+        Acquisition.start(context, options.lock(context.identity(), name), options.ownLease(context.leasing()), timeout);
     var unusedStop = result.whenComplete((value, failure) -> pending.stop());
     enclosing.onStop(result, pending::stop);
     var unused =
@@ -111,7 +111,7 @@ final class LockedCall {
                     result.completeExceptionally(CallFutures.unwrapped(failure));
                   }
                 },
-                core.executors().lockResults());
+                context.executors().lockResults());
   }
 
   private <T> void begin(
@@ -135,6 +135,6 @@ final class LockedCall {
                     result.completeExceptionally(CallFutures.unwrapped(failure));
                   }
                 },
-                core.executors().lockResults());
+                context.executors().lockResults());
   }
 }

@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.Waits;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.EnclosingWork;
 import io.leasehold.client.internal.lock.GuardedWork;
@@ -47,14 +47,14 @@ final class MultiLockCall {
 
   /** Creates a call that takes each lock with a lease of its own. */
   MultiLockCall(
-      Function<String, ClientContext> clusters, Collection<String> names, LockOptions options) {
+      Function<String, LockContext> clusters, Collection<String> names, LockOptions options) {
     this(
         clusters.apply(sorted(names).get(0)).clock(),
         names,
         options,
         (call, name) -> {
-          ClientContext core = clusters.apply(name);
-          return Hold.withOwnLease(call.await(core, name, options.ownLease(core)));
+          LockContext context = clusters.apply(name);
+          return Hold.withOwnLease(call.await(context, name, options.ownLease(context.leasing())));
         });
   }
 
@@ -119,9 +119,9 @@ final class MultiLockCall {
   }
 
   /** Waits for a lock. Throws {@link LeaseLostException} as soon as an earlier one is lost. */
-  HeldKey await(ClientContext core, String name, LeaseSource leases) throws InterruptedException {
+  HeldKey await(LockContext context, String name, LeaseSource leases) throws InterruptedException {
     PendingLock pending =
-        Acquisition.startBlocking(core, options.lock(core, name), leases, timeout);
+        Acquisition.startBlocking(context, options.lock(context.identity(), name), leases, timeout);
     var unused = lost.thenRun(pending::stop);
     return pending.await().orElseThrow(() -> lost.isDone() ? lost.join().lost() : pending.whyNot());
   }

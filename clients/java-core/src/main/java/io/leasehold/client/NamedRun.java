@@ -1,5 +1,7 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.Scheduler;
+import io.leasehold.client.internal.cluster.ClientIdentity;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Put;
@@ -8,7 +10,7 @@ import io.leasehold.client.RunList.Line;
 import io.leasehold.client.ScheduledNames.Origin;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.ConfirmedWrites;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
@@ -184,11 +186,11 @@ public final class NamedRun {
   }
 
   private RecordedRun ownRecord() {
-    ClientContext core = held.core();
+    ClientIdentity identity = held.context().identity();
     return new RecordedRun(
         name,
-        core.identity().wallClock().now().truncatedTo(ChronoUnit.SECONDS),
-        core.identity().describeProcess());
+        identity.wallClock().now().truncatedTo(ChronoUnit.SECONDS),
+        identity.describeProcess());
   }
 
   private void store(RecordedRun own) {
@@ -198,18 +200,18 @@ public final class NamedRun {
   }
 
   private Optional<RecordedRun> addDespiteRefusals(RecordedRun own) {
-    ClientContext core = held.core();
-    long endNanos = core.clock().nanoTime() + core.kept().ttl(held.lease().kept()).toNanos();
+    Scheduler scheduler = held.context().scheduler();
+    long endNanos = scheduler.clock().nanoTime() + held.lease().ttl().toNanos();
     while (true) {
       try {
         return writeUnlessRecorded(stored -> recordWrites(stored, own));
       } catch (RefusedException e) {
-        if (!held.mayWrite() || core.clock().nanoTime() - endNanos >= 0) {
+        if (!held.mayWrite() || scheduler.clock().nanoTime() - endNanos >= 0) {
           throw new RefusedException(
               e.code(), "run " + name + " has succeeded, but may run again: " + e.getMessage(), e);
         }
         boolean unused =
-            CallFutures.await(core.scheduler().within(RETRY.toNanos(), held.released()));
+            CallFutures.await(scheduler.within(RETRY.toNanos(), held.released()));
       }
     }
   }
@@ -235,9 +237,9 @@ public final class NamedRun {
 
   private List<Operation> recordWrites(Stored stored, RecordedRun own) {
     // A closed client grants no lease. Keeping the record for ever is safe.
-    if (keep != null && !held.core().isClosed()) {
+    if (keep != null && !held.context().isClosed()) {
       return List.of(
-          new Put(ownKey, Bytes.of(Line.of(own).text()), held.core().leases().grant(keep).id()));
+          new Put(ownKey, Bytes.of(Line.of(own).text()), held.context().leasing().leases().grant(keep).id()));
     }
     Line line =
         origin
@@ -257,8 +259,8 @@ public final class NamedRun {
 
   private Stored read() {
     TxnResult read =
-        held.core()
-            .holderKeys()
+        held.context()
+            .leasing().holderKeys()
             .commit(
                 Txn.when()
                     .then(Read.of(KeyRange.of(key)), Read.of(KeyRange.of(ownKey)))

@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.Waits;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
@@ -30,7 +30,7 @@ final class PartitionWorker {
 
   private static final Duration RESTART = Duration.ofSeconds(1);
 
-  private final ClientContext core;
+  private final LockContext context;
   private final OwnedLease lease;
   private final String lock;
   private final int partition;
@@ -43,12 +43,12 @@ final class PartitionWorker {
   private volatile boolean isConsuming;
 
   PartitionWorker(
-      ClientContext core,
+      LockContext context,
       OwnedLease lease,
       String lock,
       int partition,
       PartitionConsumer consumer) {
-    this.core = core;
+    this.context = context;
     this.lease = lease;
     this.lock = lock;
     this.partition = partition;
@@ -61,9 +61,9 @@ final class PartitionWorker {
    * @param starter starts threads, which takes too long for the thread of the network
    */
   CompletableFuture<Boolean> start(Executor starter) {
-    LockSpec spec = core.identity().lockSpec(WaitQueue.of(lock), 0);
+    LockSpec spec = context.identity().lockSpec(WaitQueue.of(lock), 0);
     return Acquisition.start(
-            core, spec, LeaseSource.only(lease), WaitTimeout.of(core.clock(), Duration.ZERO))
+            context, spec, LeaseSource.only(lease), WaitTimeout.of(context.clock(), Duration.ZERO))
         .future()
         .thenApplyAsync(
             key -> {
@@ -82,7 +82,7 @@ final class PartitionWorker {
   private void startThread(HeldKey key) {
     held = key;
     Thread thread =
-        key.core().executors().threads().adopt(new Thread(() -> serve(key), "leasehold-" + lock));
+        key.context().executors().threads().adopt(new Thread(() -> serve(key), "leasehold-" + lock));
     var unusedRequest = key.handOvers().request().thenAccept(stop::complete);
     var unusedStop =
         stop.thenAccept(
@@ -96,7 +96,7 @@ final class PartitionWorker {
 
   private void unlessReturnedSoon(Runnable action) {
     var unused =
-        core.scheduler()
+        context.scheduler()
             .within(STOP_NANOS, returned)
             .thenAccept(
                 hasReturned -> {

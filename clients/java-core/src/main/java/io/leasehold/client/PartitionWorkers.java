@@ -3,7 +3,7 @@ package io.leasehold.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.api.partition.PartitionMap;
 import io.leasehold.client.internal.CallbackThreads;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.cluster.Retry;
 import io.leasehold.client.internal.lock.OwnedLease;
 import java.util.HashSet;
@@ -23,7 +23,7 @@ final class PartitionWorkers {
   /** Keeps a refusal from causing a flood of attempts. */
   private static final int RETRIES_AT_ONCE = 16;
 
-  private final ClientContext core;
+  private final LockContext context;
   private final String name;
   private final PartitionConsumer consumer;
   private final Runnable changed;
@@ -40,13 +40,13 @@ final class PartitionWorkers {
   private final Set<Integer> failed = new HashSet<>();
 
   /** {@code changed} runs when a partition may be started again. */
-  PartitionWorkers(ClientContext core, String name, PartitionConsumer consumer, Runnable changed) {
-    this.core = core;
+  PartitionWorkers(LockContext context, String name, PartitionConsumer consumer, Runnable changed) {
+    this.context = context;
     this.name = name;
     this.consumer = consumer;
     this.changed = changed;
-    retry = new Retry(core.scheduler(), "the partitions of " + name);
-    starter = CallbackThreads.single("leasehold-" + name + "-start", core.executors().threads());
+    retry = new Retry(context.scheduler(), "the partitions of " + name);
+    starter = CallbackThreads.single("leasehold-" + name + "-start", context.executors().threads());
   }
 
   /** Starts a partition, unless it has a worker or waits for its retry. */
@@ -56,7 +56,7 @@ final class PartitionWorkers {
     }
     PartitionWorker worker =
         new PartitionWorker(
-            core, lease, name + "/" + PartitionMap.LOCKS + number, number, consumer);
+            context, lease, name + "/" + PartitionMap.LOCKS + number, number, consumer);
     workers.put(number, worker);
     var unused =
         worker

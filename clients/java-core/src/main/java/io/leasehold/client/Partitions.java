@@ -6,7 +6,7 @@ import io.leasehold.api.partition.PartitionMap;
 import io.leasehold.api.partition.PartitionMap.Instance;
 import io.leasehold.api.partition.PartitionMap.Partition;
 import io.leasehold.client.internal.Waits;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.cluster.Retry;
 import io.leasehold.client.internal.lock.OwnedLease;
 import java.time.Duration;
@@ -49,12 +49,12 @@ public final class Partitions implements AutoCloseable {
     this.session = session;
     this.key = key;
     this.grace = grace;
-    ClientContext core = session.core();
-    this.retry = new Retry(core.scheduler(), "instance " + key.instance() + " of " + key.name());
-    this.workers = new PartitionWorkers(core, key.name(), consumer, changes::signal);
+    LockContext context = session.context();
+    this.retry = new Retry(context.scheduler(), "instance " + key.instance() + " of " + key.name());
+    this.workers = new PartitionWorkers(context, key.name(), consumer, changes::signal);
     this.cache =
         new WatchedPrefix(
-            core.observableKeys(), Bytes.of(key.name() + "/"), changes::signal, Runnable::run);
+            context.observableKeys(), Bytes.of(key.name() + "/"), changes::signal, Runnable::run);
     var unused = session.ended().thenRun(changes::signal);
     session.addDirect(
         event -> {
@@ -66,7 +66,7 @@ public final class Partitions implements AutoCloseable {
 
   /** Joins the instances of a name; without an instance name, under a unique one. */
   static Partitions start(
-      ClientContext core,
+      LockContext context,
       String name,
       int count,
       Duration ttl,
@@ -84,16 +84,16 @@ public final class Partitions implements AutoCloseable {
     if (grace.isNegative()) {
       throw new IllegalArgumentException("a grace must not be negative: " + grace);
     }
-    Session session = Session.open(core, ttl, OnLoss.GRANT_ANEW);
+    Session session = Session.open(context, ttl, OnLoss.GRANT_ANEW);
     try {
       long leaseId = session.leaseId();
       String client =
-          core.identity().name().isEmpty() ? "" : core.identity().name().replace('/', '-') + "-";
+          context.identity().name().isEmpty() ? "" : context.identity().name().replace('/', '-') + "-";
       InstanceKey key =
           new InstanceKey(
-              core.keys(),
-              core.holderKeys(),
-              core.leases(),
+              context.keys(),
+              context.leasing().holderKeys(),
+              context.leasing().leases(),
               name,
               instance == null ? client + Long.toHexString(leaseId) : instance,
               count);
@@ -103,7 +103,7 @@ public final class Partitions implements AutoCloseable {
       // An instance with another count may have joined in between.
       key.requireSameCount(key.readInstances(), leaseId);
       Partitions partitions = new Partitions(session, key, grace, consumer);
-      core.executors().threads().adopt(new Thread(partitions::run, "leasehold-" + name)).start();
+      context.executors().threads().adopt(new Thread(partitions::run, "leasehold-" + name)).start();
       return partitions;
     } catch (RuntimeException e) {
       session.close();
@@ -219,8 +219,8 @@ public final class Partitions implements AutoCloseable {
    * includes their time to stop, so it bounds how long a partition is not served.
    */
   private boolean reserve(List<PartitionWorker> holding) {
-    ClientContext core = session.core();
-    GrantedLease away = core.leases().grant(grace);
+    LockContext context = session.context();
+    GrantedLease away = context.leasing().leases().grant(grace);
     try {
       return Waits.await(all(holding, PartitionWorker::returned), away.ttl())
           && key.write(session.leaseId(), true, key.targets(key.map(cache.list())), away.id());

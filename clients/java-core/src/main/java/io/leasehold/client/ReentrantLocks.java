@@ -3,7 +3,7 @@ package io.leasehold.client;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
@@ -118,7 +118,7 @@ public final class ReentrantLocks implements LockCalls {
       // The acquisition would refuse the call only after its turn has come.
       EnclosingTransactions.requireNoneForLock(missing.get(0));
     }
-    return new MultiLockCall(session.core().clock(), missing, options, this::acquire)
+    return new MultiLockCall(session.context().clock(), missing, options, this::acquire)
         .run(
             taken -> {
               missing.forEach(name -> holds.put(name.substring(prefix.length()), taken.get(name)));
@@ -143,12 +143,12 @@ public final class ReentrantLocks implements LockCalls {
     LocalTurns.Turn turn = turns.join(name);
     if (!await(turn, owner, call.timeout.leftNanos())) {
       if (!turn.isHeldSafely()) {
-        requireAnswer(owner.core(), name);
+        requireAnswer(owner.context(), name);
       }
       throw new NotAcquiredException("lock " + name + " was not free within the wait");
     }
     try {
-      HeldKey key = call.await(owner.core(), name, owner.anyLease());
+      HeldKey key = call.await(owner.context(), name, owner.anyLease());
       Hold hold = Hold.of(key, key::release);
       turn.holder = hold;
       var unused = hold.givenBack().thenRun(turn::end);
@@ -157,7 +157,7 @@ public final class ReentrantLocks implements LockCalls {
       turn.end();
       // Without a wait, the lock is busy by the cluster's latest answer.
       if (e instanceof NotAcquiredException && !Duration.ZERO.equals(call.options.maxWait)) {
-        requireAnswer(owner.core(), name);
+        requireAnswer(owner.context(), name);
       }
       throw e;
     }
@@ -168,7 +168,7 @@ public final class ReentrantLocks implements LockCalls {
     if (turn.holder == null) {
       return turn.await(nanos);
     }
-    Future<?> warning = owner.core().scheduler().after(owner.ttl().toNanos(), turn::warnOfStage);
+    Future<?> warning = owner.context().scheduler().after(owner.ttl().toNanos(), turn::warnOfStage);
     try {
       return turn.await(nanos);
     } finally {
@@ -177,14 +177,14 @@ public final class ReentrantLocks implements LockCalls {
   }
 
   /** Throws during an outage, which a caller in a queue cannot tell from a busy lock. */
-  private static void requireAnswer(ClientContext core, String name) {
+  private static void requireAnswer(LockContext context, String name) {
     CompletableFuture<Boolean> isAnswered =
-        core.keys()
+        context.keys()
             .found(Read.of(KeyRange.of(WaitQueue.of(name).key(0, 0))))
             .handle(
                 (found, failure) ->
                     failure == null || CallFutures.unwrapped(failure) instanceof RefusedException);
-    if (!CallFutures.await(core.scheduler().within(PROBE_MAX.toNanos(), isAnswered))
+    if (!CallFutures.await(context.scheduler().within(PROBE_MAX.toNanos(), isAnswered))
         || !isAnswered.join()) {
       throw new UnavailableException(
           "no member answered at the end of the wait for lock " + name, null);

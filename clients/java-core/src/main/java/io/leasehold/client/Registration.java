@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.cluster.ObservedRange;
 import io.leasehold.client.internal.cluster.Retry;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public final class Registration implements AutoCloseable {
 
-  private final ClientContext core;
+  private final LockContext context;
   private final Bytes key;
   private final Session session;
   private final Retry retry;
@@ -55,28 +55,28 @@ public final class Registration implements AutoCloseable {
   private volatile boolean isClosed;
 
   private Registration(
-      ClientContext core,
+      LockContext context,
       Bytes key,
       Bytes value,
       Session session,
       long leaseId,
       long incarnation,
       long revision) {
-    this.core = core;
+    this.context = context;
     this.key = key;
     this.value = value;
     this.session = session;
     this.observed =
         new ObservedRange(
-            core.observableKeys(), KeyRange.of(key), new KeyListener(), Runnable::run);
-    this.retry = new Retry(core.scheduler(), "to write " + key);
+            context.observableKeys(), KeyRange.of(key), new KeyListener(), Runnable::run);
+    this.retry = new Retry(context.scheduler(), "to write " + key);
     this.registeredLease = leaseId;
     this.knownIncarnation = incarnation;
     this.knownRevision = revision;
     if (revision != 0) {
       follow(incarnation, revision);
     }
-    core.keys().keptKeys().add(key);
+    context.keys().keptKeys().add(key);
     session.addDirect(this::heard);
     if (session.leaseId() != leaseId) {
       // The lease was replaced or granted before this listener was added.
@@ -92,18 +92,18 @@ public final class Registration implements AutoCloseable {
   }
 
   /** Starts unregistered, and writes the key as soon as the cluster can be reached. */
-  static Registration startSoon(ClientContext core, Bytes key, Bytes value, Duration ttl) {
-    return new Registration(core, key, value, Session.start(core, ttl), 0, 0, 0);
+  static Registration startSoon(LockContext context, Bytes key, Bytes value, Duration ttl) {
+    return new Registration(context, key, value, Session.start(context, ttl), 0, 0, 0);
   }
 
-  static Registration start(ClientContext core, Bytes key, Bytes value, Duration ttl) {
-    Session session = Session.open(core, ttl, OnLoss.GRANT_ANEW);
+  static Registration start(LockContext context, Bytes key, Bytes value, Duration ttl) {
+    Session session = Session.open(context, ttl, OnLoss.GRANT_ANEW);
     long leaseId = session.leaseId();
     try {
-      long incarnation = core.incarnations().moves();
+      long incarnation = context.leasing().incarnations().moves();
       long revision =
-          CallFutures.await(core.keys().committed(write(key, value, leaseId))).revision();
-      return new Registration(core, key, value, session, leaseId, incarnation, revision);
+          CallFutures.await(context.keys().committed(write(key, value, leaseId))).revision();
+      return new Registration(context, key, value, session, leaseId, incarnation, revision);
     } catch (LeaseholdException e) {
       session.close();
       throw e;
@@ -186,9 +186,9 @@ public final class Registration implements AutoCloseable {
       now = value;
     }
     long leaseId = session.leaseId();
-    long incarnation = core.incarnations().moves();
+    long incarnation = context.leasing().incarnations().moves();
     var unused =
-        core.keys()
+        context.keys()
             .committed(write(key, now, leaseId))
             .whenComplete(
                 (result, failure) -> {
@@ -244,7 +244,7 @@ public final class Registration implements AutoCloseable {
   public void close() {
     synchronized (this) {
       if (!isClosed) {
-        core.keys().keptKeys().remove(key);
+        context.keys().keptKeys().remove(key);
       }
       isClosed = true;
     }

@@ -1,15 +1,16 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import java.util.function.Function;
+import io.leasehold.client.internal.cluster.LockContext;
 import java.time.Duration;
 
 /** Registers and discovers service instances under a common key prefix. */
 public final class ServiceRegistry {
-  private final ClientContext core;
+  private final Function<Bytes, LockContext> clusterOf;
   private final Bytes prefix;
 
-  ServiceRegistry(ClientContext core, Bytes prefix) {
-    this.core = core;
+  ServiceRegistry(Function<Bytes, LockContext> clusterOf, Bytes prefix) {
+    this.clusterOf = clusterOf;
     this.prefix = prefix;
   }
 
@@ -31,7 +32,7 @@ public final class ServiceRegistry {
    */
   public Registration register(ServiceInstance instance, Duration ttl) {
     Bytes key = prefixOf(instance.service()).plus(Bytes.of(instance.id()));
-    return Registration.start(core.at(key), key, Bytes.of(instance.value()), ttl);
+    return Registration.start(clusterOf.apply(key), key, Bytes.of(instance.value()), ttl);
   }
 
   /**
@@ -43,7 +44,7 @@ public final class ServiceRegistry {
    */
   public Registration registerSoon(ServiceInstance instance, Duration ttl) {
     Bytes key = prefixOf(instance.service()).plus(Bytes.of(instance.id()));
-    return Registration.startSoon(core.at(key), key, Bytes.of(instance.value()), ttl);
+    return Registration.startSoon(clusterOf.apply(key), key, Bytes.of(instance.value()), ttl);
   }
 
   /**
@@ -55,6 +56,6 @@ public final class ServiceRegistry {
    */
   public ServiceView discover(String service, ServiceListener listener) {
     Bytes keys = prefixOf(service);
-    return ServiceView.start(core.at(keys).observableKeys(), service, keys, listener);
+    return ServiceView.start(clusterOf.apply(keys).observableKeys(), service, keys, listener);
   }
 }

@@ -2,7 +2,7 @@ package io.leasehold.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.EventQueue;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
 import io.leasehold.client.internal.cluster.Retry;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class Session implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
-  private final ClientContext core;
+  private final LockContext context;
   private final OnLoss onLoss;
 
   /** Notified when there is a new lease, or there will be none. */
@@ -59,15 +59,15 @@ public final class Session implements AutoCloseable {
   private volatile boolean isClosed;
   private volatile boolean guardsDatabase = true;
 
-  private Session(ClientContext core, Duration ttl, OnLoss onLoss) {
-    this.core = core;
+  private Session(LockContext context, Duration ttl, OnLoss onLoss) {
+    this.context = context;
     this.ttl = ttl;
     this.onLoss = onLoss;
-    this.retry = new Retry(core.scheduler(), "a lease to a session that has none");
+    this.retry = new Retry(context.scheduler(), "a lease to a session that has none");
   }
 
-  private Session(ClientContext core, GrantedLease first, OnLoss onLoss) {
-    this(core, first.ttl(), onLoss);
+  private Session(LockContext context, GrantedLease first, OnLoss onLoss) {
+    this(context, first.ttl(), onLoss);
     keep(first);
   }
 
@@ -85,7 +85,7 @@ public final class Session implements AutoCloseable {
     }
 
     @Override
-    public Optional<CompletableFuture<Long>> leaseAt(ClientContext cluster, long leaseId) {
+    public Optional<CompletableFuture<Long>> leaseAt(LockContext cluster, long leaseId) {
       return leaseId == leaseId()
           ? Optional.of(clusterSessions.leaseAt(cluster))
           : Optional.empty();
@@ -95,27 +95,27 @@ public final class Session implements AutoCloseable {
   /**
    * Starts a session in the lost state, and obtains a lease as soon as the cluster is reachable.
    */
-  static Session start(ClientContext core, Duration ttl) {
+  static Session start(LockContext context, Duration ttl) {
     DeadlineRule.requireTtl(ttl);
-    Session session = new Session(core, ttl, OnLoss.GRANT_ANEW).endingWithClient();
+    Session session = new Session(context, ttl, OnLoss.GRANT_ANEW).endingWithClient();
     session.grantAnew();
     return session;
   }
 
-  static Session open(ClientContext core, Duration ttl, OnLoss onLoss) {
-    return new Session(core, core.leases().grant(ttl), onLoss).endingWithClient();
+  static Session open(LockContext context, Duration ttl, OnLoss onLoss) {
+    return new Session(context, context.leasing().leases().grant(ttl), onLoss).endingWithClient();
   }
 
   /** Opens a session like this one in another cluster, with a lease that was granted there. */
-  Session inCluster(ClientContext cluster, GrantedLease first) {
+  Session inCluster(LockContext cluster, GrantedLease first) {
     return new Session(cluster, first, onLoss).endingWithClient();
   }
 
   /** Ensures that this closes with the client, even if the client has just begun to close. */
   private Session endingWithClient() {
 
-    core.sessions().add(open);
-    if (core.isClosed()) {
+    context.leasing().sessions().add(open);
+    if (context.isClosed()) {
       end();
     }
     return this;
@@ -145,7 +145,7 @@ public final class Session implements AutoCloseable {
       return;
     }
     var unused =
-        core.leases()
+        context.leasing().leases()
             .granted(ttl)
             .whenComplete(
                 (granted, failure) -> {
@@ -153,7 +153,7 @@ public final class Session implements AutoCloseable {
                     retry.failed(failure, this::grantAnew);
                   } else {
                     retry.succeeded();
-                    core.scheduler().owner().execute(() -> begin(granted));
+                    context.scheduler().owner().execute(() -> begin(granted));
                   }
                 });
   }
@@ -164,7 +164,7 @@ public final class Session implements AutoCloseable {
       heard(new LeaseEvent.Granted(granted.id()));
       leaseChanged();
     } else {
-      core.leases().revoked(granted.id());
+      context.leasing().leases().revoked(granted.id());
     }
   }
 
@@ -172,7 +172,7 @@ public final class Session implements AutoCloseable {
   private synchronized boolean keep(GrantedLease granted) {
     if (!isClosed) {
       ttl = granted.ttl();
-      lease = OwnedLease.ofSession(core, granted, this::heard);
+      lease = OwnedLease.ofSession(context.leasing(), granted, this::heard);
     }
     return !isClosed;
   }
@@ -215,7 +215,7 @@ public final class Session implements AutoCloseable {
   }
 
   private boolean getsNoLease() {
-    return isClosed || core.isClosed() || !isGrantedAnew();
+    return isClosed || context.isClosed() || !isGrantedAnew();
   }
 
   private LeaseLostException noLease() {
@@ -233,7 +233,7 @@ public final class Session implements AutoCloseable {
    */
   public boolean awaitLease(Duration most) throws InterruptedException {
     grants.await(
-        () -> state() != LeaseState.LOST || getsNoLease(), WaitTimeout.of(core.clock(), most));
+        () -> state() != LeaseState.LOST || getsNoLease(), WaitTimeout.of(context.clock(), most));
     boolean hasLease = state() != LeaseState.LOST;
     if (!hasLease && getsNoLease()) {
       throw noLease();
@@ -241,8 +241,8 @@ public final class Session implements AutoCloseable {
     return hasLease;
   }
 
-  ClientContext core() {
-    return core;
+  LockContext context() {
+    return context;
   }
 
   /** Returns the newest lease; empty before the first. */
@@ -324,7 +324,7 @@ public final class Session implements AutoCloseable {
   /** Adds a listener for all future events of the session's leases. */
   public void addListener(LeaseListener listener) {
     listeners.add(
-        new Added(listener, new EventQueue<>(core.executors().leaseEvents(), listener::on)));
+        new Added(listener, new EventQueue<>(context.executors().leaseEvents(), listener::on)));
   }
 
   /**
@@ -362,7 +362,7 @@ public final class Session implements AutoCloseable {
         lease()
             .map(OwnedLease::whenLost)
             .orElse(CompletableFuture.completedFuture(LossReason.UNREACHABLE));
-    return core.executors().asLeaseEvent(clusterSessions.orLost(own));
+    return context.executors().asLeaseEvent(clusterSessions.orLost(own));
   }
 
   /**
@@ -378,7 +378,7 @@ public final class Session implements AutoCloseable {
   }
 
   LockSpec lockSpec(WaitQueue queue, long number) {
-    return core.identity().lockSpec(queue, number).guardingDatabase(guardsDatabase);
+    return context.identity().lockSpec(queue, number).guardingDatabase(guardsDatabase);
   }
 
   /** Returns the session in the cluster that owns a name; see {@link ClusterSessions#of}. */
@@ -450,7 +450,7 @@ public final class Session implements AutoCloseable {
     leaseChanged();
     var unused =
         revoked
-            .thenRun(() -> core.sessions().remove(open))
+            .thenRun(() -> context.leasing().sessions().remove(open))
             .runAfterBoth(elsewhere, () -> ended.complete(null));
     return ended;
   }

@@ -166,7 +166,7 @@ final class ClientSimulationTest {
       incarnationBegin += 1_000_000;
       restores++;
       member.restore(backup, incarnationBegin);
-      users.forEach(each -> each.core.incarnations().revisionFell(0, 0));
+      users.forEach(each -> each.context.leasing().incarnations().revisionFell(0, 0));
     } else if (lot < 520) {
       user.faults.silenceOne(user.network.streams(""));
     } else if (lot < 600) {

@@ -40,11 +40,11 @@ final class CloseUnderWorkTest {
   private final Step step = new Step();
 
   private LockedCall call() {
-    return new LockedCall(cluster.core, "l", LockOptions.defaults());
+    return new LockedCall(cluster.context, "l", LockOptions.defaults());
   }
 
   private Session session() {
-    return Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    return Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
   }
 
   private void awaitFree(String lock) {
@@ -63,18 +63,18 @@ final class CloseUnderWorkTest {
             switch (way) {
               case "withLock" -> call().run(step::run);
               case "async" -> call().runAsync(step::start);
-              case "lead" -> Leadership.start(cluster.core, "l", LeadOptions.defaults(), step::run);
+              case "lead" -> Leadership.start(cluster.context, "l", LeadOptions.defaults(), step::run);
               case "session" -> session().lock("l").runWhileHeld(step::run);
               default ->
                   call()
                       .run(
                           hold -> {
-                            cluster.core.close();
+                            cluster.client.close();
                             return step.run(hold);
                           });
             });
     Hold hold = step.begun.join();
-    cluster.core.close();
+    cluster.client.close();
     cluster.pass(Duration.ofSeconds(55));
 
     assertThat(cluster.queue("l/")).hasSize(1);
@@ -89,13 +89,13 @@ final class CloseUnderWorkTest {
   @Test
   void workThatHangsLosesItsRenewalsAfterAMinuteAndOtherLeasesAtOnce() {
     KeptLease other =
-        cluster.core.leases().keepAlive(cluster.core.leases().grant(TTL), event -> {});
+        cluster.context.leasing().leases().keepAlive(cluster.context.leasing().leases().grant(TTL), event -> {});
     BackgroundCall.start(() -> call().run(step::run));
     step.begun.join();
-    cluster.core.close();
+    cluster.client.close();
 
     assertThat(other.lossReason()).contains(LossReason.CLOSED);
-    assertThatThrownBy(() -> cluster.core.keys().get("k")).hasMessageContaining("closed");
+    assertThatThrownBy(() -> cluster.context.keys().get("k")).hasMessageContaining("closed");
     cluster.pass(Duration.ofSeconds(61));
     assertThat(cluster.member.leaseCount()).isOne();
     cluster.pause(TTL);
@@ -107,7 +107,7 @@ final class CloseUnderWorkTest {
   void theMaximumHoldStillApplies() {
     BackgroundCall.start(() -> call().run(hold -> step.run(hold.atMost(TTL))));
     step.begun.join();
-    cluster.core.close();
+    cluster.client.close();
     cluster.pass(TTL.multipliedBy(2));
 
     awaitFree("l");
@@ -126,7 +126,7 @@ final class CloseUnderWorkTest {
     CompletableFuture.allOf(step.begun, quick.begun).join();
     cluster.awaitThat("a waiter", () -> cluster.queue("busy/").size() == 2);
 
-    cluster.core.close();
+    cluster.client.close();
     quick.end.complete(true);
 
     awaitFree("quick");
@@ -146,7 +146,7 @@ final class CloseUnderWorkTest {
                             hold.once(
                                 "monday", job -> cluster.script(Kind.COMMIT).add(read::complete))));
     read.join();
-    cluster.core.close();
+    cluster.client.close();
     run.interrupt();
     read.join().serve();
 
@@ -158,9 +158,9 @@ final class CloseUnderWorkTest {
 
   @Test
   void aJobThatClosesItsOwnClientIsRecorded() throws Exception {
-    LeasedLocks.take(cluster.core, "l", TTL, TTL)
+    LeasedLocks.take(cluster.context, "l", TTL, TTL)
         .orElseThrow()
-        .once("monday", job -> cluster.core.close());
+        .once("monday", job -> cluster.client.close());
 
     assertThat(storedRuns()).startsWith("monday");
     awaitFree("l");

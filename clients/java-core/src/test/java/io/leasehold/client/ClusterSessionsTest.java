@@ -31,7 +31,7 @@ final class ClusterSessionsTest {
   void split() {
     var unused =
         KeyClusters.start(
-            "", Set.of("orders/"), prefix -> prefix.isEmpty() ? main.core : orders.core);
+            "", Set.of("orders/"), prefix -> prefix.isEmpty() ? main.client : orders.client);
   }
 
   @AfterEach
@@ -48,7 +48,7 @@ final class ClusterSessionsTest {
 
   @Test
   void lockIsTakenInTheClusterThatOwnsItsPrefix() throws Exception {
-    Session session = Session.open(main.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(main.context, TTL, OnLoss.STAY_LOST);
     assertThat(BackgroundCall.run(session.lock("nightly")::lockInterruptibly).get()).isTrue();
     assertThat(orders.asked(Kind.GRANT)).isZero();
     assertThat(BackgroundCall.run(session.lock("orders/42")::lockInterruptibly).get()).isTrue();
@@ -64,7 +64,7 @@ final class ClusterSessionsTest {
 
   @Test
   void aLossInOneClusterIsReportedAndAffectsOnlyItsLocks() throws Exception {
-    Session session = Session.open(main.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(main.context, TTL, OnLoss.STAY_LOST);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     session.addListener(heard::add);
     DistributedLock here = session.lock("nightly");
@@ -88,7 +88,7 @@ final class ClusterSessionsTest {
 
   @Test
   void lostLeaseIsReplacedInASecondaryCluster() throws Exception {
-    Session session = Session.open(main.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(main.context, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("orders/42");
     assertThat(BackgroundCall.run(lock::lockInterruptibly).get()).isTrue();
     orders.member.endLease(orders.queue("orders/").get(0).leaseId());
@@ -99,7 +99,7 @@ final class ClusterSessionsTest {
 
   @Test
   void aLeaseThatIsRefusedIsAskedForAgain() {
-    Session session = Session.open(main.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(main.context, TTL, OnLoss.STAY_LOST);
     orders.refuse(Kind.GRANT);
     assertThatThrownBy(() -> session.lock("orders/42")).isInstanceOf(RefusedException.class);
     assertThat(session.lock("orders/42")).isSameAs(session.lock("orders/42"));
@@ -108,13 +108,13 @@ final class ClusterSessionsTest {
 
   @Test
   void aKeyIsAttachedToTheLeaseInItsOwnCluster() throws Exception {
-    Session session = Session.open(main.core, TTL, OnLoss.STAY_LOST);
-    long there = main.core.sessions().leaseAt(orders.core, session.leaseId()).get();
+    Session session = Session.open(main.context, TTL, OnLoss.STAY_LOST);
+    long there = main.context.leasing().sessions().leaseAt(orders.context, session.leaseId()).get();
     assertThat(orders.hasLease(there)).isTrue();
-    assertThat(main.core.sessions().leaseAt(orders.core, 77).get()).isEqualTo(77);
+    assertThat(main.context.leasing().sessions().leaseAt(orders.context, 77).get()).isEqualTo(77);
     orders.member.endLease(there);
     pass(TTL);
-    assertThatThrownBy(() -> main.core.sessions().leaseAt(orders.core, session.leaseId()).get())
+    assertThatThrownBy(() -> main.context.leasing().sessions().leaseAt(orders.context, session.leaseId()).get())
         .isInstanceOf(ExecutionException.class)
         .hasCauseInstanceOf(LeaseLostException.class);
   }

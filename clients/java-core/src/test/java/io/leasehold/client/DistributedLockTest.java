@@ -37,7 +37,7 @@ final class DistributedLockTest {
   }
 
   private Session session(Duration ttl) {
-    return Session.open(cluster.core, ttl, OnLoss.STAY_LOST);
+    return Session.open(cluster.context, ttl, OnLoss.STAY_LOST);
   }
 
   /** Takes a lock on a thread of its own, which is not the test's. */
@@ -160,7 +160,7 @@ final class DistributedLockTest {
     assertThat(trying.get()).isFalse();
     BackgroundCall<Boolean> again = BackgroundCall.run(lock::lockInterruptibly);
     // Closing the client ends the wait.
-    cluster.core.close();
+    cluster.client.close();
     LeaseholdException failure = again.failure(LeaseholdException.class);
     assertThat(failure).isInstanceOfAny(LeaseLostException.class, UnavailableException.class);
   }
@@ -214,7 +214,7 @@ final class DistributedLockTest {
     hold(held);
     BackgroundCall<Boolean> waiting = BackgroundCall.run(session(TTL).lock("l")::lockInterruptibly);
     awaitWaiting();
-    cluster.core.close();
+    cluster.client.close();
     assertThat(waiting.failure(LeaseholdException.class)).isNotNull();
     assertThat(held.isHeldInSession()).isFalse();
   }

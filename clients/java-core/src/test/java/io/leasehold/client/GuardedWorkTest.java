@@ -25,7 +25,7 @@ final class GuardedWorkTest {
   private static final Duration UNTIL_RISK = Duration.ofMillis(4100);
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
-  private final Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+  private final Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
   private final DistributedLock lock = session.lock("l");
   private final CountDownLatch begun = new CountDownLatch(1);
   private final CountDownLatch noticed = new CountDownLatch(1);

@@ -39,7 +39,7 @@ final class HeldKeyTest {
   }
 
   private Session session() {
-    return Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    return Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
   }
 
   private void delete(DistributedLock lock) {
@@ -121,19 +121,19 @@ final class HeldKeyTest {
 
   @Test
   void holderCanBeFoundAndItsLockBroken() throws Exception {
-    assertThat(LockHolders.find(cluster.core.keys(), "l")).isEmpty();
-    assertThat(LockHolders.breakLock(cluster.core.keys(), "l")).isFalse();
+    assertThat(LockHolders.find(cluster.context.keys(), "l")).isEmpty();
+    assertThat(LockHolders.breakLock(cluster.context.keys(), "l")).isFalse();
     session.lock("l/inner").lock();
     DistributedLock lock = session.lock("l");
     lock.lock();
     DistributedLock next = session().lock("l");
     BackgroundCall<Boolean> waiting = BackgroundCall.run(next::lockInterruptibly);
-    LockHolder holder = LockHolders.find(cluster.core.keys(), "l").orElseThrow();
+    LockHolder holder = LockHolders.find(cluster.context.keys(), "l").orElseThrow();
     assertThat(holder.name()).isEqualTo("simulated");
     assertThat(holder.since()).isPresent();
     assertThat(holder.fencingToken()).isEqualTo(lock.fencingToken());
     assertThat(holder.leaseId()).isEqualTo(session.leaseId());
-    assertThat(LockHolders.breakLock(cluster.core.keys(), "l")).isTrue();
+    assertThat(LockHolders.breakLock(cluster.context.keys(), "l")).isTrue();
     assertThat(waiting.get()).isTrue();
     cluster.pass(SOON);
     assertThat(lock.isHeld()).isFalse();
@@ -143,7 +143,7 @@ final class HeldKeyTest {
   @Test
   void valueOfAForeignHolderIsUsedAsItsName() {
     cluster.member.put("l/1", "anything at all");
-    LockHolder holder = LockHolders.find(cluster.core.keys(), "l").orElseThrow();
+    LockHolder holder = LockHolders.find(cluster.context.keys(), "l").orElseThrow();
     assertThat(holder.name()).isEqualTo("anything at all");
     assertThat(holder.since()).isEmpty();
   }

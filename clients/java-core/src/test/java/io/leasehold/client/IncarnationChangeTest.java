@@ -40,7 +40,7 @@ final class IncarnationChangeTest {
   }
 
   private Session session() {
-    return Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    return Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
   }
 
   private void restore(MemoryStore backup) {
@@ -124,7 +124,7 @@ final class IncarnationChangeTest {
   @Test
   void releasedKeysOfEveryKindAreDeletedAndTheUsersOwnStay() throws Exception {
     String own = "workers/" + Long.toHexString(first.leaseId());
-    long unused = cluster.core.keys().put(Bytes.of(own), Bytes.empty(), first.leaseId());
+    long unused = cluster.context.keys().put(Bytes.of(own), Bytes.empty(), first.leaseId());
     first.lock("l").lock();
     List<Hold> holds =
         List.of(permit(first), first.readWriteLock("r").read(), first.readWriteLock("w").write());
@@ -138,7 +138,7 @@ final class IncarnationChangeTest {
 
   @Test
   void locksOfSessionsThatWereClosedAfterTheBackupAreFreeAtOnce() throws Exception {
-    Hold hold = LeasedLocks.take(cluster.core, "alone", Duration.ZERO, TTL).orElseThrow();
+    Hold hold = LeasedLocks.take(cluster.context, "alone", Duration.ZERO, TTL).orElseThrow();
     first.lock("closed").lock();
     second.lock("open").lock();
     MemoryStore backup = cluster.member.backup();
@@ -156,7 +156,7 @@ final class IncarnationChangeTest {
       first.lock("l" + i).unlock();
     }
     String own = "workers/" + Long.toHexString(first.leaseId());
-    long unused = cluster.core.keys().put(Bytes.of(own), Bytes.of("10.0.0.7"), first.leaseId());
+    long unused = cluster.context.keys().put(Bytes.of(own), Bytes.of("10.0.0.7"), first.leaseId());
     first.lock("last").lock();
     MemoryStore backup = cluster.member.backup();
     first.lock("last").unlock();
@@ -254,7 +254,7 @@ final class IncarnationChangeTest {
   void aRegistrationReturnsInAClusterWhoseRevisionsStartAgain() {
     cluster.restore(cluster.member.backup(), BUMPED);
     try (Registration registration =
-        Registration.start(cluster.core, Bytes.of("k"), Bytes.of("v"), TTL)) {
+        Registration.start(cluster.context, Bytes.of("k"), Bytes.of("v"), TTL)) {
       cluster.restore(new MemoryStore(), 1);
       cluster.pass(SOON);
       assertThat(cluster.entry("k")).isPresent();
@@ -267,7 +267,7 @@ final class IncarnationChangeTest {
     cluster.member.put("c/old", "");
     cluster.after(Kind.READ, () -> cluster.restore(new MemoryStore(), 100));
     try (KeyCache cache =
-        KeyCache.start(cluster.core.observableKeys(), Bytes.of("c/"), entries -> {})) {
+        KeyCache.start(cluster.context.observableKeys(), Bytes.of("c/"), entries -> {})) {
       cluster.pass(SOON);
       assertThat(cache.entries()).isEmpty();
     }

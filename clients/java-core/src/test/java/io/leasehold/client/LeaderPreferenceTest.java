@@ -36,9 +36,9 @@ final class LeaderPreferenceTest {
 
   private CompletableFuture<Boolean> takeAndRelease() {
     return Acquisition.start(
-            cluster.core,
-            cluster.core.identity().lockSpec(WaitQueue.of("l" + locks++), 0),
-            LeaseSource.own(cluster.core, TTL),
+            cluster.context,
+            cluster.context.identity().lockSpec(WaitQueue.of("l" + locks++), 0),
+            LeaseSource.own(cluster.context.leasing(), TTL),
             WaitTimeout.of(cluster.time, Duration.ZERO))
         .future()
         .thenCompose(held -> held.orElseThrow().releaseAsync(true));
@@ -66,7 +66,7 @@ final class LeaderPreferenceTest {
 
   @Test
   void onlyTheLockStreamFollowsEachLeaderAndKeepsHoldersAndWaiters() throws Exception {
-    Hold held = LeasedLocks.take(cluster.core, "kept", TTL, TTL).orElseThrow();
+    Hold held = LeasedLocks.take(cluster.context, "kept", TTL, TTL).orElseThrow();
     var waiter = cluster.takeAsync("kept", TTL, TTL);
     cluster.settle();
     long position = cluster.queue("kept/").get(1).createRevision();

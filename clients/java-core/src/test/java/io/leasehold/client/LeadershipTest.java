@@ -31,7 +31,7 @@ final class LeadershipTest {
   private final Queue<Term> terms = new ConcurrentLinkedQueue<>();
 
   private Leadership lead(HeldTask<Exception> work) {
-    return Leadership.start(cluster.core, "e", LeadOptions.defaults(), work);
+    return Leadership.start(cluster.context, "e", LeadOptions.defaults(), work);
   }
 
   private void work(Hold hold) throws ExecutionException {
@@ -98,7 +98,7 @@ final class LeadershipTest {
 
   @Test
   void anEmptyNameIsRefusedAtOnce() {
-    assertThatThrownBy(() -> Leadership.start(cluster.core, "", LeadOptions.defaults(), hold -> {}))
+    assertThatThrownBy(() -> Leadership.start(cluster.context, "", LeadOptions.defaults(), hold -> {}))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -171,7 +171,7 @@ final class LeadershipTest {
   void leaderAndStandbyEndWithTheirClient() throws Exception {
     List<Leadership> both = List.of(lead(this::work), lead(this::work));
     Term term = nextTerm();
-    cluster.core.close();
+    cluster.client.close();
     term.interrupted.join();
     assertThat(cluster.entry(term.hold.key().text())).isPresent();
     term.end.complete(null);

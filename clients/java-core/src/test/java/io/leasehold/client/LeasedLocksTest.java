@@ -29,7 +29,7 @@ final class LeasedLocksTest {
   }
 
   private Optional<Hold> take(Duration wait) throws InterruptedException {
-    return LeasedLocks.take(cluster.core, "l", wait, TTL);
+    return LeasedLocks.take(cluster.context, "l", wait, TTL);
   }
 
   private void awaitFree() {
@@ -132,7 +132,7 @@ final class LeasedLocksTest {
     CompletableFuture<Hold> begun = new CompletableFuture<>();
     CompletableFuture<Boolean> end = new CompletableFuture<>();
     CompletableFuture<Boolean> second =
-        new LockedCall(cluster.core, "l", options)
+        new LockedCall(cluster.context, "l", options)
             .runAsync(
                 hold -> {
                   begun.complete(hold);
@@ -144,7 +144,7 @@ final class LeasedLocksTest {
     first.close();
     Hold held = begun.get();
 
-    var third = new LockedCall(cluster.core, "l", options).runAsync(hold -> end);
+    var third = new LockedCall(cluster.context, "l", options).runAsync(hold -> end);
     cluster.awaitThat("the next waits", () -> cluster.hasWaiterBehind(held.key()));
     assertThat(third.cancel(false)).isTrue();
     end.complete(true);

@@ -61,11 +61,11 @@ final class LockRequestsTest {
   }
 
   private Session session() {
-    return Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    return Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
   }
 
   private Hold take(String name) throws InterruptedException {
-    return LeasedLocks.take(cluster.core, name, Duration.ZERO, TTL).orElseThrow();
+    return LeasedLocks.take(cluster.context, name, Duration.ZERO, TTL).orElseThrow();
   }
 
   private CompletableFuture<Optional<Hold>> begin(Duration wait, Duration ttl) {
@@ -76,7 +76,7 @@ final class LockRequestsTest {
 
   private CompletableFuture<?> beginCall() {
     CompletableFuture<?> call =
-        new LockedCall(cluster.core, "l", LockOptions.defaults().ttl(TTL))
+        new LockedCall(cluster.context, "l", LockOptions.defaults().ttl(TTL))
             .runAsync(hold -> new CompletableFuture<>());
     cluster.settle();
     return call;
@@ -115,7 +115,7 @@ final class LockRequestsTest {
   void waitsAndHoldsAreRecordedOnce() throws Exception {
     List<String> times = new CopyOnWriteArrayList<>();
     cluster
-        .core
+        .context
         .lockTimes()
         .add(
             new LockTimes.Recorder() {
@@ -147,7 +147,7 @@ final class LockRequestsTest {
   void aTryThatFindsTheLockTakenIsOneRequest() throws Exception {
     cluster.member.put("l/other", "");
 
-    assertThat(LeasedLocks.take(cluster.core, "l", Duration.ZERO, TTL)).isEmpty();
+    assertThat(LeasedLocks.take(cluster.context, "l", Duration.ZERO, TTL)).isEmpty();
     assertThat(session().lock("l").tryLock()).isFalse();
 
     assertThat(requests()).hasSize(2);
@@ -395,7 +395,7 @@ final class LockRequestsTest {
 
     cluster.pass(Duration.ofSeconds(30));
 
-    assertThat(LeasedLocks.take(cluster.core, "a", Duration.ZERO, TTL)).isEmpty();
+    assertThat(LeasedLocks.take(cluster.context, "a", Duration.ZERO, TTL)).isEmpty();
     assertThat(requests()).hasSize(1);
     assertThat(byRecipe.release()).isTrue();
   }
@@ -491,7 +491,7 @@ final class LockRequestsTest {
     delayNext();
     CompletableFuture<Optional<Hold>> taking = begin(LONG, TTL);
 
-    cluster.core.close();
+    cluster.client.close();
     deliverDelayed();
 
     assertThat(taking).failsWithin(Duration.ofSeconds(20));
@@ -506,7 +506,7 @@ final class LockRequestsTest {
         IntStream.range(0, 3000)
             .mapToObj(
                 i ->
-                    new LockedCall(cluster.core, "l" + i, LockOptions.defaults().ttl(TTL))
+                    new LockedCall(cluster.context, "l" + i, LockOptions.defaults().ttl(TTL))
                         .runAsync(
                             hold -> {
                               threads.add(Thread.currentThread());
@@ -526,7 +526,7 @@ final class LockRequestsTest {
     network.setReady(false);
     for (int i = 0; i < 200; i++) {
       var unused =
-          new LockedCall(cluster.core, "l" + i, LockOptions.defaults().ttl(TTL))
+          new LockedCall(cluster.context, "l" + i, LockOptions.defaults().ttl(TTL))
               .runAsync(
                   hold -> {
                     begun.countDown();

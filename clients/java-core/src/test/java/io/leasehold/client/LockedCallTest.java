@@ -37,7 +37,7 @@ final class LockedCallTest {
   private final CompletableFuture<String> stage = new CompletableFuture<>();
 
   private LockedCall call(LockOptions options) {
-    return new LockedCall(cluster.core, "l", options);
+    return new LockedCall(cluster.context, "l", options);
   }
 
   private CompletableFuture<String> work(Hold hold) {
@@ -46,7 +46,7 @@ final class LockedCallTest {
   }
 
   private Hold take() throws InterruptedException {
-    return LeasedLocks.take(cluster.core, "l", SOON, LockOptions.DEFAULT_TTL).orElseThrow();
+    return LeasedLocks.take(cluster.context, "l", SOON, LockOptions.DEFAULT_TTL).orElseThrow();
   }
 
   private void awaitFree() {
@@ -102,7 +102,7 @@ final class LockedCallTest {
 
   @Test
   void anErrorNamesWhatAProxySaid() {
-    cluster.core.connectAllowance().end();
+    cluster.context.connectAllowance().end();
     cluster.always(
         Kind.COMMIT, request -> request.fail(Status.UNAVAILABLE.withDescription("HTTP 503")));
     assertThatThrownBy(() -> call(DEFAULTS.maxWait(Duration.ofMillis(500))).run(hold -> true))
@@ -146,7 +146,7 @@ final class LockedCallTest {
         IntStream.range(0, 200)
             .mapToObj(
                 number ->
-                    new LockedCall(cluster.core, "l/" + number, DEFAULTS)
+                    new LockedCall(cluster.context, "l/" + number, DEFAULTS)
                         .runAsync(
                             hold -> {
                               working.incrementAndGet();
@@ -271,16 +271,16 @@ final class LockedCallTest {
     hold.put("l.last", "2");
     delayed.join().serveUnheard();
     hold.close();
-    assertThat(cluster.core.keys().getPrefix("l")).isEqualTo(Map.of("l.last", "2"));
+    assertThat(cluster.context.keys().getPrefix("l")).isEqualTo(Map.of("l.last", "2"));
   }
 
   @Test
   void theClusterRefusesThePutOfAHolderThatHasNotNoticedItsLoss() throws Exception {
     Hold hold = take();
-    cluster.core.keys().put("l.last", "theirs");
+    cluster.context.keys().put("l.last", "theirs");
     cluster.before(Kind.COMMIT, () -> cluster.member.delete(hold.key().text()));
     assertThatThrownBy(() -> hold.put("l.last", "ours")).isInstanceOf(LeaseLostException.class);
-    assertThat(cluster.core.keys().get("l.last")).contains("theirs");
+    assertThat(cluster.context.keys().get("l.last")).contains("theirs");
   }
 
   @Test

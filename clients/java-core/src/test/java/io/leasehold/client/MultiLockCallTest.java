@@ -23,7 +23,7 @@ final class MultiLockCallTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
 
   private MultiLockCall call(LockOptions options, String... names) {
-    return new MultiLockCall(name -> cluster.core, List.of(names), options);
+    return new MultiLockCall(name -> cluster.context, List.of(names), options);
   }
 
   private List<String> queuedNames() {

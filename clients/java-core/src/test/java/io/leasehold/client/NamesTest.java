@@ -19,7 +19,7 @@ final class NamesTest {
   private final Session session = session();
 
   private Session session() {
-    return Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    return Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
   }
 
   @Test
@@ -62,7 +62,7 @@ final class NamesTest {
     Hold outer = new TestCandidate(cluster, "e", "outer", TTL).nextTerm();
 
     assertThat(inner.isHeld() && outer.isHeld()).isTrue();
-    try (LeaderView view = LeaderView.start(cluster.core.observableKeys(), "e", leader -> {})) {
+    try (LeaderView view = LeaderView.start(cluster.context.observableKeys(), "e", leader -> {})) {
       assertThat(view.leader()).map(Leader::value).contains("outer");
     }
   }

@@ -23,7 +23,7 @@ final class NestedWorkTest {
   private final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
 
   private void withLock(String name, HeldTask<Exception> work) throws Exception {
-    new LockedCall(cluster.core, name, LockOptions.defaults())
+    new LockedCall(cluster.context, name, LockOptions.defaults())
         .run(
             hold -> {
               work.run(hold);
@@ -32,7 +32,7 @@ final class NestedWorkTest {
   }
 
   private Leadership lead(HeldTask<Exception> work) {
-    return Leadership.start(cluster.core, "outer", LeadOptions.defaults(), work);
+    return Leadership.start(cluster.context, "outer", LeadOptions.defaults(), work);
   }
 
   private void block(Hold hold) throws Exception {
@@ -160,7 +160,7 @@ final class NestedWorkTest {
     breakLock("outer");
 
     outer.failure(LeaseLostException.class);
-    assertThat(cluster.core.keys().get("inner.once/runs")).contains("");
+    assertThat(cluster.context.keys().get("inner.once/runs")).contains("");
     assertThat(RecordedLogs.lines(Level.WARN, "run monday of lock inner is not recorded"))
         .hasSize(1);
     assertThat(cluster.queue("inner/")).isEmpty();
@@ -169,11 +169,11 @@ final class NestedWorkTest {
   @Test
   void workThatHasEndedStopsNoAsynchronousCall() throws Exception {
     Hold outer =
-        new LockedCall(cluster.core, "outer", LockOptions.defaults())
+        new LockedCall(cluster.context, "outer", LockOptions.defaults())
             .run(
                 hold -> {
                   var unused =
-                      new LockedCall(cluster.core, "inner", LockOptions.defaults())
+                      new LockedCall(cluster.context, "inner", LockOptions.defaults())
                           .runAsync(
                               inner -> {
                                 begun.complete(inner);
@@ -187,13 +187,13 @@ final class NestedWorkTest {
   }
 
   private void await(String way, String name) throws Exception {
-    Session session = Session.open(cluster.core, Duration.ofSeconds(10), OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, Duration.ofSeconds(10), OnLoss.STAY_LOST);
     switch (way) {
       case "withLock" -> withLock(name, hold -> {});
       case "lock" -> session.lock(name).lock();
       case "permit" -> session.semaphore(name, 1).acquire();
       default ->
-          new LockedCall(cluster.core, name, LockOptions.defaults())
+          new LockedCall(cluster.context, name, LockOptions.defaults())
               .runAsync(hold -> mayEnd)
               .join();
     }
@@ -247,7 +247,7 @@ final class NestedWorkTest {
                             })))
         .isInstanceOf(CallInterruptedException.class);
 
-    assertThat(cluster.core.keys().get("outer.once/runs")).contains("");
+    assertThat(cluster.context.keys().get("outer.once/runs")).contains("");
   }
 
   @ParameterizedTest
@@ -270,7 +270,7 @@ final class NestedWorkTest {
                             })));
 
     assertThat(failure instanceof LeaseLostException).isEqualTo(looksAgain);
-    assertThat(cluster.core.keys().get("outer.once/runs").orElseThrow().isEmpty())
+    assertThat(cluster.context.keys().get("outer.once/runs").orElseThrow().isEmpty())
         .isEqualTo(looksAgain);
   }
 }

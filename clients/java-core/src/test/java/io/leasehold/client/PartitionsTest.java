@@ -67,7 +67,7 @@ final class PartitionsTest {
   }
 
   private Partitions start(String instance, int count, Duration grace, PartitionConsumer consumer) {
-    Partitions mine = Partitions.start(cluster.core, "p", count, TTL, instance, grace, consumer);
+    Partitions mine = Partitions.start(cluster.context, "p", count, TTL, instance, grace, consumer);
     started.add(mine);
     return mine;
   }
@@ -162,7 +162,7 @@ final class PartitionsTest {
     cluster.pass(TTL.multipliedBy(2));
     assertThat(a.owned()).containsExactly(0);
     assertThat(b.owned()).containsExactly(1);
-    try (Session other = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW)) {
+    try (Session other = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW)) {
       assertThat(other.lock("p/partitions/0").tryLock()).isFalse();
     }
     mayReturn.release();

@@ -25,7 +25,7 @@ final class RecipeTest {
   private final Session session = session(TTL);
 
   private Session session(Duration ttl) {
-    return Session.open(cluster.core, ttl, OnLoss.STAY_LOST);
+    return Session.open(cluster.context, ttl, OnLoss.STAY_LOST);
   }
 
   private static void hold(DistributedLock lock) throws Exception {
@@ -196,9 +196,9 @@ final class RecipeTest {
 
   @Test
   void acquireDuringAnOutageFailsAndLeavesNoLeaseOrEntry() throws Exception {
-    cluster.core.connectAllowance().end();
+    cluster.context.connectAllowance().end();
     cluster.fallSilent();
-    assertThat(BackgroundCall.start(() -> LeasedLocks.take(cluster.core, "l", SHORT, TTL)).get())
+    assertThat(BackgroundCall.start(() -> LeasedLocks.take(cluster.context, "l", SHORT, TTL)).get())
         .isEmpty();
     cluster.speak();
     assertThat(cluster.asked(Kind.REVOKE)).isEqualTo(1);

@@ -22,7 +22,7 @@ final class ReentrantLocksTest {
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session =
-      Session.open(cluster.core, Duration.ofSeconds(10), OnLoss.GRANT_ANEW);
+      Session.open(cluster.context, Duration.ofSeconds(10), OnLoss.GRANT_ANEW);
   private final ReentrantLocks locks = new ReentrantLocks(session, "app-");
 
   @AfterEach

@@ -26,7 +26,7 @@ final class RefusalTest {
   private static final Bytes KEY = Bytes.of("k");
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
-  private final KeyValue keys = cluster.core.keys();
+  private final KeyValue keys = cluster.context.keys();
 
   private void put() {
     long unused = keys.put(KEY, KEY, 0);
@@ -133,7 +133,7 @@ final class RefusalTest {
   @Test
   void anOutageIsLoggedWhenItBeginsAndWhenItIsOver() {
     cluster.fallSilent();
-    Session session = Session.start(cluster.core, Duration.ofSeconds(5));
+    Session session = Session.start(cluster.context, Duration.ofSeconds(5));
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT.multipliedBy(3));
     assertThat(RecordedLogs.lines(Level.WARN, "does not answer"))
         .singleElement()

@@ -19,7 +19,7 @@ final class RegistrationTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
 
   private Registration register() {
-    return new ServiceRegistry(cluster.core, Bytes.of("services/"))
+    return new ServiceRegistry(key -> cluster.context, Bytes.of("services/"))
         .register(new ServiceInstance("web", "1", "a"), TTL);
   }
 
@@ -168,7 +168,7 @@ final class RegistrationTest {
   void aRegistrationMayBeginBeforeTheCluster() {
     cluster.fallSilent();
     Registration registration =
-        new ServiceRegistry(cluster.core, Bytes.of("services/"))
+        new ServiceRegistry(key -> cluster.context, Bytes.of("services/"))
             .registerSoon(new ServiceInstance("web", "1", "a"), TTL);
     assertThat(registration.isRegistered()).isFalse();
     registration.update("b");
@@ -186,7 +186,7 @@ final class RegistrationTest {
     cluster.refuse(Kind.COMMIT);
     cluster.refuse(Kind.COMMIT);
     Registration registration =
-        Registration.startSoon(cluster.core, Bytes.of("refused"), Bytes.of("a"), TTL);
+        Registration.startSoon(cluster.context, Bytes.of("refused"), Bytes.of("a"), TTL);
     cluster.pass(Duration.ofSeconds(2));
     assertThat(registration.isRegistered()).isTrue();
     assertThat(RecordedLogs.lines(Level.WARN, "to write refused")).hasSize(1);

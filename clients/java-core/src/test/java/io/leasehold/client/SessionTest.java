@@ -30,7 +30,7 @@ final class SessionTest {
 
   @Test
   void stayLostSessionGetsNoNewLease() {
-    Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     session.addListener(heard::add);
     cluster.member.endLease(session.leaseId());
@@ -43,7 +43,7 @@ final class SessionTest {
 
   @Test
   void sessionGetsANewLeaseRightAfterAnOutage() {
-    Session session = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     session.addListener(heard::add);
     long before = session.leaseId();
@@ -63,7 +63,7 @@ final class SessionTest {
 
   @Test
   void aLeaseThatIsGrantedToAClosedSessionIsRevoked() {
-    Session session = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW);
     long first = session.leaseId();
     cluster.member.endLease(first);
     cluster.before(Kind.GRANT, cluster::fallSilent);
@@ -80,7 +80,7 @@ final class SessionTest {
 
   @Test
   void closeRevokesTheLeaseAndNotifiesListeners() {
-    Session session = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     session.addListener(heard::add);
     session.close();
@@ -94,9 +94,9 @@ final class SessionTest {
 
   @Test
   void aClientThatIsClosedFirstRevokesWhatItsSessionsHold() throws Exception {
-    Session session = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW);
     boolean unused = BackgroundCall.run(session.lock("l")::lockInterruptibly).get();
-    cluster.core.close();
+    cluster.client.close();
     assertThat(cluster.hasLease(session.leaseId())).isFalse();
     assertThat(cluster.queue("l/")).isEmpty();
     assertThat(session.lossReason()).contains(LossReason.CLOSED);
@@ -106,7 +106,7 @@ final class SessionTest {
 
   @Test
   void anInterruptedThreadClosesItsSessionAndStaysInterrupted() throws Exception {
-    Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
     cluster.before(Kind.REVOKE, cluster::fallSilent);
     BackgroundCall<String> working =
         BackgroundCall.start(
@@ -125,7 +125,7 @@ final class SessionTest {
   /** The next holder would begin beside it otherwise. */
   @Test
   void aLeaseIsRevokedWhenTheWorkUnderItHasStopped() throws Exception {
-    Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
     SlowStop slow = new SlowStop();
     BackgroundCall<Boolean> working =
         BackgroundCall.run(() -> session.lock("l").runWhileHeld(own -> slow.work()));
@@ -138,7 +138,7 @@ final class SessionTest {
 
   @Test
   void leaseLossAndRecoveryAreLogged() {
-    Session session = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW);
     int warnings = RecordedLogs.lines(Level.WARN, "lease " + hex(session)).size();
     long lost = session.leaseId();
     cluster.member.endLease(lost);
@@ -155,7 +155,7 @@ final class SessionTest {
   @Test
   void aSessionMayBeginBeforeTheCluster() {
     cluster.fallSilent();
-    Session session = Session.start(cluster.core, TTL);
+    Session session = Session.start(cluster.context, TTL);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     session.addListener(heard::add);
     assertThat(session.state()).isEqualTo(LeaseState.LOST);
@@ -173,7 +173,7 @@ final class SessionTest {
 
   @Test
   void tryLockThroughOutagesSurvivesALeaseLoss() throws Exception {
-    Session session = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("l");
     cluster.fallSilent();
     cluster.pass(Duration.ofMinutes(1));
@@ -189,7 +189,7 @@ final class SessionTest {
 
   @Test
   void aHolderThatLostTheLockFailsWithoutWaitingForAnotherLease() throws Exception {
-    Session session = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("l");
     assertThat(lock.tryLockThroughOutages(Duration.ZERO)).isTrue();
     assertThat(lock.tryLockThroughOutages(Duration.ofHours(1))).isTrue();
@@ -206,7 +206,7 @@ final class SessionTest {
   @Test
   void noCallerWaitsForALeaseThatWillNeverBeGranted() throws Exception {
     cluster.fallSilent();
-    Session session = Session.start(cluster.core, TTL);
+    Session session = Session.start(cluster.context, TTL);
     BackgroundCall<Boolean> waiting =
         BackgroundCall.start(() -> session.awaitLease(Duration.ofDays(1)));
     session.close();
@@ -216,7 +216,7 @@ final class SessionTest {
   @Test
   void aSessionThatNeverHadALeaseIsClosed() {
     cluster.fallSilent();
-    Session session = Session.start(cluster.core, TTL);
+    Session session = Session.start(cluster.context, TTL);
     session.close();
     cluster.speak();
     cluster.pass(Duration.ofMinutes(1));
@@ -229,7 +229,7 @@ final class SessionTest {
   void slowListenerMayMissRenewalsButNotALoss() {
     Queue<Runnable> late = new ConcurrentLinkedQueue<>();
     cluster.tellOfLeasesOn(late::add);
-    Session session = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     session.addListener(heard::add);
     long lost = session.leaseId();
@@ -244,7 +244,7 @@ final class SessionTest {
   void rejectedGrantLogsOneWarning() {
     cluster.refuse(Kind.GRANT);
     cluster.refuse(Kind.GRANT);
-    Session session = Session.start(cluster.core, TTL);
+    Session session = Session.start(cluster.context, TTL);
     cluster.pass(Duration.ofSeconds(2));
     assertThat(session.state()).isEqualTo(LeaseState.ALIVE);
     assertThat(RecordedLogs.lines(Level.WARN, "refuses a lease to a session")).hasSize(1);
@@ -256,14 +256,14 @@ final class SessionTest {
   void aSessionThatOpensWhileItsClientClosesIsClosed() {
     // The close waits for this, as for another session's revoke.
     CompletableFuture<Void> revoked = new CompletableFuture<>();
-    cluster.core.sessions().add(() -> revoked);
+    cluster.context.leasing().sessions().add(() -> revoked);
     cluster.after(
         Kind.GRANT,
         () -> {
-          var unused = BackgroundCall.run(cluster.core::close);
-          cluster.awaitThat("it closes", cluster.core::isClosed);
+          var unused = BackgroundCall.run(cluster.client::close);
+          cluster.awaitThat("it closes", cluster.context::isClosed);
         });
-    Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
     assertThat(session.state()).isEqualTo(LeaseState.LOST);
     assertThat(cluster.hasLease(session.leaseId())).isFalse();
   }
@@ -271,7 +271,7 @@ final class SessionTest {
   /** The cluster knows that a lease is gone before its holder does. */
   @Test
   void lockRetriesBackOffWhileTheLeaseIsGone() throws Exception {
-    Session session = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("l");
     cluster.member.endLease(session.leaseId());
     BackgroundCall<Boolean> taking =
@@ -291,7 +291,7 @@ final class SessionTest {
 
   @Test
   void aRemovedListenerReceivesNoMoreEvents() {
-    Session session = Session.open(cluster.core, TTL, OnLoss.GRANT_ANEW);
+    Session session = Session.open(cluster.context, TTL, OnLoss.GRANT_ANEW);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     LeaseListener listener = heard::add;
     session.addListener(listener);
@@ -304,7 +304,7 @@ final class SessionTest {
 
   @Test
   void lossCompletesTheLostFutures() throws Exception {
-    Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
     Hold permit = session.semaphore("s", 2).acquire();
     Hold other = session.semaphore("s", 2).acquire();
     CompletableFuture<LossReason> lost = session.lost();
@@ -322,7 +322,7 @@ final class SessionTest {
 
   @Test
   void namesOfLocksAreForgottenUnlessTheyAreHeld() {
-    Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
     session.lock("held").lock();
     for (int i = 0; i < 10_000; i++) {
       assertThat(session.lock("message-group-" + i).isHeld()).isFalse();
@@ -339,7 +339,7 @@ final class SessionTest {
 
   @Test
   void closingALostSessionSendsNoRequest() {
-    Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
     cluster.pause(TTL);
     session.close();
     assertThat(cluster.asked(Kind.REVOKE)).isZero();
@@ -347,7 +347,7 @@ final class SessionTest {
 
   @Test
   void closingDoesNotFailBecauseTheLeaseIsGone() {
-    Session session = Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
     cluster.member.endLease(session.leaseId());
     session.close();
     assertThat(session.state()).isEqualTo(LeaseState.LOST);
@@ -356,7 +356,7 @@ final class SessionTest {
   /** Each partition is one piece of work, and asks at its end whether it was the last. */
   @Test
   void closingLooksAtEachPieceOfWorkAFewTimesOnly() {
-    OwnedLease lease = Session.open(cluster.core, TTL, OnLoss.STAY_LOST).lease().orElseThrow();
+    OwnedLease lease = Session.open(cluster.context, TTL, OnLoss.STAY_LOST).lease().orElseThrow();
     AtomicInteger looks = new AtomicInteger();
     List<CompletableFuture<Void>> all =
         Stream.generate(CompletableFuture<Void>::new).limit(3000).toList();

@@ -34,7 +34,7 @@ final class SharedHoldsTest {
   }
 
   private Session session() {
-    return Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    return Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
   }
 
   private void awaitWaiters(int count) {

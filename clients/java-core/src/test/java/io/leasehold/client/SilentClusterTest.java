@@ -29,7 +29,7 @@ final class SilentClusterTest {
   }
 
   private Session session() {
-    return Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    return Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
   }
 
   @Test
@@ -56,7 +56,7 @@ final class SilentClusterTest {
 
   @Test
   void aLockIsTriedForNoLongerThanTheCallerAllows() throws Exception {
-    cluster.core.connectAllowance().end();
+    cluster.context.connectAllowance().end();
     DistributedLock lock = session.lock("l");
     cluster.fallSilent();
     assertThat(BackgroundCall.start(() -> lock.tryLock(SHORT)).get()).isFalse();
@@ -69,7 +69,7 @@ final class SilentClusterTest {
 
   @Test
   void aPermitIsTriedForNoLongerThanTheCallerAllows() throws Exception {
-    cluster.core.connectAllowance().end();
+    cluster.context.connectAllowance().end();
     cluster.fallSilent();
     assertThat(BackgroundCall.start(() -> session.semaphore("s", 1).tryAcquire(SHORT)).get())
         .isEmpty();

@@ -21,11 +21,11 @@ final class SilentLossesTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
 
   private Session session() {
-    return Session.open(cluster.core, TTL, OnLoss.STAY_LOST);
+    return Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
   }
 
   private Hold take(String name) throws InterruptedException {
-    return LeasedLocks.take(cluster.core, name, Duration.ZERO, TTL).orElseThrow();
+    return LeasedLocks.take(cluster.context, name, Duration.ZERO, TTL).orElseThrow();
   }
 
   /** Stands for a channel whose disk hangs: an interrupt closes it, and waits for its I/O. */
@@ -93,9 +93,9 @@ final class SilentLossesTest {
   @Test
   void aPutOnAKeptKeyIsRefusedUntilItIsClosed() throws Exception {
     Bytes key = Bytes.of("workers/7");
-    KeyValue keys = cluster.core.keys();
+    KeyValue keys = cluster.context.keys();
     Hold hold = take("a");
-    try (Registration kept = Registration.start(cluster.core, key, Bytes.of("old"), TTL)) {
+    try (Registration kept = Registration.start(cluster.context, key, Bytes.of("old"), TTL)) {
       assertThatThrownBy(() -> keys.put(key, key)).hasMessageContaining("Registration.update");
       assertThatThrownBy(() -> hold.put(key, key)).hasMessageContaining("Registration.update");
       assertThatThrownBy(() -> keys.commit(Txn.when().then(new Operation.Put(key, key, 0))))
@@ -108,7 +108,7 @@ final class SilentLossesTest {
   @Test
   void oneHoldOfSeveralWritesNothingOnceAnotherIsGone() {
     MultiLockCall call =
-        new MultiLockCall(name -> cluster.core, List.of("a", "b"), LockOptions.defaults());
+        new MultiLockCall(name -> cluster.context, List.of("a", "b"), LockOptions.defaults());
     assertThatThrownBy(
             () ->
                 call.run(
@@ -135,12 +135,12 @@ final class SilentLossesTest {
     take("a").close();
     session().close();
     cluster.settle();
-    assertThat(cluster.core.statistics().leasesLost().values()).allMatch(count -> count == 0);
+    assertThat(cluster.client.statistics().leasesLost().values()).allMatch(count -> count == 0);
     Session lost = session();
     cluster.pause(TTL.multipliedBy(2));
     cluster.passUntil("the lease is lost", () -> lost.lossReason().isPresent());
     assertThat(
-            cluster.core.statistics().leasesLost().values().stream()
+            cluster.client.statistics().leasesLost().values().stream()
                 .mapToLong(count -> count)
                 .sum())
         .isOne();

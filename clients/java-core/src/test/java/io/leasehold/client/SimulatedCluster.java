@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.WaitTimeout;
@@ -54,7 +55,8 @@ final class SimulatedCluster implements AutoCloseable {
   final VirtualTime time = new VirtualTime();
   final SimulatedMember member = new SimulatedMember(time);
   final SimulatedNetwork network;
-  final ClientContext core;
+  final ClientContext client;
+  final LockContext context;
 
   private final List<ExecutorService> threads = new ArrayList<>();
   private final AtomicLong submitted = new AtomicLong();
@@ -88,7 +90,8 @@ final class SimulatedCluster implements AutoCloseable {
             leaseEvents,
             task -> leaseEvents.execute(task),
             task -> daemon("waiting").newThread(task).start());
-    core = network.client(executors, () -> 0.5, new AtomicLong(0x10000)::incrementAndGet);
+    client = network.client(executors, () -> 0.5, new AtomicLong(0x10000)::incrementAndGet);
+    context = client.locks();
   }
 
   private Executor thread(String name) {
@@ -140,9 +143,9 @@ final class SimulatedCluster implements AutoCloseable {
   /** Acquires a lock without a thread that waits, so that requests are sent in the test's order. */
   CompletableFuture<Optional<Hold>> takeAsync(String name, Duration wait, Duration ttl) {
     return Acquisition.start(
-            core,
-            core.identity().lockSpec(WaitQueue.of(name), 0),
-            LeaseSource.own(core, ttl),
+            context,
+            context.identity().lockSpec(WaitQueue.of(name), 0),
+            LeaseSource.own(context.leasing(), ttl),
             WaitTimeout.of(time, wait))
         .future()
         .thenApply(held -> held.map(Hold::withOwnLease));
@@ -301,9 +304,9 @@ final class SimulatedCluster implements AutoCloseable {
     CompletableFuture.runAsync(
             () -> {
               member.restore(backup, revision);
-              core.incarnations().revisionFell(0, 0);
+              context.leasing().incarnations().revisionFell(0, 0);
             },
-            core.scheduler().owner())
+            context.scheduler().owner())
         .join();
   }
 

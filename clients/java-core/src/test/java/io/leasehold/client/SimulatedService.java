@@ -39,7 +39,7 @@ final class SimulatedService {
 
   private void serve() {
     Leadership leadership =
-        Leadership.start(user.core, "g/leader", LeadOptions.defaults().ttl(TTL), this::lead);
+        Leadership.start(user.context, "g/leader", LeadOptions.defaults().ttl(TTL), this::lead);
     try (leadership) {
       while (!isClosed) {
         processOrder(new CompletableFuture<>());
@@ -66,7 +66,7 @@ final class SimulatedService {
       throws InterruptedException, ExecutionException {
     String name = "g/order-" + random.nextInt(3);
     try {
-      new LockedCall(user.core, name, LockOptions.defaults().ttl(TTL))
+      new LockedCall(user.context, name, LockOptions.defaults().ttl(TTL))
           .<Boolean, ExecutionException>run(
               hold -> step(CompletableFuture.anyOf(outerStop, track(name, hold))));
     } catch (LeaseLostException | RefusedException | InterruptedException e) {

@@ -3,6 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.Acquisition;
 import io.leasehold.client.internal.lock.Campaign;
 import io.leasehold.client.internal.lock.HeldKey;
@@ -44,7 +45,8 @@ final class SimulatedUser {
 
   final RandomFaults faults;
   final SimulatedNetwork network;
-  final ClientContext core;
+  final ClientContext client;
+  final LockContext context;
   final Session session;
 
   final Registration registration;
@@ -99,17 +101,18 @@ final class SimulatedUser {
             task -> (hasStarted ? time : (Executor) Runnable::run).execute(task),
             this::sent);
     network.hasLockService = random.nextInt(4) > 0 || needsLockService;
-    core =
+    client =
         network.client(
             new SimulatedNetwork.Threads(time, time, time, time),
             random::nextDouble,
             () -> random.nextLong(1L << 32, Long.MAX_VALUE));
-    cache = KeyCache.start(core.observableKeys(), Bytes.of("r/"), entries -> {});
+    context = client.locks();
+    cache = KeyCache.start(context.observableKeys(), Bytes.of("r/"), entries -> {});
     hasStarted = true;
-    session = Session.start(core, ttl());
-    registration = Registration.startSoon(core, Bytes.of("r/" + number), Bytes.of("up"), ttl());
+    session = Session.start(context, ttl());
+    registration = Registration.startSoon(context, Bytes.of("r/" + number), Bytes.of("up"), ttl());
     LockSpec candidate = new LockSpec(ELECTION, 0, Bytes.of("me"), 0, 0, true);
-    new Campaign(core, candidate, LeaseSource.own(core, ttl()), this::lead).start();
+    new Campaign(context, candidate, LeaseSource.own(context.leasing(), ttl()), this::lead).start();
   }
 
   private void sent(Request request) {
@@ -153,7 +156,7 @@ final class SimulatedUser {
       WaitQueue queue = WaitQueue.of(name);
       if (busy.add(queue)) {
         var unused =
-            new LockedCall(core, name, LockOptions.defaults())
+            new LockedCall(context, name, LockOptions.defaults())
                 .runAsync(CompletableFuture::completedFuture)
                 .whenComplete((hold, failure) -> busy.remove(queue));
       }
@@ -168,19 +171,19 @@ final class SimulatedUser {
     }
     boolean isExclusive = queue.mode() == Mode.EXCLUSIVE;
     LeaseSource leases =
-        List.of(session.currentLease(), session.anyLease(), LeaseSource.own(core, ttl()))
+        List.of(session.currentLease(), session.anyLease(), LeaseSource.own(context.leasing(), ttl()))
             .get(random.nextInt(isExclusive ? 3 : 2));
     Duration wait = Duration.ofSeconds(List.of(0, 1, 30).get(random.nextInt(3)));
     long endNanos = time.nanoTime() + wait.toNanos();
     var result =
         Acquisition.start(
-                core,
-                core.identity().lockSpec(queue, isExclusive ? 0 : session.nextHold()),
+                context,
+                context.identity().lockSpec(queue, isExclusive ? 0 : session.nextHold()),
                 leases,
-                WaitTimeout.of(core.clock(), wait))
+                WaitTimeout.of(context.clock(), wait))
             .future();
     if (!wait.isZero()) {
-      Duration longest = Collections.max(List.of(wait, core.connectAllowance().time()));
+      Duration longest = Collections.max(List.of(wait, context.connectAllowance().time()));
       time.after(
           longest.plusSeconds(1).toNanos(),
           () -> assertThat(result).as("a wait ends on time").isDone());
@@ -218,7 +221,7 @@ final class SimulatedUser {
       return;
     }
     var result =
-        new LockedCall(core, queue.name().text(), LockOptions.defaults().ttl(ttl()))
+        new LockedCall(context, queue.name().text(), LockOptions.defaults().ttl(ttl()))
             .runAsync(
                 hold -> {
                   uses.add(new Use(queue, hold, time.nanoTime()));

@@ -46,7 +46,7 @@ final class SlowAndSilentCallsTest {
 
   private void watch() {
     Watcher unused =
-        cluster.core.observableKeys().watches().watch(KeyRange.of(Bytes.of("k")), 0, events::add);
+        cluster.context.observableKeys().watches().watch(KeyRange.of(Bytes.of("k")), 0, events::add);
   }
 
   @ParameterizedTest
@@ -109,7 +109,7 @@ final class SlowAndSilentCallsTest {
 
   @Test
   void aSessionLocksAndWatchesWorkWhenEachResponseIsLate() throws Exception {
-    Session session = Session.open(cluster.core, Duration.ofSeconds(10), OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, Duration.ofSeconds(10), OnLoss.STAY_LOST);
     watch();
     network.latency = LATE;
     cluster.pass(TTL);
@@ -124,7 +124,7 @@ final class SlowAndSilentCallsTest {
 
   @Test
   void aSlowStreamGoesOnRenewingWhileOtherConnectionsAreNotReady() {
-    Session session = Session.open(cluster.core, Duration.ofSeconds(10), OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, Duration.ofSeconds(10), OnLoss.STAY_LOST);
     cluster.settle();
     network.latency = LATE;
     network.isConnecting = true;
@@ -153,7 +153,7 @@ final class SlowAndSilentCallsTest {
   void aLateResponseToACallCountsFromItsOwnRequest() {
     network.latency = LATE;
     long sentNanos = cluster.time.nanoTime();
-    var grant = cluster.core.leases().granted(TTL);
+    var grant = cluster.context.leasing().leases().granted(TTL);
     cluster.pass(LATE);
     assertThat(grant)
         .isCompletedWithValueMatching(lease -> lease.validUntilNanos() < sentNanos + TTL.toNanos());
@@ -161,7 +161,7 @@ final class SlowAndSilentCallsTest {
 
   @Test
   void openRenewalsAreBoundedAndEndWithTheOutage() {
-    Session session = Session.open(cluster.core, Duration.ofMinutes(2), OnLoss.STAY_LOST);
+    Session session = Session.open(cluster.context, Duration.ofMinutes(2), OnLoss.STAY_LOST);
     cluster.always(Kind.RENEW, request -> {});
     cluster.pass(Duration.ofSeconds(100));
     assertThat(network.streams("Renew")).hasSizeBetween(8, 9);
@@ -176,12 +176,12 @@ final class SlowAndSilentCallsTest {
   @ValueSource(strings = {"HTTP status code 500", "missing GRPC status in response"})
   void aReadOutlastsTheErrorOfAProxy(String error) {
     cluster.fail(Kind.READ, Status.UNKNOWN.withDescription(error));
-    assertThat(cluster.core.keys().get(Bytes.of("k"))).isEmpty();
+    assertThat(cluster.context.keys().get(Bytes.of("k"))).isEmpty();
   }
 
   @Test
   void silenceDoesNotHideTheErrorOfAProxy() throws Exception {
-    DistributedLock lock = Session.open(cluster.core, TTL, OnLoss.STAY_LOST).lock("l");
+    DistributedLock lock = Session.open(cluster.context, TTL, OnLoss.STAY_LOST).lock("l");
     cluster.fail(Kind.COMMIT, Status.UNAVAILABLE.withDescription("HTTP status code 503"));
     cluster.fail(Kind.COMMIT, Status.UNAVAILABLE);
     cluster.fail(Kind.COMMIT, Status.UNAVAILABLE);

@@ -15,7 +15,7 @@ final class TestCandidate {
     this.cluster = cluster;
     leadership =
         Leadership.start(
-            cluster.core,
+            cluster.context,
             election,
             LeadOptions.defaults().value(value).ttl(ttl),
             hold -> {

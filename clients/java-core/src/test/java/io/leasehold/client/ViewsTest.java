@@ -20,7 +20,7 @@ final class ViewsTest {
   private static final ServiceInstance TWO = new ServiceInstance("web", "2", "b");
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
-  private final ServiceRegistry registry = new ServiceRegistry(cluster.core, Bytes.of("services/"));
+  private final ServiceRegistry registry = new ServiceRegistry(key -> cluster.context, Bytes.of("services/"));
   private final List<List<ServiceInstance>> heard = new CopyOnWriteArrayList<>();
 
   private ServiceView view() {
@@ -140,7 +140,7 @@ final class ViewsTest {
   @Test
   void theLeaderIsTheOldestCandidate() {
     List<Optional<Leader>> observed = new CopyOnWriteArrayList<>();
-    LeaderView view = LeaderView.start(cluster.core.observableKeys(), "e", observed::add);
+    LeaderView view = LeaderView.start(cluster.context.observableKeys(), "e", observed::add);
     assertThat(view.leader()).isEmpty();
     cluster.member.put("e/9", "first");
     cluster.member.put("e/1", "second");
@@ -162,7 +162,7 @@ final class ViewsTest {
   void aCacheHasTheKeysOfItsPrefix() {
     cluster.member.put("config/a", "1");
     List<List<KeyEntry>> told = new CopyOnWriteArrayList<>();
-    KeyCache cache = KeyCache.start(cluster.core.observableKeys(), Bytes.of("config/"), told::add);
+    KeyCache cache = KeyCache.start(cluster.context.observableKeys(), Bytes.of("config/"), told::add);
     assertThat(cache.get(Bytes.of("config/a"))).map(KeyEntry::value).contains(Bytes.of("1"));
     // Otherwise the first notification could already include the change.
     cluster.settle();

@@ -48,21 +48,9 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Assembles a client's components for one cluster, and provides them to its locks and views. Any
- * thread.
- *
- * <p>Futures of the direct methods complete on the thread that received the response, so their
- * callbacks must not block. All other futures complete on {@link ClientExecutors#callbacks}.
- */
+/** Assembles a client's components for one cluster, and closes them. Any thread. */
 public final class ClientContext implements AutoCloseable {
   private final MonotonicClock clock;
-  private final Scheduler scheduler;
-  private final ClientExecutors executors;
-  private final ClientIdentity identity;
-  private final boolean allowsUnfenced;
-  private final ConnectAllowance connectAllowance;
-  private final DroppedHolds droppedHolds;
   private final Owner owner;
   private final RenewalCounters counters = new RenewalCounters();
   private final Workers callbacks;
@@ -72,16 +60,10 @@ public final class ClientContext implements AutoCloseable {
   private final Calls calls;
   private final KeepAliveEngine engine;
   private final KeptLeases kept;
-  private final GrpcLeases leases;
-  private final GrpcKeyValue keys;
-  private final GrpcKeyValue holderKeys;
-  private final ObservableKeys observableKeys;
-  private final HoldChecker holdChecker;
-  private final LockExchange locks;
-  private final LockTimes lockTimes = new LockTimes();
+  private final LockExchange exchange;
+  private final LockContext locks;
   private final GrpcCluster cluster;
   private final OpenSessions sessions = new OpenSessions();
-  private final RevokedLeases revokedLeases;
   private volatile boolean isClosed;
 
   /** Null for a single-cluster client. Written once, before this object is published. */
@@ -113,19 +95,14 @@ public final class ClientContext implements AutoCloseable {
     owner = platform.owner();
     lockResults = new PacedExecutor(callbacks.waiting(), owner, clock);
     JitterSource random = platform.jitter();
-    scheduler = new Scheduler(clock, owner, random, this::isClosed);
-    executors =
+    Scheduler scheduler = new Scheduler(clock, owner, random, () -> isClosed);
+    ClientExecutors executors =
         new ClientExecutors(
             callbacks,
             callbacks.leaseEvents(),
             callbacks.waiting(),
             lockResults,
             platform.threads());
-    identity = new ClientIdentity(settings.name(), new SystemTimeOfDay());
-    connectAllowance = new ConnectAllowance(settings.requestTimeout());
-    droppedHolds = new DroppedHolds(scheduler);
-    holdChecker = new HoldChecker(scheduler);
-    allowsUnfenced = settings.allowsUnfenced();
     namespace = new Namespace(Bytes.of(settings.namespace()));
     transport =
         new Transport(
@@ -151,15 +128,37 @@ public final class ClientContext implements AutoCloseable {
             counters);
     stream.reportTo(engine);
     incarnations.addListener(engine::incarnationChanged);
-    leases = new GrpcLeases(calls, namespace, callbacks, settings.rule(), kept, this::revoked);
-    revokedLeases = new RevokedLeases(leases, incarnations, scheduler);
+    GrpcLeases leases =
+        new GrpcLeases(calls, namespace, callbacks, settings.rule(), kept, this::revoked);
+    RevokedLeases revokedLeases = new RevokedLeases(leases, incarnations, scheduler);
     incarnations.addListener(revokedLeases::incarnationChanged);
-    keys = new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.FAIL);
-    holderKeys = new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.CONTINUE);
+    LeaseContext leasing =
+        new LeaseContext(
+            scheduler,
+            leases,
+            kept,
+            revokedLeases,
+            incarnations,
+            sessions,
+            new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.CONTINUE),
+            settings.name());
+    GrpcKeyValue keys = new GrpcKeyValue(calls, namespace, callbacks, Calls.OnClose.FAIL);
     GrpcWatch watches = new GrpcWatch(transport, namespace, callbacks);
-    observableKeys = new ObservableKeys(keys, watches, incarnations, scheduler, callbacks);
-    locks =
+    exchange =
         new LockExchange(transport, namespace, settings.rule(), leaseIds, settings.prefersLeader());
+    locks =
+        new LockContext(
+            leasing,
+            exchange,
+            new ObservableKeys(keys, watches, incarnations, scheduler, callbacks),
+            new ConnectAllowance(settings.requestTimeout()),
+            new HoldChecker(scheduler),
+            new DroppedHolds(scheduler),
+            new LockTimes(),
+            executors,
+            new ClientIdentity(settings.name(), new SystemTimeOfDay()),
+            new FenceSettings(namespace, settings.allowsUnfenced()),
+            this::locksOf);
     cluster = new GrpcCluster(calls, endpoints, clock, callbacks);
     if (settings.discoversMembers()) {
       new MemberDiscovery(calls, endpoints, owner, clock, random).start();
@@ -176,15 +175,14 @@ public final class ClientContext implements AutoCloseable {
     return new ClientContext(settings, platform, callbacks, new SecureLeaseIds());
   }
 
-  /** Sets the clusters of the client that owns this core. */
+  /** Sets the clusters of the client that owns this. */
   void belongTo(KeyClusters all) {
     clusters = all;
   }
 
-  /** Returns the instance for the cluster that owns a key: this one, unless there are several. */
-  public ClientContext at(Bytes key) {
+  private LockContext locksOf(Bytes key) {
     KeyClusters all = clusters;
-    return all == null ? this : all.of(key);
+    return all == null ? locks : all.of(key);
   }
 
   private static @Nullable SSLContext tlsOf(Settings settings) {
@@ -222,92 +220,12 @@ public final class ClientContext implements AutoCloseable {
     owner.execute(() -> engine.revoked(leaseId));
   }
 
-  public MonotonicClock clock() {
-    return clock;
-  }
-
-  public Scheduler scheduler() {
-    return scheduler;
-  }
-
-  public ClientExecutors executors() {
-    return executors;
-  }
-
-  public KeptLeases kept() {
-    return kept;
-  }
-
-  /** Returns the sessions that end with the client. */
-  public OpenSessions sessions() {
-    return sessions;
-  }
-
-  /** Returns whether the client was closed, or is being closed. */
-  public boolean isClosed() {
-    return isClosed;
-  }
-
-  public GrpcLeases leases() {
-    return leases;
-  }
-
-  public GrpcKeyValue keys() {
-    return keys;
-  }
-
-  /** Returns the keys for records and releases, which go on while a closed client's work stops. */
-  public GrpcKeyValue holderKeys() {
-    return holderKeys;
-  }
-
-  public ObservableKeys observableKeys() {
-    return observableKeys;
+  public LockContext locks() {
+    return locks;
   }
 
   public GrpcHandOvers handOvers() {
     return new GrpcHandOvers(calls, namespace);
-  }
-
-  public HoldChecker holdChecker() {
-    return holdChecker;
-  }
-
-  public LockProtocol.Service locks() {
-    return locks;
-  }
-
-  public ConnectAllowance connectAllowance() {
-    return connectAllowance;
-  }
-
-  public LockTimes lockTimes() {
-    return lockTimes;
-  }
-
-  public RevokedLeases revokedLeases() {
-    return revokedLeases;
-  }
-
-  public IncarnationTracker incarnations() {
-    return transport.incarnations();
-  }
-
-  public ClientIdentity identity() {
-    return identity;
-  }
-
-  /** Returns whether transactions may run on H2 and SQLite, which have no fence. */
-  public boolean allowsUnfenced() {
-    return allowsUnfenced;
-  }
-
-  public DroppedHolds droppedHolds() {
-    return droppedHolds;
-  }
-
-  public Namespace namespace() {
-    return namespace;
   }
 
   public GrpcCluster cluster() {
@@ -342,7 +260,7 @@ public final class ClientContext implements AutoCloseable {
     isClosed = true;
     calls.beginClose();
     CompletableFuture<Void> sessionsEnded = sessions.endAll();
-    observableKeys.watches().close();
+    locks.observableKeys().watches().close();
 
     if (sessionsEnded.isDone()) {
       disconnect();
@@ -362,10 +280,10 @@ public final class ClientContext implements AutoCloseable {
 
   private void disconnect() {
     owner.execute(engine::close);
-    locks.close();
+    exchange.close();
     transport.close();
     lockResults.close();
     callbacks.close();
-    executors.threads().awaitEnd(clock);
+    locks.executors().threads().awaitEnd(clock);
   }
 }

@@ -1,5 +1,7 @@
 package io.leasehold.client.internal.cluster;
 
+import io.leasehold.client.internal.grpc.GrpcCluster;
+import io.leasehold.client.internal.grpc.GrpcHandOvers;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.ClientStatistics;
 import io.leasehold.client.Condition;
@@ -70,10 +72,10 @@ public final class KeyClusters implements AutoCloseable {
     this.namespace = namespace;
     this.main = main;
     this.parts = parts;
-    this.keys = parts.isEmpty() ? main.keys() : new MultiClusterKeys(this);
+    this.keys = parts.isEmpty() ? main().keys() : new MultiClusterKeys(this);
     this.watches =
         parts.isEmpty()
-            ? main.observableKeys().watches()
+            ? main().observableKeys().watches()
             : (range, from, listener) ->
                 of(range).observableKeys().watches().watch(range, from, listener);
   }
@@ -102,9 +104,23 @@ public final class KeyClusters implements AutoCloseable {
     return Stream.concat(Stream.of(main), parts.stream().map(Part::core));
   }
 
-  /** Returns the core for the cluster that has no prefix. */
-  public ClientContext main() {
-    return main;
+  /** Returns the context of the cluster that has no prefix. */
+  public LockContext main() {
+    return main.locks();
+  }
+
+  /** Returns the members and the health of the cluster that has no prefix. */
+  public GrpcCluster mainCluster() {
+    return main.cluster();
+  }
+
+  /** Returns the members and the health of the cluster that owns a lock or election. */
+  public GrpcCluster clusterOfName(String name) {
+    return ownerOfName(name).cluster();
+  }
+
+  public GrpcHandOvers handOversOfName(String name) {
+    return ownerOfName(name).handOvers();
   }
 
   /** Returns the key-value API across all clusters. */
@@ -117,8 +133,12 @@ public final class KeyClusters implements AutoCloseable {
     return watches;
   }
 
-  /** Returns the core for the cluster that owns a key. */
-  public ClientContext of(Bytes key) {
+  /** Returns the context of the cluster that owns a key. */
+  public LockContext of(Bytes key) {
+    return ownerOf(key).locks();
+  }
+
+  private ClientContext ownerOf(Bytes key) {
     Bytes whole = namespace.inside(key);
     for (Part part : parts) {
       if (whole.startsWith(part.prefix())) {
@@ -128,17 +148,21 @@ public final class KeyClusters implements AutoCloseable {
     return main;
   }
 
-  /** Returns the core for the cluster that owns the named lock or election. */
-  public ClientContext ofName(String name) {
-    return of(Bytes.of(name + "/"));
+  /** Returns the context of the cluster that owns the named lock or election. */
+  public LockContext ofName(String name) {
+    return ownerOfName(name).locks();
+  }
+
+  private ClientContext ownerOfName(String name) {
+    return ownerOf(Bytes.of(name + "/"));
   }
 
   /**
-   * Returns the core for the cluster that owns all keys of a range.
+   * Returns the context of the cluster that owns all keys of a range.
    *
    * @throws IllegalArgumentException if they span several clusters
    */
-  public ClientContext of(KeyRange range) {
+  public LockContext of(KeyRange range) {
     if (parts.isEmpty() || range.end().size() == 0) {
       return of(range.from());
     }
@@ -160,16 +184,16 @@ public final class KeyClusters implements AutoCloseable {
                 + part.prefix());
       }
     }
-    return owner.core();
+    return owner.core().locks();
   }
 
   /**
-   * Returns the core for the cluster that owns all keys of a transaction.
+   * Returns the context of the cluster that owns all keys of a transaction.
    *
    * @throws IllegalArgumentException if they span several clusters
    */
-  ClientContext of(Txn txn) {
-    Set<ClientContext> all = new HashSet<>();
+  LockContext of(Txn txn) {
+    Set<LockContext> all = new HashSet<>();
     for (Condition condition : txn.conditions()) {
       all.add(of(condition.key()));
     }
@@ -178,10 +202,10 @@ public final class KeyClusters implements AutoCloseable {
     if (all.size() > 1) {
       throw new IllegalArgumentException("the keys of a transaction are in several clusters");
     }
-    return all.isEmpty() ? main : all.iterator().next();
+    return all.isEmpty() ? main() : all.iterator().next();
   }
 
-  private ClientContext of(Operation operation) {
+  private LockContext of(Operation operation) {
     if (operation instanceof Read read) {
       return of(read.range());
     } else if (operation instanceof Delete delete) {
@@ -194,7 +218,7 @@ public final class KeyClusters implements AutoCloseable {
 
   /** Adds a recorder for the locks of all clusters. */
   public void addRecorder(LockTimes.Recorder recorder) {
-    cores().forEach(core -> core.lockTimes().add(recorder));
+    cores().forEach(core -> core.locks().lockTimes().add(recorder));
   }
 
   /** Returns the combined statistics of all clusters. */

@@ -31,15 +31,15 @@ final class MultiClusterKeys implements KeyValue {
   }
 
   /** Returns the corresponding lease in a given cluster. */
-  private CompletableFuture<Long> leaseAt(ClientContext cluster, long leaseId) {
-    ClientContext main = clusters.main();
+  private CompletableFuture<Long> leaseAt(LockContext cluster, long leaseId) {
+    LockContext main = clusters.main();
     return leaseId == 0 || cluster.equals(main)
         ? CompletableFuture.completedFuture(leaseId)
-        : main.sessions().leaseAt(cluster, leaseId);
+        : main.leasing().sessions().leaseAt(cluster, leaseId);
   }
 
   /** Returns a transaction whose keys are attached to leases of their cluster. */
-  private CompletableFuture<Txn> leasedAt(ClientContext cluster, Txn txn) {
+  private CompletableFuture<Txn> leasedAt(LockContext cluster, Txn txn) {
     Map<Long, CompletableFuture<Long>> leases = new HashMap<>();
     Stream.concat(txn.then().stream(), txn.otherwise().stream())
         .forEach(
@@ -99,13 +99,13 @@ final class MultiClusterKeys implements KeyValue {
 
   @Override
   public CompletableFuture<Long> putAsync(Bytes key, Bytes value, long leaseId) {
-    ClientContext cluster = clusters.of(key);
+    LockContext cluster = clusters.of(key);
     return then(leaseAt(cluster, leaseId), lease -> cluster.keys().putAsync(key, value, lease));
   }
 
   @Override
   public long put(Bytes key, Bytes value, long leaseId) {
-    ClientContext cluster = clusters.of(key);
+    LockContext cluster = clusters.of(key);
     return cluster.keys().put(key, value, CallFutures.await(leaseAt(cluster, leaseId)));
   }
 
@@ -121,13 +121,13 @@ final class MultiClusterKeys implements KeyValue {
 
   @Override
   public CompletableFuture<TxnResult> commitAsync(Txn txn) {
-    ClientContext cluster = clusters.of(txn);
+    LockContext cluster = clusters.of(txn);
     return then(leasedAt(cluster, txn), leased -> cluster.keys().commitAsync(leased));
   }
 
   @Override
   public TxnResult commit(Txn txn) {
-    ClientContext cluster = clusters.of(txn);
+    LockContext cluster = clusters.of(txn);
     return cluster.keys().commit(CallFutures.await(leasedAt(cluster, txn)));
   }
 }

@@ -31,7 +31,7 @@ public final class OpenSessions {
     }
 
     /** Returns what corresponds to its lease in another cluster; empty if it has another lease. */
-    default Optional<CompletableFuture<Long>> leaseAt(ClientContext cluster, long leaseId) {
+    default Optional<CompletableFuture<Long>> leaseAt(LockContext cluster, long leaseId) {
       return Optional.empty();
     }
   }
@@ -48,7 +48,7 @@ public final class OpenSessions {
    * Maps a lease ID to the same session's lease in a given cluster. A lease without a session maps
    * to itself.
    */
-  public CompletableFuture<Long> leaseAt(ClientContext cluster, long leaseId) {
+  public CompletableFuture<Long> leaseAt(LockContext cluster, long leaseId) {
     return all.stream()
         .flatMap(session -> session.leaseAt(cluster, leaseId).stream())
         .findFirst()

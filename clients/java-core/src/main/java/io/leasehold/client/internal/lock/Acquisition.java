@@ -11,7 +11,7 @@ import io.leasehold.client.UnavailableException;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
 import io.leasehold.client.internal.SerialExecutor;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
 import io.leasehold.client.internal.protocol.LockProtocol;
 import io.leasehold.client.internal.protocol.LockSpec;
@@ -49,7 +49,7 @@ public final class Acquisition implements OpenSessions.Open {
     ENDED
   }
 
-  private final ClientContext core;
+  private final LockContext context;
   private final LockSpec lock;
   private final LeaseSource leases;
   private final WaitTimeout timeout;
@@ -72,25 +72,25 @@ public final class Acquisition implements OpenSessions.Open {
   /** Completes when the first attempt to undo the last round has ended. */
   private CompletableFuture<?> undone = CompletableFuture.completedFuture(null);
 
-  private Acquisition(ClientContext core, LockSpec lock, LeaseSource leases, WaitTimeout timeout) {
-    this.core = core;
+  private Acquisition(LockContext context, LockSpec lock, LeaseSource leases, WaitTimeout timeout) {
+    this.context = context;
     this.lock = lock;
     this.leases = leases;
     this.timeout = timeout;
-    this.firstResponse = new FirstResponse(core.scheduler(), core.connectAllowance(), timeout);
-    this.firstIncarnation = core.incarnations().moves();
+    this.firstResponse = new FirstResponse(context.scheduler(), context.connectAllowance(), timeout);
+    this.firstIncarnation = context.leasing().incarnations().moves();
     this.round = new Round();
   }
 
   /** Starts to acquire. The caller ends a timed wait, through the result. */
   public static PendingLock start(
-      ClientContext core, LockSpec lock, LeaseSource leases, WaitTimeout timeout) {
-    Acquisition acquisition = new Acquisition(core, lock, leases, timeout);
+      LockContext context, LockSpec lock, LeaseSource leases, WaitTimeout timeout) {
+    Acquisition acquisition = new Acquisition(context, lock, leases, timeout);
     Round first = acquisition.round;
-    core.sessions().add(acquisition);
+    context.leasing().sessions().add(acquisition);
     first.decided(Outcome.DONE);
     return new PendingLock(
-        core.scheduler(),
+        context.scheduler(),
         timeout,
         acquisition.result,
         acquisition.finished,
@@ -104,18 +104,18 @@ public final class Acquisition implements OpenSessions.Open {
    * or be in a transaction.
    */
   public static PendingLock startBlocking(
-      ClientContext core, LockSpec lock, LeaseSource leases, WaitTimeout timeout) {
+      LockContext context, LockSpec lock, LeaseSource leases, WaitTimeout timeout) {
     if (lock.guardsDatabase()) {
       EnclosingTransactions.requireNoneForLock(lock.queue().name());
     }
     if (timeout.isUnlimited()) {
-      EnclosingWork.ofThisThread().requireNotBlocking(core, lock.queue());
+      EnclosingWork.ofThisThread().requireNotBlocking(context, lock.queue());
     }
-    return start(core, lock, leases, timeout);
+    return start(context, lock, leases, timeout);
   }
 
   private LeaseholdException whyNot() {
-    String problem = core.locks().problem();
+    String problem = context.service().problem();
     Throwable cause = lastFailure;
     if (problem.isEmpty() && cause != null) {
       problem = String.valueOf(cause.getMessage());
@@ -167,7 +167,7 @@ public final class Acquisition implements OpenSessions.Open {
     if (round.lease != null && round.lease.isLost()) {
       return Outcome.LEASE_LOST;
     }
-    return round.entry != null && round.incarnation != core.incarnations().moves()
+    return round.entry != null && round.incarnation != context.leasing().incarnations().moves()
         ? Outcome.FORMER_INCARNATION
         : outcome;
   }
@@ -178,20 +178,20 @@ public final class Acquisition implements OpenSessions.Open {
     }
     isBusy |= outcome == Outcome.TAKEN;
     if (state == State.ASKING && (outcome == Outcome.DONE || outcome == Outcome.TAKEN)) {
-      core.connectAllowance().end();
+      context.connectAllowance().end();
     }
     if (failure != null) {
       lastFailure = failure;
     }
     try {
-      state = core.isClosed() ? giveUp(closed()) : next(checked(outcome), failure);
+      state = context.isClosed() ? giveUp(closed()) : next(checked(outcome), failure);
     } catch (RuntimeException e) {
       state = giveUp(e);
     }
   }
 
   private State lease() {
-    round.isByService = !needsRecipe && core.locks().isAvailable();
+    round.isByService = !needsRecipe && context.service().isAvailable();
     needsRecipe = false;
     if (round.isByService && ownsLease()) {
       return claim();
@@ -202,11 +202,11 @@ public final class Acquisition implements OpenSessions.Open {
 
   private State claim() {
     OwnedLease lease = round.lease;
-    long leaseId = lease == null ? core.locks().newLeaseId() : lease.id();
+    long leaseId = lease == null ? context.service().newLeaseId() : lease.id();
     QueueEntry entry =
-        new QueueEntry(core, lock.queue().key(leaseId, lock.number()), leaseId, ownsLease(), lease);
+        new QueueEntry(context.leasing(), lock.queue().key(leaseId, lock.number()), leaseId, ownsLease(), lease);
     round.entry = entry;
-    round.incarnation = core.incarnations().moves();
+    round.incarnation = context.leasing().incarnations().moves();
     if (lease == null || ownsLease()) {
       return ask();
     }
@@ -220,14 +220,14 @@ public final class Acquisition implements OpenSessions.Open {
     var request =
         new LockProtocol.Request(lock, entry.leaseId, entry.key, ttl, waits(), round.incarnation);
     LockProtocol protocol =
-        round.isByService ? core.locks() : Recipe.protocol(core.observableKeys());
+        round.isByService ? context.service() : Recipe.protocol(context.observableKeys());
     entry.ticket = protocol.acquire(request, round);
     firstResponse.ticket = entry.ticket;
     return State.ASKING;
   }
 
   private State hold() {
-    HeldKey held = new HeldKey(core, lock, requireNonNull(round.entry), round.incarnation);
+    HeldKey held = new HeldKey(context, lock, requireNonNull(round.entry), round.incarnation);
     round.monitor = held.track();
     round.over.complete(null);
     return finish(held, null);
@@ -239,7 +239,7 @@ public final class Acquisition implements OpenSessions.Open {
       return giveUp(null);
     }
     return startOverAfter(
-        rounds == 1 ? 0 : Backoff.TASK.pauseNanos(rounds - 2, core.scheduler().jitter()));
+        rounds == 1 ? 0 : Backoff.TASK.pauseNanos(rounds - 2, context.scheduler().jitter()));
   }
 
   private State startOverAfter(long pauseNanos) {
@@ -248,7 +248,7 @@ public final class Acquisition implements OpenSessions.Open {
     round = new Round();
     round.continueAfter(
         undone.thenCompose(
-            ended -> core.scheduler().within(pauseNanos, new CompletableFuture<>())));
+            ended -> context.scheduler().within(pauseNanos, new CompletableFuture<>())));
     return State.PAUSED;
   }
 
@@ -270,12 +270,12 @@ public final class Acquisition implements OpenSessions.Open {
 
   private State finish(@Nullable HeldKey held, @Nullable Throwable failure) {
     if (lock.queue().mode() != WaitQueue.Mode.CANDIDATE) {
-      core.lockTimes().waited(timeout.elapsedNanos(), held != null);
+      context.lockTimes().waited(timeout.elapsedNanos(), held != null);
     }
     var unused =
         undone.thenRun(
             () -> {
-              core.sessions().remove(this);
+              context.leasing().sessions().remove(this);
               finished.complete(null);
             });
     if (failure == null) {
@@ -297,7 +297,7 @@ public final class Acquisition implements OpenSessions.Open {
 
   private LeaseLostException lost(Outcome outcome) {
     LossReason likely =
-        firstIncarnation == core.incarnations().moves()
+        firstIncarnation == context.leasing().incarnations().moves()
             ? LossReason.REVOKED
             : LossReason.HISTORY_CHANGED;
     return outcome == Outcome.LEASE_LOST
@@ -358,7 +358,7 @@ public final class Acquisition implements OpenSessions.Open {
         var unused = over.thenRun(() -> coming.cancel(false));
         if (!waits()) {
           var unusedTimer =
-              core.scheduler()
+              context.scheduler()
                   .within(TRY_MAX.toNanos() - timeout.elapsedNanos(), coming)
                   .thenAccept(
                       isInTime -> {
@@ -383,12 +383,12 @@ public final class Acquisition implements OpenSessions.Open {
     public void granted(GrantedLease granted, boolean isRepeated) {
       ifCurrent(
           () -> {
-            long leftNanos = granted.validUntilNanos() - core.clock().nanoTime();
+            long leftNanos = granted.validUntilNanos() - context.clock().nanoTime();
             if (isRepeated && leftNanos < WaitTimeout.nanos(granted.ttl()) / 3) {
               // An outage has used up so much of the TTL that the lease would begin at risk.
               handle(Outcome.LEASE_LOST, null);
             } else {
-              use(OwnedLease.ofOneLock(core, granted));
+              use(OwnedLease.ofOneLock(context.leasing(), granted));
               requireNonNull(entry).lease = lease;
             }
           });
@@ -396,7 +396,7 @@ public final class Acquisition implements OpenSessions.Open {
 
     @Override
     public void queued() {
-      core.connectAllowance().end();
+      context.connectAllowance().end();
       ifCurrent(
           () -> {
             isBusy = true;

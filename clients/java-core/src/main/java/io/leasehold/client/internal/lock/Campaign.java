@@ -1,6 +1,6 @@
 package io.leasehold.client.internal.lock;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
 import io.leasehold.client.internal.cluster.Retry;
 import io.leasehold.client.internal.protocol.LockSpec;
@@ -13,7 +13,7 @@ import java.util.function.Function;
  * its owner serve the term, and starts over. Any thread; never blocks.
  */
 public final class Campaign implements OpenSessions.Open {
-  private final ClientContext core;
+  private final LockContext context;
   private final LockSpec candidate;
   private final LeaseSource leases;
   private final Function<HeldKey, CompletableFuture<?>> term;
@@ -30,30 +30,30 @@ public final class Campaign implements OpenSessions.Open {
    * begin.
    */
   public Campaign(
-      ClientContext core,
+      LockContext context,
       LockSpec candidate,
       LeaseSource leases,
       Function<HeldKey, CompletableFuture<?>> term) {
-    this.core = core;
+    this.context = context;
     this.candidate = candidate;
     this.leases = leases;
     this.term = term;
-    retry = new Retry(core.scheduler(), "the candidate for " + candidate.queue().name());
+    retry = new Retry(context.scheduler(), "the candidate for " + candidate.queue().name());
   }
 
   public void start() {
-    core.sessions().add(this);
+    context.leasing().sessions().add(this);
     next();
   }
 
   private void next() {
     if (isStopped()) {
-      core.sessions().remove(this);
+      context.leasing().sessions().remove(this);
       ended.complete(null);
       return;
     }
     PendingLock pending =
-        Acquisition.start(core, candidate, leases, WaitTimeout.endless(core.clock()));
+        Acquisition.start(context, candidate, leases, WaitTimeout.endless(context.clock()));
     onStop(pending::stop);
     var unused =
         pending
@@ -79,7 +79,7 @@ public final class Campaign implements OpenSessions.Open {
 
   /** Completes after a time, or on a stop. */
   public CompletableFuture<Boolean> pause(long nanos) {
-    return core.scheduler().within(nanos, nextStop());
+    return context.scheduler().within(nanos, nextStop());
   }
 
   private CompletableFuture<Void> nextStop() {
@@ -103,7 +103,7 @@ public final class Campaign implements OpenSessions.Open {
   }
 
   public boolean isStopped() {
-    return isStopped || core.isClosed();
+    return isStopped || context.isClosed();
   }
 
   /** Completes when this is stopped, and neither waits nor leads. */

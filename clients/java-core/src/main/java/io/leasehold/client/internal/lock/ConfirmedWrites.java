@@ -61,7 +61,7 @@ public final class ConfirmedWrites {
         try {
           result =
               write(
-                  Map.of(key, held.core().holderKeys().get(key)),
+                  Map.of(key, held.context().leasing().holderKeys().get(key)),
                   List.of(new Operation.Put(key, value, 0)));
         } catch (UnavailableException | OutcomeUnknownException e) {
           // The client logs the outage, and the loop ends with the lease.
@@ -78,7 +78,7 @@ public final class ConfirmedWrites {
   }
 
   private void check(Bytes key) {
-    held.core().keys().keptKeys().requireNotKept(key);
+    held.context().keys().keptKeys().requireNotKept(key);
     Bytes name = held.name();
     Bytes slash = Bytes.of("/");
     if (key.startsWith(name.plus(slash))
@@ -87,7 +87,7 @@ public final class ConfirmedWrites {
           "the key %s would be part of the queue or the records of lock %s; choose a key such as %s.data/last"
               .formatted(key, name, name));
     }
-    if (!held.core().at(key).equals(held.core())) {
+    if (!held.context().clusterOf().apply(key).equals(held.context())) {
       throw new IllegalArgumentException(
           "the key " + key + " belongs to another cluster than lock " + name);
     }
@@ -101,7 +101,7 @@ public final class ConfirmedWrites {
     List<HeldKey> locks =
         Stream.concat(Stream.of(held), held.stops().group().stream())
             .distinct()
-            .filter(lock -> lock.core().equals(held.core()))
+            .filter(lock -> lock.context().equals(held.context()))
             .limit(COMPARED_LOCKS_MAX)
             .toList();
     List<Condition> conditions = new ArrayList<>();
@@ -111,7 +111,7 @@ public final class ConfirmedWrites {
             conditions.add(Condition.modifiedAt(key, entry.map(KeyEntry::modRevision).orElse(0L))));
     List<Operation> checks =
         locks.stream().<Operation>map(lock -> Operation.Read.of(KeyRange.of(lock.key()))).toList();
-    TxnResult result = held.core().holderKeys().commit(new Txn(conditions, writes, checks, true));
+    TxnResult result = held.context().leasing().holderKeys().commit(new Txn(conditions, writes, checks, true));
     if (result.succeeded()) {
       return Result.WRITTEN;
     }

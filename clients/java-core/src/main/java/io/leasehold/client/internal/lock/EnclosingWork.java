@@ -1,6 +1,6 @@
 package io.leasehold.client.internal.lock;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.List;
 import java.util.Set;
@@ -53,11 +53,11 @@ public record EnclosingWork(List<GuardedWork> works) {
   }
 
   /** Refuses a wait that could end only after this work has ended. */
-  void requireNotBlocking(ClientContext core, WaitQueue queue) {
+  void requireNotBlocking(LockContext context, WaitQueue queue) {
     long ownRivals =
         works.stream()
             .map(work -> work.held)
-            .filter(held -> held.core().equals(core) && queue.isRival(held.key()) && held.isHeld())
+            .filter(held -> held.context().equals(context) && queue.isRival(held.key()) && held.isHeld())
             .distinct()
             .count();
     if (ownRivals >= queue.permits()) {

@@ -37,7 +37,7 @@ public final class HandOvers {
                   held.key(),
                   time.toMillis());
               var unused =
-                  held.core()
+                  held.context()
                       .scheduler()
                       .within(WaitTimeout.nanos(time), held.released())
                       .thenAccept(

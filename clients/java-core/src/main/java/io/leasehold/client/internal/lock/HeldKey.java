@@ -14,7 +14,7 @@ import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
 import io.leasehold.client.internal.protocol.LockProtocol;
 import io.leasehold.client.internal.protocol.LockSpec;
@@ -44,7 +44,7 @@ public final class HeldKey {
   private final LockSpec lock;
   private final OwnedLease lease;
   private final long token;
-  private final ClientContext core;
+  private final LockContext context;
   private final QueueEntry entry;
   private final HeldKeyMonitor monitor;
   private final long sinceNanos;
@@ -75,19 +75,19 @@ public final class HeldKey {
   /** The deadline for guarded work to stop; null while this is held. */
   private final AtomicReference<@Nullable Long> stopByNanos = new AtomicReference<>();
 
-  HeldKey(ClientContext core, LockSpec lock, QueueEntry entry, long incarnation) {
+  HeldKey(LockContext context, LockSpec lock, QueueEntry entry, long incarnation) {
     LockProtocol.Ticket ticket = Objects.requireNonNull(entry.ticket);
-    this.core = core;
+    this.context = context;
     this.lock = lock;
     this.entry = entry;
     this.lease = Objects.requireNonNull(entry.lease);
     this.token = ticket.token();
-    this.sinceNanos = core.clock().nanoTime();
+    this.sinceNanos = context.clock().nanoTime();
     this.monitor =
         new HeldKeyMonitor(
             this,
             ticket,
-            new QueueReader(core.keys(), lock.queue(), entry.key, token),
+            new QueueReader(context.keys(), lock.queue(), entry.key, token),
             incarnation);
   }
 
@@ -112,7 +112,7 @@ public final class HeldKey {
   void end(LossReason reason) {
     // A key that was deleted protects no work any more.
     Duration toStop = reason == LossReason.REVOKED ? Duration.ZERO : lease.kept().remaining();
-    stopByNanos.compareAndSet(null, core.clock().nanoTime() + WaitTimeout.nanos(toStop));
+    stopByNanos.compareAndSet(null, context.clock().nanoTime() + WaitTimeout.nanos(toStop));
     if (!ended.complete(reason)) {
       return;
     }
@@ -120,7 +120,7 @@ public final class HeldKey {
     stops.deliver(Stop.ENDED);
     monitor.close();
     if (lock.queue().mode() != Mode.CANDIDATE) {
-      core.lockTimes().held(core.clock().nanoTime() - sinceNanos);
+      context.lockTimes().held(context.clock().nanoTime() - sinceNanos);
     }
     if (reason == LossReason.HISTORY_CHANGED) {
       LOG.warn("{} is lost: it is not held in the cluster's new incarnation", entry.key);
@@ -148,14 +148,14 @@ public final class HeldKey {
     lease.onEnd(entry.removed, entry::abandon);
     Long limit = limitNanos;
     if (limit != null) {
-      core.scheduler()
+      context.scheduler()
           .owner()
-          .executeAt(limit + core.kept().ttl(lease.kept()).toNanos(), entry::remove);
+          .executeAt(limit + lease.ttl().toNanos(), entry::remove);
     }
   }
 
-  public ClientContext core() {
-    return core;
+  public LockContext context() {
+    return context;
   }
 
   public OwnedLease lease() {
@@ -231,12 +231,12 @@ public final class HeldKey {
     return Duration.ofNanos(
         limit == null
             ? leftNanos
-            : Math.min(leftNanos, Math.max(0, limit - core.clock().nanoTime())));
+            : Math.min(leftNanos, Math.max(0, limit - context.clock().nanoTime())));
   }
 
   boolean isOverLimit() {
     Long limit = limitNanos;
-    return limit != null && core.clock().nanoTime() - limit >= 0;
+    return limit != null && context.clock().nanoTime() - limit >= 0;
   }
 
   /**
@@ -251,9 +251,9 @@ public final class HeldKey {
     if (limitTimer != null) {
       limitTimer.cancel(false);
     }
-    long at = core.clock().nanoTime() + WaitTimeout.nanos(most);
+    long at = context.clock().nanoTime() + WaitTimeout.nanos(most);
     limitNanos = at;
-    limitTimer = core.scheduler().owner().executeAt(at, this::endAtLimit);
+    limitTimer = context.scheduler().owner().executeAt(at, this::endAtLimit);
   }
 
   /** Runs on the owner thread. */
@@ -289,7 +289,7 @@ public final class HeldKey {
             .kept()
             .lossReason()
             .orElse(
-                core.kept().isOverdue(lease.kept()) ? LossReason.REVOKED : LossReason.UNREACHABLE);
+                lease.isOverdue() ? LossReason.REVOKED : LossReason.UNREACHABLE);
   }
 
   /** Returns what to throw when this is found lost. */
@@ -391,7 +391,7 @@ public final class HeldKey {
     }
     CompletableFuture<Boolean> removal = remove();
     if (!isHeldHere && lease.isExtended()) {
-      removal = core.scheduler().within(OpenSessions.CLOSE_MAX.toNanos(), removal);
+      removal = context.scheduler().within(OpenSessions.CLOSE_MAX.toNanos(), removal);
     }
     return removal.thenApply(
         wasThere -> {
@@ -433,7 +433,7 @@ public final class HeldKey {
   /** Returns how long guarded work of other threads may still take to stop; 0 if there is none. */
   private long leftToStopNanos() {
     Long stopBy = stopByNanos.get();
-    return stopBy == null || works.isIdle() ? 0 : Math.max(0, stopBy - core.clock().nanoTime());
+    return stopBy == null || works.isIdle() ? 0 : Math.max(0, stopBy - context.clock().nanoTime());
   }
 
   /** Completes when guarded work of other threads has ended, or its time to stop is over. */
@@ -444,7 +444,7 @@ public final class HeldKey {
     long leftNanos = leftToStopNanos();
     return leftNanos == 0
         ? CompletableFuture.completedFuture(null)
-        : core.scheduler().within(leftNanos, works.whenIdle());
+        : context.scheduler().within(leftNanos, works.whenIdle());
   }
 
   /** Logs an earlier loss, for a caller that does not check for it. */
@@ -474,17 +474,17 @@ public final class HeldKey {
   public CompletableFuture<Boolean> releaseAfterAsync(long restNanos) {
     giveUp();
     CompletableFuture<TxnResult> moved = moveToOwnLease(restNanos);
-    return core.scheduler()
+    return context.scheduler()
         .within(OpenSessions.CLOSE_MAX.toNanos(), moved)
         .thenApply(isInTime -> endMove(moved, restNanos, true));
   }
 
   private CompletableFuture<TxnResult> moveToOwnLease(long restNanos) {
-    return core.leases()
+    return context.leasing().leases()
         .granted(Duration.ofNanos(Math.max(restNanos, leftToStopNanos())))
         .thenCompose(
             last ->
-                core.keys()
+                context.keys()
                     .committed(
                         Txn.when(Condition.createdAt(entry.key, token))
                             .then(new Put(entry.key, lock.value(), last.id()))
@@ -494,7 +494,7 @@ public final class HeldKey {
   private boolean endMove(CompletableFuture<TxnResult> moved, long restNanos, boolean isToWarn) {
     if (!moved.isDone() || moved.isCompletedExceptionally()) {
       // The cluster did not respond, so the key is deleted once the time has passed.
-      core.scheduler().after(restNanos, this::releaseInBackground);
+      context.scheduler().after(restNanos, this::releaseInBackground);
       return true;
     }
     entry.abandon();

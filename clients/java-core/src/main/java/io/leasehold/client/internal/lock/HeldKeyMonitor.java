@@ -40,9 +40,9 @@ final class HeldKeyMonitor implements LockProtocol.HoldListener, HoldChecker.Pol
   volatile boolean isUnreadable;
 
   HeldKeyMonitor(HeldKey held, LockProtocol.Ticket ticket, QueueReader reader, long incarnation) {
-    this.scheduler = held.core().scheduler();
-    this.incarnations = held.core().incarnations();
-    this.holdChecker = held.core().holdChecker();
+    this.scheduler = held.context().scheduler();
+    this.incarnations = held.context().leasing().incarnations();
+    this.holdChecker = held.context().holdChecker();
     this.held = held;
     this.ticket = ticket;
     this.reader = reader;

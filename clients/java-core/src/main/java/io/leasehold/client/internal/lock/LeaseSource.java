@@ -1,6 +1,6 @@
 package io.leasehold.client.internal.lock;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LeaseContext;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -27,11 +27,11 @@ public record LeaseSource(
     return new LeaseSource(null, next, true);
   }
 
-  public static LeaseSource own(ClientContext core, Duration ttl) {
+  public static LeaseSource own(LeaseContext leasing, Duration ttl) {
     DeadlineRule.requireTtl(ttl);
     return new LeaseSource(
         ttl,
-        () -> core.leases().granted(ttl).thenApply(lease -> OwnedLease.ofOneLock(core, lease)),
+        () -> leasing.leases().granted(ttl).thenApply(lease -> OwnedLease.ofOneLock(leasing, lease)),
         true);
   }
 }

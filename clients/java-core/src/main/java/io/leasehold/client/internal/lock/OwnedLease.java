@@ -10,7 +10,7 @@ import io.leasehold.client.LeaseNotFoundException;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LossReason;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LeaseContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
 import java.time.Duration;
 import java.util.Collections;
@@ -37,7 +37,7 @@ public final class OwnedLease implements OpenSessions.Open {
   /** How long a closed lease is still renewed for work that has not ended. */
   private static final Duration EXTENSION_MAX = Duration.ofSeconds(60);
 
-  private final ClientContext core;
+  private final LeaseContext leasing;
   private final KeptLease kept;
   private final RunningWork work = new RunningWork();
 
@@ -58,27 +58,27 @@ public final class OwnedLease implements OpenSessions.Open {
   /** Names the hand-over whose deadline was missed last. */
   private volatile String missedHandOver = "";
 
-  private OwnedLease(ClientContext core, GrantedLease granted, @Nullable LeaseListener session) {
-    this.core = core;
-    this.keys = session == null ? null : new QueueKeys(core, this);
-    this.kept = core.kept().keep(granted, event -> heard(event, session), Runnable::run);
+  private OwnedLease(LeaseContext leasing, GrantedLease granted, @Nullable LeaseListener session) {
+    this.leasing = leasing;
+    this.keys = session == null ? null : new QueueKeys(leasing, this);
+    this.kept = leasing.kept().keep(granted, event -> heard(event, session), Runnable::run);
   }
 
   /** Keeps the lease of a session, whose listener must not block. */
   public static OwnedLease ofSession(
-      ClientContext core, GrantedLease granted, LeaseListener listener) {
-    OwnedLease lease = new OwnedLease(core, granted, listener);
+      LeaseContext leasing, GrantedLease granted, LeaseListener listener) {
+    OwnedLease lease = new OwnedLease(leasing, granted, listener);
     Runnable scan = lease.keys()::scan;
-    core.incarnations().addListener(scan);
-    var unused = lease.whenLost().thenRun(() -> core.incarnations().removeListener(scan));
+    leasing.incarnations().addListener(scan);
+    var unused = lease.whenLost().thenRun(() -> leasing.incarnations().removeListener(scan));
     return lease;
   }
 
   /** Keeps a lease that ends with its lock, or with the client. */
-  static OwnedLease ofOneLock(ClientContext core, GrantedLease granted) {
-    OwnedLease lease = new OwnedLease(core, granted, null);
-    core.sessions().add(lease);
-    var unused = lease.ended.thenRun(() -> core.sessions().remove(lease));
+  static OwnedLease ofOneLock(LeaseContext leasing, GrantedLease granted) {
+    OwnedLease lease = new OwnedLease(leasing, granted, null);
+    leasing.sessions().add(lease);
+    var unused = lease.ended.thenRun(() -> leasing.sessions().remove(lease));
     return lease;
   }
 
@@ -86,7 +86,7 @@ public final class OwnedLease implements OpenSessions.Open {
   private void heard(LeaseEvent event, @Nullable LeaseListener session) {
     if (event instanceof LeaseEvent.Lost lost
         && lost.reason() != LossReason.CLOSED
-        && !core.kept().isEndExpected(kept)) {
+        && !leasing.kept().isEndExpected(kept)) {
       LOG.warn(
           "lease {} of a session was lost: {}. Its locks and keys are free for others",
           Long.toHexString(lost.leaseId()),
@@ -102,18 +102,31 @@ public final class OwnedLease implements OpenSessions.Open {
 
   /** Returns the cause of a loss, for messages. */
   public String explain(LossReason reason) {
-    boolean isOverdue =
-        reason == LossReason.REVOKED && !missedHandOver.isEmpty() && core.kept().isOverdue(kept);
-    return reason + (isOverdue ? ", because it missed the deadline of " + missedHandOver : "");
+    boolean hasMissed = reason == LossReason.REVOKED && !missedHandOver.isEmpty() && isOverdue();
+    return reason + (hasMissed ? ", because it missed the deadline of " + missedHandOver : "");
   }
 
   void markOverdue(String handOver) {
     missedHandOver = handOver;
-    core.kept().markOverdue(kept);
+    leasing.kept().markOverdue(kept);
   }
 
   public KeptLease kept() {
     return kept;
+  }
+
+  public Duration ttl() {
+    return leasing.kept().ttl(kept);
+  }
+
+  /** Returns whether the cluster renews this no more, since it has missed a hand-over's deadline. */
+  boolean isOverdue() {
+    return leasing.kept().isOverdue(kept);
+  }
+
+  /** Times the renewals so that the lease ends at an instant, which a later call may move. */
+  public void endAt(long endNanos) {
+    leasing.kept().endAt(kept, endNanos);
   }
 
   public long id() {
@@ -192,7 +205,7 @@ public final class OwnedLease implements OpenSessions.Open {
   }
 
   void expectEnd() {
-    core.kept().expectEnd(kept);
+    leasing.kept().expectEnd(kept);
   }
 
   @Override
@@ -212,7 +225,7 @@ public final class OwnedLease implements OpenSessions.Open {
     }
     CompletableFuture<Void> over = new CompletableFuture<>();
     Optional<KeptLease> renewals =
-        isWorking() ? core.kept().extend(kept, () -> over.complete(null)) : Optional.empty();
+        isWorking() ? leasing.kept().extend(kept, () -> over.complete(null)) : Optional.empty();
     if (renewals.isEmpty()) {
       revokeAfter(kept, work.whenEnded());
       return ended;
@@ -220,7 +233,7 @@ public final class OwnedLease implements OpenSessions.Open {
     extension = over;
     kept.close();
     var unused =
-        core.scheduler()
+        leasing.scheduler()
             .within(EXTENSION_MAX.toNanos(), CompletableFuture.anyOf(work.whenEnded(), over))
             .thenAccept(
                 isInTime -> {
@@ -245,7 +258,7 @@ public final class OwnedLease implements OpenSessions.Open {
     }
     if (hasEnded) {
       kept.close();
-      core.revokedLeases().remember(id());
+      leasing.revokedLeases().remember(id());
       ended.complete(null);
     } else {
       revokeAfter(kept, work.whenIdle());
@@ -260,12 +273,12 @@ public final class OwnedLease implements OpenSessions.Open {
     long leftNanos = WaitTimeout.nanos(renewals.remaining());
     renewals.close();
     var unused =
-        core.scheduler()
+        leasing.scheduler()
             .within(leftNanos, workEnded)
             .thenCompose(
                 isIdle ->
                     isIdle && needsRevoke
-                        ? core.revokedLeases().revoke(id())
+                        ? leasing.revokedLeases().revoke(id())
                         : CompletableFuture.completedFuture(null))
             .whenComplete((done, failure) -> revoked(failure));
   }
@@ -291,7 +304,7 @@ public final class OwnedLease implements OpenSessions.Open {
 
   /** As {@link #awaitRevoke}, as a direct future. */
   public CompletableFuture<Boolean> whenRevoked() {
-    return core.scheduler().within(isRevoking() ? OpenSessions.CLOSE_MAX.toNanos() : 0, ended);
+    return leasing.scheduler().within(isRevoking() ? OpenSessions.CLOSE_MAX.toNanos() : 0, ended);
   }
 
   private boolean isRevoking() {

@@ -12,7 +12,7 @@ import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LeaseContext;
 import io.leasehold.client.internal.cluster.Retry;
 import io.leasehold.client.internal.protocol.LockProtocol.Removal;
 import io.leasehold.client.internal.protocol.LockProtocol.Ticket;
@@ -53,7 +53,7 @@ final class QueueEntry {
   /** Null until the response, if the lease comes with the key. */
   volatile @Nullable OwnedLease lease;
 
-  private final ClientContext core;
+  private final LeaseContext leasing;
   private final boolean ownsLease;
   private final boolean bringsLease;
 
@@ -65,8 +65,8 @@ final class QueueEntry {
   private @Nullable Retry retry;
 
   QueueEntry(
-      ClientContext core, Bytes key, long leaseId, boolean ownsLease, @Nullable OwnedLease lease) {
-    this.core = core;
+      LeaseContext leasing, Bytes key, long leaseId, boolean ownsLease, @Nullable OwnedLease lease) {
+    this.leasing = leasing;
     this.key = key;
     this.leaseId = leaseId;
     this.ownsLease = ownsLease;
@@ -155,7 +155,7 @@ final class QueueEntry {
   private void retry(OwnedLease shared, CompletableFuture<Boolean> result, Throwable failure) {
     if (result.completeExceptionally(failure)) {
       synchronized (this) {
-        retry = retry == null ? new Retry(core.scheduler(), shared.keys().removals) : retry;
+        retry = retry == null ? new Retry(leasing.scheduler(), shared.keys().removals) : retry;
         retry.failed(
             failure,
             () -> {
@@ -192,7 +192,7 @@ final class QueueEntry {
     }
     return hasEnded || removal == Removal.NOT_NEEDED
         ? completedFuture(null)
-        : core.leases().revoked(leaseId);
+        : leasing.leases().revoked(leaseId);
   }
 
   private CompletableFuture<Removal> release() {
@@ -222,7 +222,7 @@ final class QueueEntry {
    * Deletes the key whatever its token is. It is read first, so a late deletion hits no later key.
    */
   CompletableFuture<Boolean> deleteStray() {
-    return core.holderKeys()
+    return leasing.holderKeys()
         .found(Read.of(KeyRange.of(key)))
         .thenCompose(
             found -> {
@@ -230,7 +230,7 @@ final class QueueEntry {
                 if (stored.leaseId() == leaseId
                     && !removed.isDone()
                     && (!needsOwnValue
-                        || LockSpec.isOwnValue(core.identity().name(), stored.value()))) {
+                        || LockSpec.isOwnValue(leasing.clientName(), stored.value()))) {
                   LOG.info(
                       "deleting {}, which is left over from an earlier request or incarnation",
                       key);
@@ -243,6 +243,6 @@ final class QueueEntry {
 
   private CompletableFuture<Boolean> delete(long token) {
     Txn txn = Txn.when(Condition.createdAt(key, token)).then(new Delete(KeyRange.of(key)));
-    return core.holderKeys().committed(txn.repeatable()).thenApply(TxnResult::succeeded);
+    return leasing.holderKeys().committed(txn.repeatable()).thenApply(TxnResult::succeeded);
   }
 }

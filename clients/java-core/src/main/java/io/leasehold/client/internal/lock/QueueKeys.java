@@ -3,7 +3,7 @@ package io.leasehold.client.internal.lock;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.internal.FailureLog;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LeaseContext;
 import io.leasehold.client.internal.cluster.Retry;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
@@ -33,7 +33,7 @@ public final class QueueKeys {
 
   final FailureLog removals = new FailureLog("to release a lock");
 
-  private final ClientContext core;
+  private final LeaseContext leasing;
   private final OwnedLease lease;
   private final FailureLog scans;
 
@@ -50,11 +50,11 @@ public final class QueueKeys {
   /** The scans that are still to come; a timer or a scan is under way unless this is 0. */
   private final AtomicInteger lateScans = new AtomicInteger();
 
-  QueueKeys(ClientContext core, OwnedLease lease) {
-    this.core = core;
+  QueueKeys(LeaseContext leasing, OwnedLease lease) {
+    this.leasing = leasing;
     this.lease = lease;
     scans = new FailureLog("to find the locks that a restore or a late request has brought back");
-    scannedIncarnation = core.incarnations().moves();
+    scannedIncarnation = leasing.incarnations().moves();
   }
 
   /**
@@ -103,7 +103,7 @@ public final class QueueKeys {
             planLateScan();
           }
         };
-    core.scheduler().after(LATE_SCAN_NANOS, () -> scan(new Retry(core.scheduler(), scans), done));
+    leasing.scheduler().after(LATE_SCAN_NANOS, () -> scan(new Retry(leasing.scheduler(), scans), done));
   }
 
   /**
@@ -111,11 +111,11 @@ public final class QueueKeys {
    * use.
    */
   void scan() {
-    scan(new Retry(core.scheduler(), scans), () -> {});
+    scan(new Retry(leasing.scheduler(), scans), () -> {});
   }
 
   private void scan(Retry retry, Runnable done) {
-    long incarnation = core.incarnations().moves();
+    long incarnation = leasing.incarnations().moves();
     if (lease.isLost()) {
       return;
     }
@@ -126,7 +126,7 @@ public final class QueueKeys {
     CompletableFuture<List<Bytes>> attached =
         joined.isEmpty()
             ? CompletableFuture.completedFuture(List.of())
-            : core.leases().attachedKeys(lease.id());
+            : leasing.leases().attachedKeys(lease.id());
     var unused =
         attached.whenComplete(
             (keys, failure) -> {
@@ -147,7 +147,7 @@ public final class QueueKeys {
   }
 
   private void deleteWhenUnused(Bytes key, boolean isCertainlyEntry) {
-    QueueEntry stray = new QueueEntry(core, key, lease.id(), false, lease);
+    QueueEntry stray = new QueueEntry(leasing, key, lease.id(), false, lease);
     stray.needsOwnValue = !isCertainlyEntry;
     synchronized (this) {
       claims.computeIfAbsent(key, unclaimed -> stray).mayHaveStray = true;

@@ -1,6 +1,6 @@
 package io.leasehold.client.internal.lock;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,12 +26,12 @@ public final class ReadLocks {
   }
 
   /** Returns whether this thread has taken a read lock of the queue's name, or works under one. */
-  public static boolean isReading(ClientContext core, WaitQueue queue) {
+  public static boolean isReading(LockContext context, WaitQueue queue) {
     return Stream.concat(held().stream(), WorkScope.works().stream().map(work -> work.held))
         .anyMatch(
             key ->
                 key.isReadLock()
-                    && key.core().equals(core)
+                    && key.context().equals(context)
                     && key.name().equals(queue.name())
                     && key.isHeld());
   }

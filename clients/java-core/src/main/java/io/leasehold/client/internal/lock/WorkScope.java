@@ -131,7 +131,7 @@ public final class WorkScope {
     if (thread.equals(Thread.currentThread())) {
       deliver();
     } else {
-      held.core().executors().waiting().execute(this::deliver);
+      held.context().executors().waiting().execute(this::deliver);
     }
   }
 
@@ -185,7 +185,7 @@ public final class WorkScope {
   }
 
   private void pollLater() {
-    works.getLast().held.core().scheduler().after(POLL_NANOS, this::poll);
+    works.getLast().held.context().scheduler().after(POLL_NANOS, this::poll);
   }
 
   private synchronized void poll() {

@@ -1,11 +1,12 @@
 package io.leasehold.client.internal.sql;
 
+import io.leasehold.client.internal.Scheduler;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.RefusedException;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import java.sql.Connection;
@@ -46,7 +47,7 @@ public final class Fence {
   /** Holds a lock, its name in the table, and the mark after which a risk forbids the commit. */
   private record Row(HeldKey held, Bytes lock, long riskMark) {
     static Row of(HeldKey held) {
-      Bytes lock = held.core().namespace().inside(held.exclusiveName());
+      Bytes lock = held.context().fences().namespace().inside(held.exclusiveName());
       require(lock.size() <= NAME_BYTES_MAX, "a name of at most " + NAME_BYTES_MAX + " bytes");
       return new Row(held, lock, held.stops().riskMark());
     }
@@ -58,7 +59,8 @@ public final class Fence {
 
   private final List<Row> rows;
   private final Map<Row, FenceRow> written = new HashMap<>();
-  private final ClientContext core;
+  private final Scheduler scheduler;
+  private final boolean allowsUnfenced;
   private final Duration ttl;
   private final long idleSeconds;
   private final long begunNanos;
@@ -82,11 +84,13 @@ public final class Fence {
             .map(Row::of)
             .sorted(Comparator.comparing(Row::lock))
             .toList();
-    core = keys.get(0).core();
-    ttl = core.kept().ttl(keys.get(0).lease().kept());
+    HeldKey first = keys.get(0);
+    scheduler = first.context().scheduler();
+    allowsUnfenced = first.context().fences().allowsUnfenced();
+    ttl = first.lease().ttl();
     Duration idle = maxIdle == null ? ttl : maxIdle;
     require(idle.compareTo(Duration.ZERO) > 0, "an idle time above 0");
-    begunNanos = core.clock().nanoTime();
+    begunNanos = scheduler.clock().nanoTime();
     idleSeconds = Math.min(idle.minusNanos(1).toSeconds(), IDLE_SECONDS_MAX) + 1;
   }
 
@@ -97,7 +101,7 @@ public final class Fence {
   }
 
   Dialect dialectOf(SqlSession session) throws SQLException {
-    return Dialect.of(session, core.allowsUnfenced());
+    return Dialect.of(session, allowsUnfenced);
   }
 
   /** Fences the session's transaction; see {@code SqlFence.raise}. */
@@ -109,7 +113,7 @@ public final class Fence {
     database.mark();
     long patienceSeconds = 2 * Math.min(ttl.toSeconds(), IDLE_SECONDS_MAX);
     Future<?> warning =
-        core.scheduler()
+        scheduler
             .after(
                 Duration.ofSeconds(patienceSeconds).toNanos(),
                 () -> warnOfBlocker(database, patienceSeconds));
@@ -137,20 +141,20 @@ public final class Fence {
   /** Protects a later, read-only transaction; see {@code SqlFence.beginReadOnly}. */
   public void beginReadOnly(Connection connection) throws SQLException {
     Dialect database = dialectOf(new JdbcSession(connection));
-    long endNanos = core.clock().nanoTime() + WaitTimeout.nanos(ttl);
+    long endNanos = scheduler.clock().nanoTime() + WaitTimeout.nanos(ttl);
     database.beginReadOnly();
     for (long pauseNanos = POLL_MIN_NANOS;
         !isVisible(connection, database);
         pauseNanos = Math.min(2 * pauseNanos, POLL_MAX_NANOS)) {
       requireNoRisk();
-      if (core.clock().nanoTime() - endNanos >= 0) {
+      if (scheduler.clock().nanoTime() - endNanos >= 0) {
         throw new SQLTransientException(
             "the replica %s has not received the fence of lock %s within %s s, so its data is stale;"
                     .formatted(database.server(), names(), ttl.toSeconds())
                 + " repair its replication, or read in a transaction that is not read-only");
       }
       boolean unused =
-          CallFutures.await(core.scheduler().within(pauseNanos, new CompletableFuture<>()));
+          CallFutures.await(scheduler.within(pauseNanos, new CompletableFuture<>()));
       if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
         // The first read has fixed the snapshot.
         connection.rollback();
@@ -239,7 +243,7 @@ public final class Fence {
         Stream.of("25P03", "08000", "08003", "08006", "08S01")
             .anyMatch(state -> SqlSession.hasState(failure, state));
     if (isDisconnected
-        && Duration.ofNanos(core.clock().nanoTime() - begunNanos).toSeconds() >= idleSeconds) {
+        && Duration.ofNanos(scheduler.clock().nanoTime() - begunNanos).toSeconds() >= idleSeconds) {
       String advice =
           "the database ends a fenced transaction that is idle for "
               + idleSeconds

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the routing of keys to clusters, without sending requests. */
 @Timeout(60)
 final class KeyClustersTest {
-  private final Map<String, ClientContext> cores = new HashMap<>();
+  private final Map<String, LockContext> cores = new HashMap<>();
 
   @AutoClose
   private KeyClusters clusters = start("", Set.of("orders/", "orders/archive/", "billing/"));
@@ -47,7 +47,7 @@ final class KeyClustersTest {
                       false,
                       false,
                       false));
-          cores.put(prefix, core);
+          cores.put(prefix, core.locks());
           return core;
         });
   }
@@ -63,7 +63,7 @@ final class KeyClustersTest {
     assertThat(clusters.of(key("orders"))).isSameAs(clusters.main());
     assertThat(clusters.ofName("orders")).isSameAs(cores.get("orders/"));
     assertThat(clusters.ofName("nightly")).isSameAs(clusters.main()).isSameAs(cores.get(""));
-    assertThat(clusters.main().at(key("billing/1"))).isSameAs(cores.get("billing/"));
+    assertThat(clusters.main().clusterOf().apply(key("billing/1"))).isSameAs(cores.get("billing/"));
   }
 
   @Test
