@@ -62,7 +62,7 @@ final class ClusterSessions {
     var unused =
         cluster
             .leasing().leases()
-            .granted(main.ttl())
+            .grantedToKeep(main.ttl())
             .whenComplete(
                 (granted, failure) -> {
                   if (failure == null) {

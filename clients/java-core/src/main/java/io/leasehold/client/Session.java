@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.CallFutures;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.cluster.LockContext;
@@ -103,7 +104,8 @@ public final class Session implements AutoCloseable {
   }
 
   static Session open(LockContext context, Duration ttl, OnLoss onLoss) {
-    return new Session(context, context.leasing().leases().grant(ttl), onLoss).endingWithClient();
+    GrantedLease first = CallFutures.await(context.leasing().leases().grantedToKeep(ttl));
+    return new Session(context, first, onLoss).endingWithClient();
   }
 
   /** Opens a session like this one in another cluster, with a lease that was granted there. */
@@ -146,7 +148,7 @@ public final class Session implements AutoCloseable {
     }
     var unused =
         context.leasing().leases()
-            .granted(ttl)
+            .grantedToKeep(ttl)
             .whenComplete(
                 (granted, failure) -> {
                   if (failure != null) {

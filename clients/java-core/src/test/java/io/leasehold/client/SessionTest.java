@@ -1,5 +1,7 @@
 package io.leasehold.client;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,6 +41,17 @@ final class SessionTest {
     assertThat(session.lossReason()).contains(LossReason.REVOKED);
     assertThat(heard).containsExactly(new LeaseEvent.Lost(session.leaseId(), LossReason.REVOKED));
     assertThat(cluster.asked(Kind.GRANT)).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 7})
+  void theTimeToConnectDoesNotUseUpTheFirstLease(int secondsToConnect) {
+    cluster.before(Kind.GRANT, () -> cluster.pause(Duration.ofSeconds(secondsToConnect)));
+
+    Session session = Session.open(cluster.context, TTL, OnLoss.STAY_LOST);
+
+    assertThat(session.remaining()).isGreaterThan(TTL.minusSeconds(1));
+    assertThat(session.lock("l").tryLock()).isTrue();
   }
 
   @Test

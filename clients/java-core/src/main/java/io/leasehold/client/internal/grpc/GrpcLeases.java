@@ -86,6 +86,22 @@ public final class GrpcLeases implements Leases {
     return granted(ttl, 0, Repeat.SAFE);
   }
 
+  /**
+   * Grants a lease that the client will keep alive; a direct future. The TTL counts from the
+   * request, which in a new process first waits for classes and a connection. A lease that arrives
+   * after its first renewal was due is therefore left to expire, and asked for once more.
+   */
+  public CompletableFuture<GrantedLease> grantedToKeep(Duration ttl) {
+    return granted(ttl)
+        .thenCompose(
+            first -> {
+              long leftNanos = first.validUntilNanos() - calls.platform.clock().nanoTime();
+              return leftNanos < DeadlineRule.ttlNanos(first.ttl().toSeconds()) / 3 * 2
+                  ? granted(ttl)
+                  : CompletableFuture.completedFuture(first);
+            });
+  }
+
   @Override
   public CompletableFuture<GrantedLease> grantAsync(Duration ttl) {
     return CallFutures.on(callbacks, granted(ttl, 0, Repeat.SAFE));

@@ -31,7 +31,7 @@ public record LeaseSource(
     DeadlineRule.requireTtl(ttl);
     return new LeaseSource(
         ttl,
-        () -> leasing.leases().granted(ttl).thenApply(lease -> OwnedLease.ofOneLock(leasing, lease)),
+        () -> leasing.leases().grantedToKeep(ttl).thenApply(lease -> OwnedLease.ofOneLock(leasing, lease)),
         true);
   }
 }
