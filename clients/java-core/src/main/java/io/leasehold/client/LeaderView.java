@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.protocol.LockKey;
 import io.leasehold.client.internal.cluster.ObservableKeys;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.Comparator;
@@ -10,19 +11,19 @@ import java.util.Optional;
  * change.
  */
 public final class LeaderView implements AutoCloseable {
-  private final Bytes prefix;
+  private final Bytes name;
   private final LeaderListener listener;
   private final WatchedPrefix view;
   private Optional<Leader> told = Optional.empty();
 
-  private LeaderView(ObservableKeys cluster, Bytes prefix, LeaderListener listener) {
-    this.prefix = prefix;
+  private LeaderView(ObservableKeys cluster, Bytes name, LeaderListener listener) {
+    this.name = name;
     this.listener = listener;
-    this.view = new WatchedPrefix(cluster, prefix, this::changed, cluster.callbacks());
+    this.view = new WatchedPrefix(cluster, name.plus(Bytes.of("/")), this::changed, cluster.callbacks());
   }
 
   static LeaderView start(ObservableKeys cluster, String name, LeaderListener listener) {
-    LeaderView view = new LeaderView(cluster, Bytes.of(name).plus(Bytes.of("/")), listener);
+    LeaderView view = new LeaderView(cluster, Bytes.of(name), listener);
     cluster.callbacks().execute(view::changed);
     return view;
   }
@@ -40,8 +41,10 @@ public final class LeaderView implements AutoCloseable {
     return view == null
         ? Optional.empty()
         : view.list().stream()
-            .filter(entry -> WaitQueue.isDirectlyUnder(prefix, entry.key()))
-            .min(Comparator.comparingLong(KeyEntry::createRevision))
+            .flatMap(entry -> LockKey.of(name, entry).stream())
+            .min(Comparator.comparingLong(key -> key.entry().createRevision()))
+            .filter(key -> key.mode() == WaitQueue.Mode.EXCLUSIVE)
+            .map(LockKey::entry)
             .map(entry -> new Leader(entry.value().text(), entry.createRevision()));
   }
 

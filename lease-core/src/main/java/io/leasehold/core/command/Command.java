@@ -159,11 +159,6 @@ public sealed interface Command {
       return new QueueRule(name, QueueRule.Mode.EXCLUSIVE, 1);
     }
 
-    /** Returns the prefix of the lock's keys. */
-    public ByteArray prefix() {
-      return rule().rivals().get(0);
-    }
-
     @Override
     public Type type() {
       return Type.HAND_OVER;

@@ -55,6 +55,12 @@ public final class ByteArray implements Comparable<ByteArray> {
     return new ByteArray(joined);
   }
 
+  /** Returns whether the bytes from one position up to another are those of an ASCII text. */
+  boolean hasBetween(int from, int to, String text) {
+    return to - from == text.length()
+        && Arrays.equals(array, from, to, utf8(text).array, 0, text.length());
+  }
+
   public boolean startsWith(ByteArray prefix) {
     return array.length >= prefix.array.length
         && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);

@@ -65,20 +65,16 @@ public final class HotQueues implements RangeView {
   private final LinkedHashMap<Prefix, KeyQueue> queues = new LinkedHashMap<>(16, 0.75f, true);
 
   private long bytes;
+  private Rivalry ofLocks = Rivalry.BY_FOLDER;
 
   HotQueues(KeyStore store, long bytesMax) {
     this.store = store;
     this.bytesMax = bytesMax;
   }
 
-  /**
-   * Returns the queue of a prefix that ends with a slash. Observe it before loading another, or it
-   * may be dropped.
-   *
-   * @param isNested whether keys with a further slash belong to it
-   */
-  public KeyQueue toObserve(ByteArray prefix, boolean isNested) {
-    return load(prefix, isNested, OBSERVED_FACTOR * bytesMax);
+  /** Returns the queue of a lock. Observe it before loading another, or it may be dropped. */
+  public KeyQueue toObserve(QueueRule rule) {
+    return load(rule.prefix(), rule.isNested(), OBSERVED_FACTOR * bytesMax);
   }
 
   /**
@@ -90,58 +86,74 @@ public final class HotQueues implements RangeView {
     return found != null && (token == 0 || found.createRevision() == token) ? found : null;
   }
 
-  /** Returns whether a key created at a revision holds its lock. */
+  /** Returns whether the keys that were created before a revision leave a permit of a lock. */
   public boolean admits(QueueRule rule, long createRevision) {
-    int free = rule.permits();
-    for (ByteArray prefix : rule.rivals()) {
-      KeyQueue queue = load(prefix, rule.isNested(), bytesMax / UNOBSERVED_SHARE);
-      free -=
-          queue.hasKeys()
-              ? queue.countOlder(createRevision, free)
-              : countStored(prefix, rule.isNested(), createRevision, free);
-      if (free == 0) {
-        return false;
-      }
-    }
-    return true;
+    KeyQueue queue = load(rule.prefix(), rule.isNested(), bytesMax / UNOBSERVED_SHARE);
+    return queue.hasKeys()
+        ? queue.admits(rule, createRevision)
+        : admitsByStore(rule, createRevision);
   }
 
   /**
-   * Returns the oldest keys directly under a prefix, in order and possibly without their values.
+   * Returns the oldest rivals that lie directly under a lock's name, in order and possibly without
+   * their values.
    */
-  public List<VersionedKeyValue> oldest(ByteArray prefix, int most) {
-    KeyQueue queue = load(prefix, false, bytesMax / UNOBSERVED_SHARE);
+  public List<VersionedKeyValue> oldest(QueueRule rule, int most) {
+    KeyQueue queue = load(rule.prefix(), false, bytesMax / UNOBSERVED_SHARE);
     if (queue.hasKeys()) {
       return queue.oldest(most);
     }
     TreeSet<VersionedKeyValue> found = new TreeSet<>(KeyQueue.BY_AGE);
     scan(
-        prefix,
+        rule.prefix(),
         false,
         one -> {
-          found.add(one.withoutValue());
+          if (Rivalry.folderOf(rule.name(), one.key()) == LockKey.Kind.EXCLUSIVE
+              && ofLocks.inQueue(rule.name(), one) != null) {
+            found.add(one.withoutValue());
+          }
           return found.size() <= most || found.pollLast() != null;
         });
     return List.copyOf(found);
   }
 
-  /** As {@link KeyQueue#countOlder}, for a queue that was too long. */
-  private int countStored(ByteArray prefix, boolean isNested, long createRevision, int most) {
-    int[] older = {0};
+  /**
+   * Returns a rival that is older than a revision, and may not be a lock's key; null if there is
+   * none, or if the queue is too long to be kept.
+   */
+  public @Nullable ByteArray olderInDoubt(QueueRule rule, long createRevision) {
+    VersionedKeyValue oldest = toObserve(rule).oldestInDoubt();
+    return oldest != null && oldest.createRevision() < createRevision ? oldest.key() : null;
+  }
+
+  /** As {@link KeyQueue#admits}, for a queue that was too long. */
+  private boolean admitsByStore(QueueRule rule, long createRevision) {
+    Rivalry rivalry = rivalry(rule.isNested());
+    long[] taken = {0};
     long[] seenBytes = {0};
     scan(
-        prefix,
-        isNested,
+        rule.prefix(),
+        rule.isNested(),
         one -> {
-          seenBytes[0] += AnswerBudget.sizeOf(one);
-          return one.createRevision() >= createRevision || ++older[0] < most;
+          LockKey rival = rivalry.inQueue(rule.name(), one);
+          if (rival != null) {
+            seenBytes[0] += AnswerBudget.sizeOf(one);
+            taken[0] +=
+                one.createRevision() < createRevision ? rivalry.permitsTaken(rule, rival.kind()) : 0;
+          }
+          return taken[0] < rule.permits();
         });
-    boolean isShort = older[0] < most && seenBytes[0] < bytesMax / UNOBSERVED_SHARE / 2;
+    boolean isAdmitted = taken[0] < rule.permits();
+    boolean isShort = isAdmitted && seenBytes[0] < bytesMax / UNOBSERVED_SHARE / 2;
     // Its observers load it again, which must succeed, or they would do so for ever.
     if (isShort && bytes + bytesMax <= OBSERVED_FACTOR * bytesMax) {
-      drop(new Prefix(prefix, isNested));
+      drop(new Prefix(rule.prefix(), rule.isNested()));
     }
-    return older[0];
+    return isAdmitted;
+  }
+
+  private Rivalry rivalry(boolean isNested) {
+    return isNested ? Rivalry.EVERY_KEY : ofLocks;
   }
 
   /** Loads the queues that a transaction reads by age, as the lock recipes of etcd's clients do. */
@@ -170,7 +182,7 @@ public final class HotQueues implements RangeView {
       return known;
     }
     drop(name);
-    KeyQueue queue = new KeyQueue(prefix);
+    KeyQueue queue = new KeyQueue(nameOf(prefix), rivalry(isNested));
     scan(
         prefix,
         isNested,
@@ -186,22 +198,35 @@ public final class HotQueues implements RangeView {
     return queue;
   }
 
+  /** Visits the keys under a prefix; unless it is nested, only those in a lock's three folders. */
   private void scan(
       ByteArray prefix, boolean isNested, KeyView.Visitor<VersionedKeyValue> visitor) {
+    ByteArray name = nameOf(prefix);
     store
         .pending()
         .forEach(
             KeyBounds.prefix(prefix),
             revision(),
-            one -> (!isNested && parentLength(one.key()) > prefix.length()) || visitor.visit(one));
+            one -> (!isNested && Rivalry.folderOf(name, one.key()) == null) || visitor.visit(one));
   }
 
-  private static int parentLength(ByteArray key) {
-    int length = key.length();
-    while (length > 0 && key.array()[length - 1] != '/') {
-      length--;
+  private static ByteArray nameOf(ByteArray prefix) {
+    return ByteArray.wrap(Arrays.copyOf(prefix.array(), prefix.length() - 1));
+  }
+
+  /**
+   * Returns the name of the read-write lock in whose folder of readers or writers a key lies, as
+   * the prefix of its queue; null for other keys.
+   */
+  private static @Nullable Prefix readWriteLockOf(ByteArray key, int parentLength) {
+    int slash = parentLength - 1;
+    for (String folder : List.of(LockKey.READERS, LockKey.WRITERS)) {
+      int nameLength = slash - folder.length();
+      if (nameLength >= 0 && key.hasBetween(nameLength, slash, folder)) {
+        return new Prefix(ByteArray.wrap(Arrays.copyOf(key.array(), nameLength + 1)), false);
+      }
     }
-    return length;
+    return null;
   }
 
   /**
@@ -229,8 +254,9 @@ public final class HotQueues implements RangeView {
     }
   }
 
-  /** Drops all queues, since the store was replaced. */
-  void clear() {
+  /** Drops all queues, since the store was replaced or the rule has changed. */
+  void startOver(Rivalry rivalry) {
+    ofLocks = rivalry;
     List.copyOf(queues.keySet()).forEach(this::drop);
   }
 
@@ -239,7 +265,7 @@ public final class HotQueues implements RangeView {
     for (int i = 0; i < events.size() && !queues.isEmpty(); i++) {
       KeyEvent event = events.get(i);
       byte[] key = event.key().array();
-      int parent = parentLength(event.key());
+      int parent = Rivalry.parentLength(event.key());
       int hash = 1;
       for (int length = 1; length <= parent; length++) {
         hash = 31 * hash + key[length - 1];
@@ -248,6 +274,10 @@ public final class HotQueues implements RangeView {
         }
       }
       change(new Prefix(key, parent, hash, false), event);
+      Prefix readWriteLock = readWriteLockOf(event.key(), parent);
+      if (readWriteLock != null) {
+        change(readWriteLock, event);
+      }
     }
   }
 
@@ -307,10 +337,12 @@ public final class HotQueues implements RangeView {
     if (queues.isEmpty() || revision != revision()) {
       return null;
     }
-    ByteArray parent = ByteArray.wrap(Arrays.copyOf(key.array(), parentLength(key)));
-    KeyQueue direct = queues.get(new Prefix(parent, false));
-    KeyQueue queue = direct != null ? direct : queues.get(new Prefix(parent, true));
-    return queue != null && queue.hasKeys() ? queue : null;
+    int parentLength = Rivalry.parentLength(key);
+    ByteArray parent = ByteArray.wrap(Arrays.copyOf(key.array(), parentLength));
+    Prefix readWriteLock = readWriteLockOf(key, parentLength);
+    KeyQueue ofLock = queues.get(readWriteLock != null ? readWriteLock : new Prefix(parent, false));
+    KeyQueue queue = ofLock != null ? ofLock : queues.get(new Prefix(parent, true));
+    return queue != null && queue.hasAllKeys() ? queue : null;
   }
 
   @Override

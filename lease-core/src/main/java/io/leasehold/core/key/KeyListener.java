@@ -36,6 +36,9 @@ public interface KeyListener {
   /** The revision has risen to this one without a change. Called after {@link #compacted}. */
   default void skippedTo(long revision) {}
 
+  /** The rule for locks has changed, so a waiter may hold although no key has changed. */
+  default void queuesUnited() {}
+
   /**
    * The key space was replaced by one at {@code revision} without reporting the changes, so the
    * listener must read it again. Called in order with the other methods.

@@ -1,5 +1,10 @@
 package io.leasehold.core.key;
 
+import io.leasehold.core.key.LockKey.Kind;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -10,9 +15,9 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the current keys under one prefix in memory, by name and by age. {@link HotQueues} keeps it
+ * Holds the current keys of one queue in memory, by name and by age. {@link HotQueues} keeps it
  * equal to the store. A queue that is too long holds no keys, and only tells its observers of
- * deletions.
+ * changes.
  *
  * <p>Apply thread, except {@link #forget}.
  */
@@ -21,32 +26,47 @@ public final class KeyQueue {
   private static final int VALUE_BYTES_MAX = 256;
 
   /** The heap of an empty queue. */
-  private static final int OVERHEAD_BYTES = 400;
+  private static final int OVERHEAD_BYTES = 500;
 
   static final Comparator<VersionedKeyValue> BY_AGE =
       Comparator.comparingLong(VersionedKeyValue::createRevision)
           .thenComparing(VersionedKeyValue::key);
 
+  private final ByteArray name;
+  private final Rivalry rivalry;
   private final TreeMap<ByteArray, VersionedKeyValue> byKey = new TreeMap<>();
-  private final TreeSet<VersionedKeyValue> byAge = new TreeSet<>(BY_AGE);
+  private final Map<Kind, TreeSet<VersionedKeyValue>> byAge = new EnumMap<>(Kind.class);
+  private final TreeSet<VersionedKeyValue> inDoubt = new TreeSet<>(BY_AGE);
   private final Set<Runnable> observers = new CopyOnWriteArraySet<>();
-  private final int ownBytes;
   private long keyBytes;
   private long refusedBytes;
   private boolean hasAllValues = true;
+  private boolean hasOtherKeys;
   private boolean isDropped;
 
-  KeyQueue(ByteArray prefix) {
-    ownBytes = OVERHEAD_BYTES + prefix.length();
+  KeyQueue(ByteArray name, Rivalry rivalry) {
+    this.name = name;
+    this.rivalry = rivalry;
   }
 
-  /** Counts the keys that were created before a revision, up to {@code most}. */
-  int countOlder(long createRevision, int most) {
-    if (byAge.isEmpty() || byAge.last().createRevision() < createRevision) {
-      return Math.min(byAge.size(), most);
+  /** Returns whether the keys that were created before a revision leave a permit. */
+  boolean admits(QueueRule rule, long createRevision) {
+    long taken = 0;
+    for (Map.Entry<Kind, TreeSet<VersionedKeyValue>> kind : byAge.entrySet()) {
+      int each = rivalry.permitsTaken(rule, kind.getKey());
+      if (each != 0) {
+        taken += (long) each * countOlder(kind.getValue(), createRevision, rule.permits() / each);
+      }
+    }
+    return taken < rule.permits();
+  }
+
+  private static int countOlder(TreeSet<VersionedKeyValue> keys, long createRevision, int most) {
+    if (keys.isEmpty() || keys.last().createRevision() < createRevision) {
+      return Math.min(keys.size(), most);
     }
     int count = 0;
-    for (VersionedKeyValue one : byAge) {
+    for (VersionedKeyValue one : keys) {
       if (count == most || one.createRevision() >= createRevision) {
         break;
       }
@@ -78,7 +98,7 @@ public final class KeyQueue {
   }
 
   long bytes() {
-    return ownBytes + keyBytes;
+    return OVERHEAD_BYTES + name.length() + keyBytes;
   }
 
   boolean hasKeys() {
@@ -95,21 +115,38 @@ public final class KeyQueue {
     long freed = keyBytes;
     byKey.clear();
     byAge.clear();
+    inDoubt.clear();
     keyBytes = 0;
     refusedBytes = most;
     return freed;
   }
 
+  /** Returns whether a key in the queue's folders that this lacks is absent from the store. */
+  boolean hasAllKeys() {
+    return !hasOtherKeys && hasKeys();
+  }
+
   boolean hasAllValues() {
-    return hasAllValues && hasKeys();
+    return hasAllValues && hasAllKeys();
   }
 
   @Nullable VersionedKeyValue get(ByteArray key) {
     return byKey.get(key);
   }
 
+  /** Returns the oldest keys that lie directly under the name. */
   List<VersionedKeyValue> oldest(int most) {
-    return byAge.stream().limit(most).toList();
+    return Stream.of(Kind.EXCLUSIVE, Kind.PERMIT)
+        .map(byAge::get)
+        .filter(Objects::nonNull)
+        .flatMap(keys -> keys.stream().limit(most))
+        .sorted(BY_AGE)
+        .limit(most)
+        .toList();
+  }
+
+  @Nullable VersionedKeyValue oldestInDoubt() {
+    return inDoubt.isEmpty() ? null : inDoubt.first();
   }
 
   /** Returns the keys in order of their names. */
@@ -123,6 +160,12 @@ public final class KeyQueue {
       observers.forEach(Runnable::run);
       return;
     }
+    LockKey rival = rivalry.inQueue(name, now);
+    if (rival == null) {
+      hasOtherKeys = true;
+      remove(now.key());
+      return;
+    }
     boolean isShort = now.value().length() <= VALUE_BYTES_MAX;
     hasAllValues &= isShort;
     VersionedKeyValue kept = isShort ? now : now.withoutValue();
@@ -130,7 +173,10 @@ public final class KeyQueue {
     if (former != null) {
       removed(former, former.createRevision() != now.createRevision());
     }
-    byAge.add(kept);
+    byAge.computeIfAbsent(rival.kind(), kind -> new TreeSet<>(BY_AGE)).add(kept);
+    if (rival.isInDoubt()) {
+      inDoubt.add(kept);
+    }
     keyBytes += AnswerBudget.sizeOf(kept);
   }
 
@@ -155,7 +201,8 @@ public final class KeyQueue {
   }
 
   private void removed(VersionedKeyValue former, boolean hasLeft) {
-    byAge.remove(former);
+    byAge.values().forEach(keys -> keys.remove(former));
+    inDoubt.remove(former);
     keyBytes -= AnswerBudget.sizeOf(former);
     if (hasLeft) {
       observers.forEach(Runnable::run);

@@ -102,9 +102,19 @@ public final class KeySpace {
     return false;
   }
 
-  /** Forgets what is kept in memory, after the store was opened or replaced. */
-  public void reload() {
-    queues.clear();
+  /**
+   * Forgets what is kept in memory, after the store was opened or replaced.
+   *
+   * @param hasOneQueue whether {@link #uniteQueues} has happened to that state
+   */
+  public void reload(boolean hasOneQueue) {
+    queues.startOver(hasOneQueue ? Rivalry.ONE_QUEUE : Rivalry.BY_FOLDER);
+  }
+
+  /** Gives each name one queue for all kinds of lock, without the keys that are not a lock's. */
+  public void uniteQueues() {
+    queues.startOver(Rivalry.ONE_QUEUE);
+    listener.queuesUnited();
   }
 
   /** Returns the current keys, with the queues of locks. */

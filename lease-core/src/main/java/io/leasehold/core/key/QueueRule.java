@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Describes which keys a lock competes with, in the layout of etcd's recipes. A key holds the lock
- * when fewer than {@code permits} of its rivals are older.
+ * Describes a request for a lock, whose keys have the layout of etcd's recipes. {@link Rivalry} says
+ * when it holds.
  *
  * @param permits 1, unless the mode is {@link Mode#PERMIT}
  */
@@ -22,8 +22,8 @@ public record QueueRule(ByteArray name, Mode mode, int permits) {
     NESTED
   }
 
-  private static final String READERS = "/read/";
-  private static final String WRITERS = "/write/";
+  private static final String READERS = LockKey.READERS + "/";
+  private static final String WRITERS = LockKey.WRITERS + "/";
 
   public QueueRule {
     if (permits < 1 || (permits > 1 && mode != Mode.PERMIT)) {
@@ -31,13 +31,23 @@ public record QueueRule(ByteArray name, Mode mode, int permits) {
     }
   }
 
-  /** Returns the prefixes of the competing keys. */
-  public List<ByteArray> rivals() {
+  /** Returns the prefix of all keys of the name. */
+  public ByteArray prefix() {
+    return name.plus("/");
+  }
+
+  /** Returns the prefixes that the request's user must be allowed to read. */
+  public List<ByteArray> readPrefixes() {
     return switch (mode) {
-      case EXCLUSIVE, PERMIT, NESTED -> List.of(below("/"));
-      case READ -> List.of(below(WRITERS));
-      case WRITE -> List.of(below(READERS), below(WRITERS));
+      case EXCLUSIVE, PERMIT, NESTED -> List.of(prefix());
+      case READ -> List.of(name.plus(WRITERS));
+      case WRITE -> List.of(name.plus(READERS), name.plus(WRITERS));
     };
+  }
+
+  /** Returns whether a key of this name is a reader's or a writer's. */
+  public boolean isOfReadWriteLock(ByteArray key) {
+    return Rivalry.folderOf(name, key) != LockKey.Kind.EXCLUSIVE;
   }
 
   public boolean isNested() {
@@ -47,7 +57,7 @@ public record QueueRule(ByteArray name, Mode mode, int permits) {
   /** Returns the key of a lease; the number tells its keys apart where it may have several. */
   public ByteArray key(long leaseId, long number) {
     String lease = Long.toHexString(leaseId);
-    return below(
+    return name.plus(
         switch (mode) {
           case EXCLUSIVE -> "/" + lease;
           case NESTED -> "/" + Long.toString(leaseId, 16);
@@ -55,12 +65,5 @@ public record QueueRule(ByteArray name, Mode mode, int permits) {
           case READ -> READERS + lease + "-" + Long.toUnsignedString(number);
           case WRITE -> WRITERS + lease + "-" + Long.toUnsignedString(number);
         });
-  }
-
-  private ByteArray below(String suffix) {
-    byte[] end = ByteArray.utf8(suffix).array();
-    byte[] key = Arrays.copyOf(name.array(), name.length() + end.length);
-    System.arraycopy(end, 0, key, name.length(), end.length);
-    return ByteArray.wrap(key);
   }
 }

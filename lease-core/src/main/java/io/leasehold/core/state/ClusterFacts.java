@@ -12,19 +12,22 @@ final class ClusterFacts {
   private final StateStore store;
   private final KeySpace keys;
   private final EventRecorder recorder;
+  private final EarlierHolders earlierHolders;
   private int clusterVersion = ClusterVersion.NONE;
   private @Nullable RestoreMarker restoration;
   private Incarnation incarnation = Incarnation.NONE;
   private long hash;
 
-  ClusterFacts(StateStore store, KeySpace keys, EventRecorder recorder) {
+  ClusterFacts(StateStore store, KeySpace keys, EventRecorder recorder, EarlierHolders earlierHolders) {
     this.store = store;
     this.keys = keys;
     this.recorder = recorder;
+    this.earlierHolders = earlierHolders;
   }
 
   void reload() {
     clusterVersion = store.clusterVersion();
+    keys.reload(clusterVersion >= ClusterVersion.ONE_QUEUE);
     restoration = store.restoration();
     incarnation = store.incarnation();
     hash =
@@ -50,6 +53,10 @@ final class ClusterFacts {
   }
 
   Outcome raiseVersion(int version) {
+    if (clusterVersion < ClusterVersion.ONE_QUEUE && version >= ClusterVersion.ONE_QUEUE) {
+      earlierHolders.note();
+      keys.uniteQueues();
+    }
     if (version > clusterVersion) {
       hash -= RecordHash.ofClusterVersion(clusterVersion);
       clusterVersion = version;

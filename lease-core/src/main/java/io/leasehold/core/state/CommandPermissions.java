@@ -48,10 +48,10 @@ public final class CommandPermissions {
     List<RequiredPermission> needs = new ArrayList<>();
     acquire
         .rule()
-        .rivals()
+        .readPrefixes()
         .forEach(
             prefix -> needs.add(new RequiredPermission.Keys(Verb.READ, KeyBounds.prefix(prefix))));
-    // A reader's key is not among its rivals, and a release reads it.
+    // A reader's key is not under those, and a release reads it.
     if (acquire.rule().mode() == QueueRule.Mode.READ) {
       needs.add(new RequiredPermission.Keys(Verb.READ, KeyBounds.single(acquire.key())));
     }
@@ -60,14 +60,14 @@ public final class CommandPermissions {
     if (acquire.options().priority() != 0) {
       needs.add(
           new RequiredPermission.Keys(
-              Verb.WRITE, KeyBounds.prefix(acquire.rule().rivals().get(0))));
+              Verb.WRITE, KeyBounds.prefix(acquire.rule().prefix())));
     }
     return needs;
   }
 
   private static List<RequiredPermission> toHandOver(Command.HandOver ask) {
     RequiredPermission queue =
-        new RequiredPermission.Keys(Verb.WRITE, KeyBounds.prefix(ask.prefix()));
+        new RequiredPermission.Keys(Verb.WRITE, KeyBounds.prefix(ask.rule().prefix()));
     return ask.withinMillis() == 0
         ? List.of(queue)
         : List.of(queue, new RequiredPermission.RevokeLease(ask.leaseId()));

@@ -25,23 +25,27 @@ final class HandOvers {
 
   private final KeySpace keys;
   private final LeaseTable leases;
+  private final LockTable locks;
   private final LockNotes notes;
   private final EventRecorder recorder;
 
-  HandOvers(KeySpace keys, LeaseTable leases, LockNotes notes, EventRecorder recorder) {
+  HandOvers(KeySpace keys, LeaseTable leases, LockTable locks, LockNotes notes, EventRecorder recorder) {
     this.keys = keys;
     this.leases = leases;
+    this.locks = locks;
     this.notes = notes;
     this.recorder = recorder;
   }
 
   Outcome ask(Command.HandOver ask, ClientIdentity by, long millis) {
-    List<VersionedKeyValue> queue = keys.queues().oldest(ask.prefix(), QUEUE_MAX);
+    List<VersionedKeyValue> queue = keys.queues().oldest(ask.rule(), QUEUE_MAX);
     if (queue.isEmpty() || queue.get(0).leaseId() == 0) {
       return refused(HandOverResult.NOT_HELD);
     }
     VersionedKeyValue holder = queue.get(0);
-    if (ask.token() != 0
+    if (waitsForReadWriteLock(ask, holder)) {
+      return refused(HandOverResult.NOT_HELD);
+    } else if (ask.token() != 0
         && (ask.token() != holder.createRevision() || ask.leaseId() != holder.leaseId())) {
       return refused(HandOverResult.NOT_HELD);
     } else if (ask.withinMillis() != 0 && !isTold(holder)) {
@@ -68,6 +72,10 @@ final class HandOvers {
         holder,
         ahead,
         () -> record(holder, ask.reason(), by, next.key(), millis, ask.withinMillis()));
+  }
+
+  private boolean waitsForReadWriteLock(Command.HandOver ask, VersionedKeyValue oldest) {
+    return !locks.admits(ask.rule(), oldest.createRevision());
   }
 
   private Outcome byPriority(
@@ -123,8 +131,7 @@ final class HandOvers {
     for (VersionedKeyValue waiter : waiters) {
       LockNote note = notes.of(waiter);
       keys.requeue(waiter);
-      long firstToken = note.firstToken() != 0 ? note.firstToken() : waiter.createRevision();
-      notes.put(new LockNote(note.leaseId(), note.key(), note.priority(), firstToken, null));
+      notes.put(note.steppedBackFrom(waiter.createRevision()));
     }
     then.run();
     return done(holder, waiters.size());
@@ -153,8 +160,7 @@ final class HandOvers {
               former.millis(),
               former.withinMillis());
     }
-    notes.put(
-        new LockNote(note.leaseId(), note.key(), note.priority(), note.firstToken(), request));
+    notes.put(note.withRequest(request));
     recorder.handOverAsked(holder.leaseId(), keys.attachmentOf(holder), request, false);
   }
 
@@ -169,7 +175,7 @@ final class HandOvers {
         || lease.areRenewalsStopped()) {
       return refused(HandOverResult.NOT_HELD);
     }
-    notes.put(new LockNote(lease.id(), ByteArray.EMPTY, 0, 0, null));
+    notes.put(LockNote.empty(lease.id(), ByteArray.EMPTY));
     recorder.handOverAsked(lease.id(), keys.attachmentOf(holder), request, true);
     return done(holder, 0);
   }

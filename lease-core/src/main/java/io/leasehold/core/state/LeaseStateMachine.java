@@ -92,19 +92,19 @@ public final class LeaseStateMachine {
     this.releases = new RecentReleases(store);
     this.notes = new LockNotes(store, leases);
     keys.observeDetachments(notes::remove);
-    this.cluster = new ClusterFacts(store, keys, recorder);
+    EarlierHolders earlierHolders = new EarlierHolders(keys, leases, notes);
+    this.cluster = new ClusterFacts(store, keys, recorder, earlierHolders);
     this.leaseCommands =
         new LeaseCommands(
             store, leases, keys, access, alarms, cluster, notes, releases, recorder, listener);
-    this.locks = new LockTable(keys, leases, leaseCommands.ofLocks(), releases, notes);
-    this.handOvers = new HandOvers(keys, leases, notes, recorder);
+    this.locks = new LockTable(keys, leases, leaseCommands.ofLocks(), releases, notes, earlierHolders);
+    this.handOvers = new HandOvers(keys, leases, locks, notes, recorder);
   }
 
   /** Reloads the state from the store, after it was opened or replaced by a snapshot. */
   public void reload() {
     leases.forEach(Lease::markGone);
     leases.clear();
-    keys.reload();
     releases.reload();
     cluster.reload();
     access.reload();

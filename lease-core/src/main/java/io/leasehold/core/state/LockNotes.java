@@ -1,5 +1,7 @@
 package io.leasehold.core.state;
 
+import java.util.HashMap;
+import java.util.HashSet;
 import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -15,7 +17,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 
 /**
- * Keeps the priorities and hand-over requests of locks. Replicated. The apply thread writes; any
+ * Keeps the {@link LockNote}s of all locks. Replicated. The apply thread writes; any
  * thread may read.
  */
 public final class LockNotes {
@@ -27,6 +29,7 @@ public final class LockNotes {
           Comparator.comparingLong(LockNotes::deadlineOf)
               .thenComparingLong(LockNote::leaseId)
               .thenComparing(LockNote::key));
+  private final Map<ByteArray, Set<ByteArray>> fronts = new HashMap<>();
   private long hash;
   private Set<LockNote> asked = new LinkedHashSet<>();
 
@@ -38,11 +41,16 @@ public final class LockNotes {
   /** Returns the note of a key; an empty one if it has none. */
   public LockNote of(long leaseId, ByteArray key) {
     LockNote known = byLease.getOrDefault(leaseId, Map.of()).get(key);
-    return known != null ? known : new LockNote(leaseId, key, 0, 0, null);
+    return known != null ? known : LockNote.empty(leaseId, key);
   }
 
   LockNote of(VersionedKeyValue own) {
     return of(own.leaseId(), own.key());
+  }
+
+  /** Returns the keys at the front of a name's queue, in no order. Apply thread. */
+  Set<ByteArray> frontOf(ByteArray name) {
+    return fronts.getOrDefault(name, Set.of());
   }
 
   /**
@@ -70,6 +78,10 @@ public final class LockNotes {
     hash -= RecordHash.of(former);
     asked.remove(former);
     byDeadline.remove(former);
+    Set<ByteArray> front = fronts.get(former.frontOf());
+    if (front != null && front.remove(former.key()) && front.isEmpty()) {
+      fronts.remove(former.frontOf());
+    }
   }
 
   long hash() {
@@ -80,6 +92,7 @@ public final class LockNotes {
   void reload() {
     byLease.clear();
     byDeadline.clear();
+    fronts.clear();
     asked.clear();
     hash = 0;
     store.forEachLockNote(this::remember);
@@ -99,6 +112,9 @@ public final class LockNotes {
       forget(former);
     }
     hash += RecordHash.of(note);
+    if (!note.frontOf().isEmpty()) {
+      fronts.computeIfAbsent(note.frontOf(), name -> new HashSet<>()).add(note.key());
+    }
     if (note.request() != null) {
       asked.add(note);
     }

@@ -1,5 +1,6 @@
 package io.leasehold.core.state;
 
+import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
@@ -39,13 +40,16 @@ public final class LockTable {
   private final OwnLeases ownLeases;
   private final RecentReleases releases;
   private final LockNotes notes;
+  private final EarlierHolders earlierHolders;
 
   LockTable(
       KeySpace keys,
       LeaseTable leases,
       OwnLeases ownLeases,
       RecentReleases releases,
-      LockNotes notes) {
+      LockNotes notes,
+      EarlierHolders earlierHolders) {
+    this.earlierHolders = earlierHolders;
     this.notes = notes;
     this.keys = keys;
     this.leases = leases;
@@ -55,6 +59,11 @@ public final class LockTable {
 
   public HotQueues queues() {
     return keys.queues();
+  }
+
+  /** Returns whether the key with a token holds its lock. */
+  public boolean admits(QueueRule rule, long token) {
+    return earlierHolders.admits(rule, token);
   }
 
   /** Any thread. */
@@ -94,7 +103,7 @@ public final class LockTable {
       return decided(LockState.SUPERSEDED, 0, acquire.attempt());
     }
     // Asked first, since it loads the queue in which the key is found.
-    boolean isFree = queues().admits(acquire.rule(), Long.MAX_VALUE);
+    boolean isFree = admits(acquire.rule(), Long.MAX_VALUE);
     VersionedKeyValue own = find(key, acquire.token());
     if (own != null) {
       return repeat(acquire, own);
@@ -156,8 +165,7 @@ public final class LockTable {
   private void notePriority(Command.Acquire acquire, ByteArray key) {
     int priority = acquire.options().priority();
     if (priority != 0) {
-      LockNote note = notes.of(acquire.leaseId(), key);
-      notes.put(new LockNote(note.leaseId(), key, priority, note.firstToken(), note.request()));
+      notes.put(notes.of(acquire.leaseId(), key).withPriority(priority));
     }
   }
 
@@ -174,7 +182,7 @@ public final class LockTable {
     }
     keys.touch(own, attempt, acquire.options().isFollowed());
     notePriority(acquire, own.key());
-    boolean isHeld = queues().admits(acquire.rule(), own.createRevision());
+    boolean isHeld = admits(acquire.rule(), own.createRevision());
     return decided(isHeld ? LockState.HELD : LockState.QUEUED, own.createRevision(), attempt);
   }
 

@@ -105,6 +105,7 @@ final class RecordHash {
         spread(
             spread(spread(note.leaseId() ^ 0x6e6f7465L) ^ note.key().hashCode()) ^ note.priority());
     h = spread(h ^ note.firstToken());
+    h = note.frontOf().isEmpty() ? h : spread(h ^ note.frontOf().hashCode());
     HandOverRecord request = note.request();
     return request == null
         ? h

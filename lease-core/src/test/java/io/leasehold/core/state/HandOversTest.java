@@ -87,7 +87,7 @@ class HandOversTest {
   }
 
   private List<VersionedKeyValue> keys() {
-    return machine.locks().queues().oldest(ByteArray.utf8("a/"), 100);
+    return machine.locks().queues().oldest(LOCK, 100);
   }
 
   private List<Long> queue() {

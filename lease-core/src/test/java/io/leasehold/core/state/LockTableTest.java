@@ -259,7 +259,7 @@ class LockTableTest {
         rule(List.of("a", "a/b", "c").get(random.nextInt(3)), mode, mode == Mode.PERMIT ? 2 : 1);
     long lease = 1L + random.nextInt(12);
     ByteArray key = rule.key(lease, 0);
-    KeyBounds queue = KeyBounds.prefix(rule.rivals().get(0));
+    KeyBounds queue = KeyBounds.prefix(rule.prefix());
     TxnOp put =
         new TxnOp.Put(
             key,

@@ -157,16 +157,31 @@ final class Acquisition {
       if (stream != null) {
         stream.track(claim);
       }
+      warnOfKeyInDoubt(claim);
+    }
+  }
+
+  private void warnOfKeyInDoubt(Waiting claim) {
+    ByteArray ahead = context.locks().queues().olderInDoubt(command.rule(), claim.token);
+    if (ahead != null) {
+      KeyBounds bounds = KeyBounds.single(ahead);
+      boolean isReadable = context.keysOf().apply(caller).readRefusal(bounds) == null;
+      warn(
+          claim,
+          (isReadable ? "the key " + ahead : "a key that you may not read")
+              + " is ahead of it, which may not be a lock's. If it is not, give it another name");
     }
   }
 
   private void priorityPostponed(String cause) {
     Waiting claim = waiting;
-    if (claim == null || hasWarned) {
-      return;
+    if (claim != null && !hasWarned) {
+      hasWarned = true;
+      warn(claim, "its priority does not count while " + cause);
     }
-    hasWarned = true;
-    String warning = "its priority does not count while " + cause;
+  }
+
+  private void warn(Waiting claim, String warning) {
     LOG.warn("{} waits, and {}", AuditLog.nameOf(KeyBounds.single(key)), warning);
     if (stream != null) {
       context
@@ -248,7 +263,7 @@ final class Acquisition {
     void admitted(VersionedKeyValue own, long revision) {
       finish();
       KeyAccess keys = context.keysOf().apply(caller);
-      for (ByteArray prefix : command.rule().rivals()) {
+      for (ByteArray prefix : command.rule().readPrefixes()) {
         Status refusal = keys.readRefusal(KeyBounds.prefix(prefix));
         if (refusal != null) {
           failWaiting(refusal);
@@ -261,7 +276,7 @@ final class Acquisition {
     @Override
     void gone(boolean isReleased) {
       VersionedKeyValue steppedBack = context.locks().find(key, token);
-      if (steppedBack == null) {
+      if (steppedBack == null || steppedBack.createRevision() == token) {
         end(isReleased ? LockState.RELEASED : LockState.LOST);
         return;
       }

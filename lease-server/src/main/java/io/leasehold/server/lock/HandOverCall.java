@@ -1,5 +1,6 @@
 package io.leasehold.server.lock;
 
+import io.leasehold.core.key.LockKey;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Status;
 import io.leasehold.api.v1.HandOverRequest;
@@ -33,6 +34,9 @@ final class HandOverCall {
   /** The waiters that a refusal names. */
   private static final int NAMED_MAX = 5;
 
+  private static final String READ_WRITE_LOCK =
+      "this name is taken as a read-write lock, whose holders cannot be asked to hand over";
+
   private final LockContext context;
   private final Caller caller;
   private final HandOverRequest request;
@@ -41,6 +45,7 @@ final class HandOverCall {
   private final KeyBounds queue;
 
   private @Nullable VersionedKeyValue holder;
+  private boolean hasReadWriteLock;
   private final List<VersionedKeyValue> named = new ArrayList<>();
 
   HandOverCall(
@@ -92,7 +97,7 @@ final class HandOverCall {
     view.forEach(queue, view.revision(), this::consider);
     VersionedKeyValue asked = holder;
     if (asked == null) {
-      return refuse("nobody holds a lock or leads an election of this name");
+      return refuse(hasReadWriteLock ? READ_WRITE_LOCK : "nobody holds a lock or leads an election of this name");
     } else if (request.getToken() != 0 && request.getToken() != asked.createRevision()) {
       return refuse(
           "the holder has token " + asked.createRevision() + ", not " + request.getToken());
@@ -143,7 +148,7 @@ final class HandOverCall {
         one -> {
           if (one.createRevision() > first.createRevision()
               && one.createRevision() < next.createRevision()
-              && !isOfNestedName(one)) {
+              && isPlainOrPermit(kindOf(one))) {
             bytes[0] += one.key().length() + one.value().length();
           }
           return bytes[0] < Command.HandOver.VALUE_BYTES_MAX;
@@ -151,18 +156,19 @@ final class HandOverCall {
     return bytes[0];
   }
 
-  private boolean isOfNestedName(VersionedKeyValue one) {
-    byte[] key = one.key().array();
-    for (int at = queue.first().length(); at < key.length; at++) {
-      if (key[at] == '/') {
-        return true;
-      }
-    }
-    return false;
+  private LockKey.@Nullable Kind kindOf(VersionedKeyValue one) {
+    LockKey key = LockKey.of(one);
+    return key == null ? null : key.kindIn(KeyMessages.bytes(request.getName()));
+  }
+
+  private static boolean isPlainOrPermit(LockKey.@Nullable Kind kind) {
+    return kind == LockKey.Kind.EXCLUSIVE || kind == LockKey.Kind.PERMIT;
   }
 
   private boolean consider(VersionedKeyValue one) {
-    if (isOfNestedName(one)) {
+    LockKey.Kind kind = kindOf(one);
+    hasReadWriteLock |= kind == LockKey.Kind.READ || kind == LockKey.Kind.WRITE;
+    if (!isPlainOrPermit(kind)) {
       return true;
     }
     if (holder == null || one.createRevision() < holder.createRevision()) {
@@ -208,7 +214,7 @@ final class HandOverCall {
     String refusal =
         switch (decided.result()) {
           case DONE -> null;
-          case NOT_HELD -> "token " + response.getToken() + " no longer holds the lock";
+          case NOT_HELD -> hasReadWriteLock ? READ_WRITE_LOCK : "token " + response.getToken() + " no longer holds the lock";
           case NO_SUCH_WAITER -> "the waiter has just left its place in the queue";
           case WAITER_AHEAD ->
               "a client ahead cannot step back: it uses etcd's recipe, or this is a semaphore";

@@ -49,6 +49,7 @@ public final class LockClaims implements KeyListener {
       Comparator.comparingInt(Claim::duePriority).reversed().thenComparing(OLDEST_FIRST);
 
   private final HotQueues queues;
+  private final BiPredicate<QueueRule, Long> admits;
   private final BiPredicate<ByteArray, Long> wasReleased;
   private final ToLongFunction<VersionedKeyValue> attemptOf;
 
@@ -68,24 +69,27 @@ public final class LockClaims implements KeyListener {
   private final Set<Waiters> changed = new LinkedHashSet<>();
 
   /**
+   * @param admits whether the key with a token holds its lock
    * @param wasReleased whether a release has deleted the key with a token
    * @param attemptOf the latest attempt that has touched a key
    */
   public LockClaims(
       HotQueues queues,
+      BiPredicate<QueueRule, Long> admits,
       BiPredicate<ByteArray, Long> wasReleased,
       ToLongFunction<VersionedKeyValue> attemptOf) {
     this.attemptOf = attemptOf;
     this.queues = queues;
+    this.admits = admits;
     this.wasReleased = wasReleased;
   }
 
-  /** Holds the claims that wait by one rule, and observes the queues of their rivals. */
+  /** Holds the claims that wait by one rule, and observes their queue. */
   final class Waiters implements Runnable {
     private final QueueRule rule;
     private final TreeSet<Claim> claims = new TreeSet<>(OLDEST_FIRST);
     private final Set<Claim> withPriority = new LinkedHashSet<>();
-    private final List<KeyQueue> rivals = new ArrayList<>();
+    private @Nullable KeyQueue queue;
 
     private Waiters(QueueRule rule) {
       this.rule = rule;
@@ -97,19 +101,18 @@ public final class LockClaims implements KeyListener {
     }
 
     private void observe() {
-      if (rivals.isEmpty() || rivals.stream().anyMatch(KeyQueue::isDropped)) {
+      if (queue == null || queue.isDropped()) {
         forget();
-        for (ByteArray prefix : rule.rivals()) {
-          KeyQueue queue = queues.toObserve(prefix, rule.isNested());
-          queue.observe(this);
-          rivals.add(queue);
-        }
+        queue = queues.toObserve(rule);
+        queue.observe(this);
       }
     }
 
     private void forget() {
-      rivals.forEach(queue -> queue.forget(this));
-      rivals.clear();
+      if (queue != null) {
+        queue.forget(this);
+        queue = null;
+      }
     }
   }
 
@@ -122,7 +125,7 @@ public final class LockClaims implements KeyListener {
     if (own == null) {
       claim.gone(wasReleased.test(claim.key, claim.token));
       return false;
-    } else if (queues.admits(rule, claim.token)) {
+    } else if (admits.test(rule, claim.token)) {
       admit(claim, own);
       return false;
     }
@@ -274,7 +277,10 @@ public final class LockClaims implements KeyListener {
     for (int i = 0; i < events.size() && !byKey.isEmpty(); i++) {
       VersionedKeyValue now = events.get(i) instanceof KeyEvent.Put put ? put.keyValue() : null;
       for (Claim claim : claimsOf(events.get(i).key())) {
-        if (now != null && now.createRevision() == claim.token) {
+        // A key that has lost its lease keeps nobody waiting, so it holds nothing.
+        if (now != null
+            && now.createRevision() == claim.token
+            && (now.leaseId() != 0 || claim.leaseId == 0)) {
           claim.leaseId = now.leaseId();
         } else if (revision > claim.token) {
           end(claim);
@@ -292,6 +298,11 @@ public final class LockClaims implements KeyListener {
   @Override
   public synchronized void reset(long revision) {
     checkAgain(claim -> true);
+  }
+
+  @Override
+  public synchronized void queuesUnited() {
+    decideChanged();
   }
 
   @Override
@@ -349,7 +360,7 @@ public final class LockClaims implements KeyListener {
     if (!waiters.claims.isEmpty()) {
       waiters.observe();
     }
-    while (!waiters.claims.isEmpty() && queues.admits(waiters.rule, waiters.claims.first().token)) {
+    while (!waiters.claims.isEmpty() && admits.test(waiters.rule, waiters.claims.first().token)) {
       Claim first = waiters.claims.first();
       VersionedKeyValue own = queues.find(first.key, first.token);
       if (own == null) {

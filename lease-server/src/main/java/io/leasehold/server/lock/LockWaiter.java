@@ -130,7 +130,7 @@ public final class LockWaiter {
 
     @Override
     void admitted(VersionedKeyValue own, long revision) {
-      Status refusal = keys.readRefusal(KeyBounds.prefix(rule.rivals().get(0)));
+      Status refusal = keys.readRefusal(KeyBounds.prefix(rule.prefix()));
       if (refusal != null) {
         fail(refusal.asRuntimeException());
       } else if (own.modRevision() == written) {

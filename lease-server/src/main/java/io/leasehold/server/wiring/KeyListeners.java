@@ -36,6 +36,11 @@ record KeyListeners(List<KeyListener> listeners, Runnable afterReset) implements
   }
 
   @Override
+  public void queuesUnited() {
+    listeners.forEach(KeyListener::queuesUnited);
+  }
+
+  @Override
   public void reset(long revision) {
     listeners.forEach(listener -> listener.reset(revision));
     afterReset.run();

@@ -100,7 +100,7 @@ final class ServedLock implements SimulatedMember.Subscription {
       send(status(locks.wasReleased(key, token) ? State.RELEASED : State.LOST));
       return false;
     }
-    if (rule != null && locks.queues().admits(rule, token)) {
+    if (rule != null && locks.admits(rule, token)) {
       rule = null;
       send(status(State.HELD));
     }
@@ -136,7 +136,7 @@ final class ServedLock implements SimulatedMember.Subscription {
 
   @Override
   public boolean waitsFor(ByteArray other) {
-    return rule != null && !other.equals(key) && rule.rivals().stream().anyMatch(other::startsWith);
+    return rule != null && !other.equals(key) && other.startsWith(rule.prefix());
   }
 
   @Override

@@ -39,6 +39,11 @@ public final class CommittedKeyChanges implements KeyListener {
     held.add(() -> listener.skippedTo(revision));
   }
 
+  @Override
+  public void queuesUnited() {
+    held.add(() -> listener.queuesUnited());
+  }
+
   /** Delivers the postponed notifications, since their changes are now committed. */
   void committed() {
     held.forEach(Runnable::run);

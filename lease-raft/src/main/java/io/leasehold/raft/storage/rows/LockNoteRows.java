@@ -27,7 +27,7 @@ public final class LockNoteRows {
 
   public static byte[] value(LockNote note) {
     LockNoteRow.Builder row =
-        LockNoteRow.newBuilder().setPriority(note.priority()).setFirstToken(note.firstToken());
+        LockNoteRow.newBuilder().setPriority(note.priority()).setFirstToken(note.firstToken()).setFrontOf(ByteString.copyFrom(note.frontOf().array()));
     HandOverRecord request = note.request();
     if (request != null) {
       row.setAskedToken(request.token())
@@ -64,6 +64,7 @@ public final class LockNoteRows {
                 new ClientIdentity(row.getByUser(), row.getByAddress()),
                 ByteArray.wrap(row.getTo().toByteArray()),
                 row.getMillis(),
-                row.getWithinMillis()));
+                row.getWithinMillis()),
+        ByteArray.wrap(row.getFrontOf().toByteArray()));
   }
 }

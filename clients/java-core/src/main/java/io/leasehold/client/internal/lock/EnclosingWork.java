@@ -54,13 +54,14 @@ public record EnclosingWork(List<GuardedWork> works) {
 
   /** Refuses a wait that could end only after this work has ended. */
   void requireNotBlocking(LockContext context, WaitQueue queue) {
-    long ownRivals =
+    long permitsTaken =
         works.stream()
             .map(work -> work.held)
-            .filter(held -> held.context().equals(context) && queue.isRival(held.key()) && held.isHeld())
+            .filter(held -> held.context().equals(context) && held.name().equals(queue.name()) && held.isHeld())
             .distinct()
-            .count();
-    if (ownRivals >= queue.permits()) {
+            .mapToLong(held -> queue.permitsTakenBy(held.mode()))
+            .sum();
+    if (permitsTaken >= queue.permits()) {
       throw new IllegalStateException(
           "this thread holds lock "
               + queue.name()

@@ -180,8 +180,8 @@ public final class HeldKey {
     return lock.queue().name();
   }
 
-  boolean isReadLock() {
-    return lock.queue().mode() == Mode.READ;
+  Mode mode() {
+    return lock.queue().mode();
   }
 
   public boolean guardsDatabase() {

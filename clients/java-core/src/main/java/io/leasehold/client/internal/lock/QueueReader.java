@@ -6,46 +6,50 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.Operation.Order;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.internal.grpc.GrpcKeyValue;
+import io.leasehold.client.internal.protocol.LockKey;
 import io.leasehold.client.internal.protocol.WaitQueue;
+import io.leasehold.client.internal.protocol.WaitQueue.Mode;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** Reads the place of one key in its queue, linearizably. Any thread; futures are direct. */
 record QueueReader(GrpcKeyValue keys, WaitQueue queue, Bytes key, long token) {
-  /** Factor by which the read limit grows when keys of nested names hide the competing entries. */
+  /** Factor by which the read limit grows when other keys hide the competing entries. */
   private static final long READ_GROWTH = 64;
 
   /**
    * Holds the competing keys ahead, as of a revision; only the last if the queue has one permit.
    */
-  record Ahead(List<Bytes> keys, long revision) {}
+  record Ahead(List<LockKey> keys, long revision) {}
 
   CompletableFuture<Ahead> ahead() {
-    return ahead(queue.permits() == 1 ? 1 : 0);
+    return ahead(queue.range(), any -> true, queue.permits() == 1 ? 1 : 0);
   }
 
-  private CompletableFuture<Ahead> ahead(long limit) {
-    Read older = Read.of(queue.range()).createdBefore(token).order(Order.NEWEST_FIRST);
+  private CompletableFuture<Ahead> ahead(KeyRange range, Predicate<Mode> counts, long limit) {
+    Read older = Read.of(range).createdBefore(token).order(Order.NEWEST_FIRST);
     return keys.found(older.limit(limit))
         .thenCompose(
             found -> {
-              List<Bytes> rivals =
+              List<LockKey> rivals =
                   found.entries().stream()
-                      .map(KeyEntry::key)
-                      .filter(queue::isRival)
+                      .flatMap(entry -> LockKey.of(queue.name(), entry).stream())
+                      .filter(one -> counts.test(one.mode()) && queue.permitsTakenBy(one.mode()) > 0)
                       .limit(limit == 0 ? Long.MAX_VALUE : 1)
                       .toList();
               boolean mayBeHidden =
                   rivals.isEmpty() && limit != 0 && found.entries().size() == limit;
               return mayBeHidden
-                  ? ahead(limit * READ_GROWTH)
+                  ? ahead(range, counts, limit * READ_GROWTH)
                   : CompletableFuture.completedFuture(new Ahead(rivals, found.revision()));
             });
   }
 
   boolean admits(Ahead ahead) {
-    return ahead.keys().size() < queue.permits();
+    return ahead.keys().stream().mapToLong(one -> queue.permitsTakenBy(one.mode())).sum()
+        < queue.permits();
   }
 
   /** Returns the revision of a read that finds the key with its token; empty if it is gone. */
@@ -58,9 +62,30 @@ record QueueReader(GrpcKeyValue keys, WaitQueue queue, Bytes key, long token) {
                     : OptionalLong.empty());
   }
 
-  /** As {@link #existsAt}; also empty if the key does not hold the lock. */
+  /**
+   * As {@link #existsAt}, for a key that was granted; also empty if older keys show that it cannot
+   * hold. A member of the former release grants a lock beside older keys of another kind, and that
+   * holder keeps it, so those keys show nothing.
+   */
   CompletableFuture<OptionalLong> heldAt() {
+    boolean isReadWrite = isReadWrite(queue.mode());
+    Bytes writers = new WaitQueue(queue.name(), Mode.WRITE, 1).own();
+    // A reader's user may read only the keys of writers, and a writer's those of both.
+    KeyRange range =
+        isReadWrite
+            ? new KeyRange(
+                queue.mode() == Mode.READ ? writers : new WaitQueue(queue.name(), Mode.READ, 1).own(),
+                writers.prefixEnd())
+            : queue.range();
+    Predicate<Mode> isOfOwnKind =
+        older -> isReadWrite ? isReadWrite(older) : older == queue.keyMode();
     return existsAt()
-        .thenCombine(ahead(), (revision, ahead) -> admits(ahead) ? revision : OptionalLong.empty());
+        .thenCombine(
+            ahead(range, isOfOwnKind, queue.permits() == 1 ? 1 : 0),
+            (revision, ahead) -> admits(ahead) ? revision : OptionalLong.empty());
+  }
+
+  private static boolean isReadWrite(Mode mode) {
+    return mode == Mode.READ || mode == Mode.WRITE;
   }
 }

@@ -30,7 +30,7 @@ public final class ReadLocks {
     return Stream.concat(held().stream(), WorkScope.works().stream().map(work -> work.held))
         .anyMatch(
             key ->
-                key.isReadLock()
+                key.mode() == WaitQueue.Mode.READ
                     && key.context().equals(context)
                     && key.name().equals(queue.name())
                     && key.isHeld());

@@ -1,5 +1,8 @@
 package io.leasehold.client.internal.lock;
 
+import java.util.Map;
+import java.util.HashMap;
+import io.leasehold.client.internal.protocol.LockKey;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Condition;
@@ -113,13 +116,14 @@ final class Recipe implements LockProtocol.Ticket {
     List<KeyEntry> oldest = result.found(1).entries();
     boolean isBehind =
         oldest.stream()
-                .filter(one -> one.createRevision() < token && queue.isRival(one.key()))
-                .count()
+                .filter(one -> one.createRevision() < token)
+                .mapToLong(queue::permitsTakenBy)
+                .sum()
             >= queue.permits();
-    // Keys of nested names may have filled the read limit and hidden competing entries.
+    // Keys that do not compete may have filled the read limit and hidden competing entries.
     boolean isComplete =
         oldest.size() < queue.permits()
-            || oldest.stream().allMatch(one -> queue.isRival(one.key()));
+            || oldest.stream().anyMatch(one -> one.createRevision() >= token);
     if (!isBehind && isComplete) {
       held(result.revision());
     } else if (isBehind && !request.waits()) {
@@ -144,14 +148,23 @@ final class Recipe implements LockProtocol.Ticket {
                     revision.ifPresentOrElse(this::held, () -> listener.decided(Outcome.KEY_LOST)));
           } else if (request.waits()) {
             listener.queued();
+            ahead.keys().stream().filter(LockKey::isInDoubt).forEach(this::warnOfKeyInDoubt);
             // A waiter with a single predecessor must not be notified of all other entries.
             KeyRange range =
-                queue.permits() == 1 ? KeyRange.of(ahead.keys().get(0)) : queue.range();
+                queue.permits() == 1 ? KeyRange.of(ahead.keys().get(0).entry().key()) : queue.range();
             watch(range, request.incarnation(), ahead.revision(), new Predecessors(ahead.keys()));
           } else {
             listener.decided(Outcome.TAKEN);
           }
         });
+  }
+
+  private void warnOfKeyInDoubt(LockKey ahead) {
+    LOG.warn(
+        "{} waits, and the key {} is ahead of it, which may not be a lock's. If it is not, give it"
+            + " another name",
+        request.key(),
+        ahead.entry().key());
   }
 
   private <A> void whenRead(CompletableFuture<A> read, Consumer<A> next) {
@@ -227,11 +240,11 @@ final class Recipe implements LockProtocol.Ticket {
 
   /** Reads the queue again, once, when enough keys are gone or the watch cannot tell. */
   private final class Predecessors implements WatchObserver {
-    private final Set<Bytes> left;
+    private final Map<Bytes, Integer> permitsTaken = new HashMap<>();
     private boolean isOver;
 
-    Predecessors(List<Bytes> keys) {
-      left = new HashSet<>(keys);
+    Predecessors(List<LockKey> keys) {
+      keys.forEach(one -> permitsTaken.put(one.entry().key(), queue.permitsTakenBy(one.mode())));
     }
 
     @Override
@@ -242,9 +255,9 @@ final class Recipe implements LockProtocol.Ticket {
     @Override
     public void changed(List<KeyChange> changes) {
       changes.stream()
-          .filter(KeyChange::isDeletion)
-          .forEach(change -> left.remove(change.entry().key()));
-      if (left.size() < queue.permits()) {
+          .filter(change -> change.isDeletion() || queue.permitsTakenBy(change.entry()) == 0)
+          .forEach(change -> permitsTaken.remove(change.entry().key()));
+      if (permitsTaken.values().stream().mapToLong(taken -> taken).sum() < queue.permits()) {
         end(Recipe.this::look);
       }
     }
@@ -277,7 +290,8 @@ final class Recipe implements LockProtocol.Ticket {
 
     @Override
     public void changed(List<KeyChange> changes) {
-      if (changes.stream().anyMatch(KeyChange::isDeletion)) {
+      // A key without a lease keeps nobody waiting.
+      if (changes.stream().anyMatch(one -> one.isDeletion() || one.entry().leaseId() == 0)) {
         listener.toHolder(HoldListener::gone);
       }
     }

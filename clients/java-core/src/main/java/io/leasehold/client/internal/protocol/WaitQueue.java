@@ -1,22 +1,19 @@
 package io.leasehold.client.internal.protocol;
 
+import io.leasehold.client.KeyEntry;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Describes the FIFO queue of keys behind a lock, semaphore or election: its key prefixes and the
- * number of concurrent holders.
+ * Describes the FIFO queue of a name, as a lock, permit or candidate of one mode sees it. All modes
+ * share that queue, and {@link LockKey} says which keys are in it. A key holds when the older keys
+ * leave it a permit.
  *
- * <p>A key with a further slash belongs to a nested name, such as {@code orders/42} under {@code
- * orders}, and does not compete.
- *
- * @param own the key prefix of this queue's entries
- * @param rivals the key prefixes of competing entries, in order
- * @param permits how many entries are admitted at once
+ * @param permits how many entries of this mode are admitted at once; 1 unless they are permits
  */
-public record WaitQueue(Bytes name, Mode mode, Bytes own, List<Bytes> rivals, int permits) {
+public record WaitQueue(Bytes name, Mode mode, int permits) {
   /** Lists the ways in which a key competes with the other keys of its name. */
   public enum Mode {
     EXCLUSIVE,
@@ -27,7 +24,6 @@ public record WaitQueue(Bytes name, Mode mode, Bytes own, List<Bytes> rivals, in
   }
 
   public WaitQueue {
-    rivals = List.copyOf(rivals);
     if (permits < 1) {
       throw new IllegalArgumentException("there must be a permit at least: " + permits);
     }
@@ -40,42 +36,47 @@ public record WaitQueue(Bytes name, Mode mode, Bytes own, List<Bytes> rivals, in
 
   /** Returns the queue of a name as the keys of one mode see it. */
   public static WaitQueue of(String name, Mode mode, int permits) {
-    if (mode != Mode.READ && mode != Mode.WRITE) {
-      Bytes prefix = Bytes.of(name + "/");
-      return new WaitQueue(Bytes.of(name), mode, prefix, List.of(prefix), permits);
-    }
-    Bytes reading = Bytes.of(name + "/read/");
-    Bytes writing = Bytes.of(name + "/write/");
-    return mode == Mode.READ
-        ? new WaitQueue(Bytes.of(name), mode, reading, List.of(writing), permits)
-        : new WaitQueue(Bytes.of(name), mode, writing, List.of(reading, writing), permits);
+    return new WaitQueue(Bytes.of(name), mode, permits);
+  }
+
+  /** Returns the prefix of this mode's keys. */
+  public Bytes own() {
+    return name.plus(
+        Bytes.of(
+            switch (mode) {
+              case READ -> "/read/";
+              case WRITE -> "/write/";
+              case EXCLUSIVE, PERMIT, CANDIDATE -> "/";
+            }));
   }
 
   /** Returns a range that contains all competing keys, and possibly more. */
   public KeyRange range() {
-    return new KeyRange(rivals.get(0), rivals.get(rivals.size() - 1).prefixEnd());
+    return KeyRange.prefix(name.plus(Bytes.of("/")));
   }
 
-  /** Returns whether a key in the range is a competing entry. */
-  public boolean isRival(Bytes key) {
-    return rivals.stream().anyMatch(prefix -> isDirectlyUnder(prefix, key));
+  /** Returns the mode that this queue's own keys show; a candidate's look like a plain lock's. */
+  public Mode keyMode() {
+    return mode == Mode.CANDIDATE ? Mode.EXCLUSIVE : mode;
   }
 
-  /** Returns whether a key consists of a prefix and one more path segment. */
-  public static boolean isDirectlyUnder(Bytes prefix, Bytes key) {
-    byte[] bytes = key.toArray();
-    for (int at = prefix.size(); at < bytes.length; at++) {
-      if (bytes[at] == '/') {
-        return false;
-      }
+  /** Returns how many permits an older key of a mode takes. */
+  public int permitsTakenBy(Mode older) {
+    if (older == mode && mode == Mode.READ) {
+      return 0;
     }
-    return key.startsWith(prefix);
+    return older == mode ? 1 : permits;
+  }
+
+  /** Returns how many permits an older key in the range takes; 0 if it does not compete. */
+  public int permitsTakenBy(KeyEntry older) {
+    return LockKey.of(name, older).map(key -> permitsTakenBy(key.mode())).orElse(0);
   }
 
   /** Returns the key of a lease's entry; {@code number} is 0 where a lease has only one. */
   public Bytes key(long leaseId, long number) {
     Bytes last = Bytes.of(Long.toHexString(leaseId) + (number == 0 ? "" : "-" + number));
-    return own.plus(last);
+    return own().plus(last);
   }
 
   /**

@@ -87,7 +87,7 @@ class ApplyCacheTest {
     TxnOp first =
         new TxnOp.Range(
             new RangeQuery(
-                KeyBounds.prefix(rule.rivals().get(0)),
+                KeyBounds.prefix(rule.prefix()),
                 0,
                 1,
                 RangeQuery.SortTarget.CREATE,
