@@ -10,10 +10,8 @@ import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.insight.holders.ClusterLastRenewals;
-import io.leasehold.server.insight.holders.CurrentKeys;
 import io.leasehold.server.insight.holders.HolderMessages;
 import io.leasehold.server.insight.holders.LeasedKey;
-import io.leasehold.server.insight.holders.Rivalry;
 import io.leasehold.server.insight.holders.Visibility;
 import io.leasehold.server.keys.HandOverMessages;
 import io.leasehold.server.keys.KeyMessages;
@@ -30,13 +28,11 @@ final class EventFeed {
 
   private final ReplicatedState state;
   private final RecentEventBuffer journal;
-  private final CurrentKeys present;
   private final HolderMessages messages;
 
   EventFeed(ReplicatedState state, RecentEventBuffer journal) {
     this.state = state;
     this.journal = journal;
-    this.present = new CurrentKeys(state.leases());
     this.messages = new HolderMessages(state.leases());
   }
 
@@ -57,7 +53,7 @@ final class EventFeed {
   Batch behind(EventPosition position, Visibility visibility) {
     try (KeyReadTransaction view = state.openKeys()) {
       RecentEventBuffer.Behind behind = journal.behind(position, view.revision());
-      QueueEvents queues = new QueueEvents(view, present, Rivalry.of(state.clusterVersion()), behind.events());
+      QueueEvents queues = new QueueEvents(view, state, behind.events());
       List<Event> events = new ArrayList<>();
       EventPosition last = behind.start();
       for (TimedEvent timed : behind.events()) {

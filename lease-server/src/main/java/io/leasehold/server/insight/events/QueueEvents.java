@@ -6,10 +6,11 @@ import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.LockKey;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.insight.holders.CurrentKeys;
 import io.leasehold.server.insight.holders.KeyRole;
 import io.leasehold.server.insight.holders.LeasedKey;
-import io.leasehold.server.insight.holders.Rivalry;
+import io.leasehold.server.insight.holders.WaitRule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,8 +34,9 @@ final class QueueEvents {
   record Change(ByteArray name, @Nullable LeasedKey former, @Nullable LeasedKey now) {}
 
   private final KeyReadTransaction view;
+  private final ReplicatedState state;
   private final CurrentKeys present;
-  private final Rivalry rivalry;
+  private final WaitRule rule;
   private final Map<ByteArray, NavigableMap<Long, LeasedKey>> queues = new HashMap<>();
 
   /** The current heads that wait for a key outside their queue. */
@@ -44,10 +46,11 @@ final class QueueEvents {
    * @param view the keys after the last of the events
    * @param events a batch, in order; the size of the {@link RecentEventBuffer} limits it
    */
-  QueueEvents(KeyReadTransaction view, CurrentKeys present, Rivalry rivalry, List<TimedEvent> events) {
+  QueueEvents(KeyReadTransaction view, ReplicatedState state, List<TimedEvent> events) {
     this.view = view;
-    this.present = present;
-    this.rivalry = rivalry;
+    this.state = state;
+    this.present = new CurrentKeys(state.leases());
+    this.rule = WaitRule.of(state.clusterVersion());
     for (int i = events.size() - 1; i >= 0; i--) {
       ClusterEvent event = events.get(i).event();
       for (LeasedKey leased : ended(event)) {
@@ -73,7 +76,7 @@ final class QueueEvents {
     NavigableMap<Long, LeasedKey> known = queues.get(role.name());
     if (known == null) {
       NavigableMap<Long, LeasedKey> read = new TreeMap<>();
-      List<LeasedKey> now = present.queueOf(view, role.name(), rivalry);
+      List<LeasedKey> now = present.queueOf(view, role.name(), state);
       now.stream().filter(this::competes).forEach(one -> read.put(one.token(), one));
       if (!now.isEmpty() && now.get(0).isWaiting()) {
         blocked.add(now.get(0).key().key());
@@ -85,7 +88,7 @@ final class QueueEvents {
   }
 
   private boolean competes(LeasedKey leased) {
-    return leased.role().isRival() && rivalry.competes(leased.role().rivalKind(), LockKey.Kind.EXCLUSIVE);
+    return leased.role().isRival() && rule.competes(leased.role().rivalKind(), LockKey.Kind.EXCLUSIVE);
   }
 
   /** Adds the change of a queue's head, in which readers, writers and permits count only as successors. */

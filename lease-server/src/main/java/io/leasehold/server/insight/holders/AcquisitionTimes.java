@@ -36,7 +36,7 @@ final class AcquisitionTimes {
    * @param holders at most one of each name
    * @param isLongList whether more pages are likely to follow
    */
-  Map<ByteArray, Long> of(List<LeasedKey> holders, Rivalry rivalry, boolean isLongList) {
+  Map<ByteArray, Long> of(List<LeasedKey> holders, WaitRule rule, boolean isLongList) {
     Map<ByteArray, Long> times = new HashMap<>();
     Map<ByteArray, LeasedKey> missing = new HashMap<>();
     synchronized (known) {
@@ -52,11 +52,11 @@ final class AcquisitionTimes {
     if (missing.isEmpty()) {
       return times;
     }
-    Map<ByteArray, Map<LockKey.Kind, Long>> ends = past.olderEnds(missing, rivalry, isLongList);
+    Map<ByteArray, Map<LockKey.Kind, Long>> ends = past.olderEnds(missing, rule, isLongList);
     synchronized (known) {
       for (LeasedKey holder : missing.values()) {
         ByteArray name = holder.role().name();
-        long millis = rivalry.acquiredMillis(holder, ends.getOrDefault(name, Map.of()));
+        long millis = rule.acquiredMillis(holder, ends.getOrDefault(name, Map.of()));
         times.put(name, millis);
         known.put(Acquisition.of(holder), millis);
         if (known.size() > REMEMBERED_MAX) {

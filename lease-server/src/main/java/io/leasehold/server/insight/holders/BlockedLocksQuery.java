@@ -25,10 +25,9 @@ final class BlockedLocksQuery {
     NameCount count = counts.get(view, visibility, true).count();
     ExamineResponse.Builder response =
         ExamineResponse.newBuilder().addExamined(count.areAllChecked() ? "keys that block locks" : "keys that block the oldest locks");
-    Rivalry rivalry = Rivalry.of(state.clusterVersion());
     for (GroupId id : count.blocked()) {
       CurrentKeys.Keys keys = present.ofName(view, id.name(), any -> true, NameCount.CHECKED_KEYS_MAX);
-      LockQueue.Blocked blocked = LockQueue.of(view, rivalry, keys.rivals(), keys.foreign()).blocked();
+      LockQueue.Blocked blocked = LockQueue.of(view, state, keys.rivals(), keys.foreign()).blocked();
       // To wait for a nested lock is what etcd's recipe is meant to do.
       if (blocked != null && !blocked.by().isOfNestedLock() && response.getFindingsCount() < FINDINGS_MAX) {
         boolean isForever = blocked.by().leaseId() == 0 && blocked.waiter().role().mode() != LockKey.Kind.PERMIT;

@@ -9,6 +9,7 @@ import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.raft.ReplicatedState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -47,9 +48,9 @@ public final class CurrentKeys {
   record Keys(List<LeasedKey> rivals, List<LeasedKey> instances, ForeignKeys foreign, int read, boolean isComplete) {}
 
   /** Returns the holders and then the waiters of a name, with their states. */
-  public List<LeasedKey> queueOf(KeyReadTransaction view, ByteArray name, Rivalry rivalry) {
+  public List<LeasedKey> queueOf(KeyReadTransaction view, ByteArray name, ReplicatedState state) {
     Keys keys = ofName(view, name, any -> true, VISITED_MAX);
-    return LockQueue.of(view, rivalry, keys.rivals(), keys.foreign()).keys();
+    return LockQueue.of(view, state, keys.rivals(), keys.foreign()).keys();
   }
 
   /** Finds the keys of a name among a limited number of keys. */

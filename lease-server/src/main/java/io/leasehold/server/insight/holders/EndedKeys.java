@@ -103,7 +103,7 @@ final class EndedKeys {
    *
    * @param isLongList whether more pages are likely to follow
    */
-  Map<ByteArray, Map<LockKey.Kind, Long>> olderEnds(Map<ByteArray, LeasedKey> holders, Rivalry rivalry, boolean isLongList) {
+  Map<ByteArray, Map<LockKey.Kind, Long>> olderEnds(Map<ByteArray, LeasedKey> holders, WaitRule rule, boolean isLongList) {
     IndexedEnds indexed = isLongList ? index() : null;
     long earliest = holders.values().stream().mapToLong(holder -> holder.key().sinceMillis()).min().orElse(0);
     Map<ByteArray, Map<LockKey.Kind, Long>> times = new HashMap<>();
@@ -118,7 +118,7 @@ final class EndedKeys {
             LeasedKey holder = open.get(role.name());
             if (holder != null && end.leased().token() < holder.token()) {
               timesOf(times, role.name()).putIfAbsent(role.rivalKind(), end.millis());
-              if (rivalry.excludes(role.rivalKind(), holder.role().rivalKind())) {
+              if (rule.excludes(role.rivalKind(), holder.role().rivalKind())) {
                 open.remove(role.name());
               }
             }

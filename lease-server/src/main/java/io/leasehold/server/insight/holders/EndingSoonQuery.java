@@ -200,7 +200,7 @@ final class EndingSoonQuery {
       if (id.isService()) {
         return Set.of();
       }
-      return present.queueOf(view, id.name(), Rivalry.of(state.clusterVersion())).stream()
+      return present.queueOf(view, id.name(), state).stream()
           .filter(LeasedKey::isWaiting)
           .map(leased -> leased.key().key())
           .collect(Collectors.toSet());

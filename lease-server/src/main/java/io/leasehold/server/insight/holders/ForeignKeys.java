@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the oldest keys under a lock's name that are not in its queue. etcd's recipes wait for such keys, and so does {@link Rivalry#BY_PREFIX}. One thread.
+ * Keeps the oldest keys under a lock's name that are not in its queue. etcd's recipes wait for such keys, and so does {@link WaitRule#BY_PREFIX}. One thread.
  */
 final class ForeignKeys {
   /** Lists the sets of keys that some kind of client waits for. */
@@ -54,7 +54,7 @@ final class ForeignKeys {
    *
    * @param isRecipe whether the rival's client follows etcd's recipe; asked only if that matters
    */
-  @Nullable Key blockerOf(LeasedKey rival, Rivalry rivalry, Predicate<LeasedKey> isRecipe) {
+  @Nullable Key blockerOf(LeasedKey rival, WaitRule rule, Predicate<LeasedKey> isRecipe) {
     LockKey.Kind kind = rival.role().rivalKind();
     List<Range> ofPrefix =
         switch (kind) {
@@ -62,7 +62,7 @@ final class ForeignKeys {
           case READ -> List.of(Range.WRITERS);
           case WRITE -> List.of(Range.READERS, Range.WRITERS);
         };
-    Key found = rivalry == Rivalry.BY_PREFIX ? olderThan(rival, ofPrefix) : null;
+    Key found = rule == WaitRule.BY_PREFIX ? olderThan(rival, ofPrefix) : null;
     if (found != null) {
       return found;
     }

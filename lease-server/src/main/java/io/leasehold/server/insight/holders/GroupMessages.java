@@ -15,20 +15,22 @@ final class GroupMessages {
   /** Maximum keys below a name that are read to find one that its oldest key waits for. */
   private static final int PEEKED_MAX = 16;
 
+  private final ReplicatedState state;
   private final KeyReadTransaction view;
   private final Visibility visibility;
   private final CurrentKeys present;
   private final HolderMessages messages;
   private final LockNotes notes;
-  private final Rivalry rivalry;
+  private final WaitRule rule;
 
   GroupMessages(ReplicatedState state, KeyReadTransaction view, Visibility visibility) {
+    this.state = state;
     this.view = view;
     this.visibility = visibility;
     this.present = new CurrentKeys(state.leases());
     this.messages = new HolderMessages(state.leases());
     this.notes = state.locks().notes();
-    this.rivalry = Rivalry.of(state.clusterVersion());
+    this.rule = WaitRule.of(state.clusterVersion());
   }
 
   /** A group's message, and the first of its holds. */
@@ -60,13 +62,13 @@ final class GroupMessages {
     if (!visibility.mayRead(CurrentKeys.below(name))) {
       return LockQueue.ofSome(group.first()).keys();
     }
-    LockQueue queue = LockQueue.of(view, rivalry, group.first(), foreign(group));
+    LockQueue queue = LockQueue.of(view, state, group.first(), foreign(group));
     List<LeasedKey> listed = queue.keys();
     int count = group.tally().keys();
     if (queue.firstWaiter() == null && count > listed.size() && group.tally().contenders() > 0) {
       // A writer may wait behind more readers than were kept.
       CurrentKeys.Keys all = present.ofName(view, name, any -> true, CurrentKeys.VISITED_MAX);
-      queue = LockQueue.of(view, rivalry, all.rivals(), all.foreign());
+      queue = LockQueue.of(view, state, all.rivals(), all.foreign());
     }
     int waiting = queue.waiting();
     message.setWaiting(waiting == 0 ? 0 : waiting + count - queue.keys().size());
@@ -86,7 +88,7 @@ final class GroupMessages {
       return known;
     }
     ByteArray name = group.id().name();
-    return group.tally().mayBeBlocked(rivalry)
+    return group.tally().mayBeBlocked(rule)
         ? present.ofName(view, name, any -> false, PEEKED_MAX).foreign()
         : new ForeignKeys(name);
   }

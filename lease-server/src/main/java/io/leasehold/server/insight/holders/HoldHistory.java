@@ -15,7 +15,7 @@ import java.util.Set;
  * @param ends of holders and waiters, and restores; the newest first
  * @param isCut whether earlier ends are on record, and were not read
  */
-record HoldHistory(Rivalry rivalry, List<LeasedKey.End> ends, boolean isCut) {
+record HoldHistory(WaitRule rule, List<LeasedKey.End> ends, boolean isCut) {
   /**
    * Returns the latest ends with their states, without those of keys that only waited.
    *
@@ -57,14 +57,14 @@ record HoldHistory(Rivalry rivalry, List<LeasedKey.End> ends, boolean isCut) {
             older.add(kind);
           }
         });
-    Hold.State state = rivalry.state(leased.role().rivalKind(), older);
+    Hold.State state = rule.state(leased.role().rivalKind(), older);
     // An end does not record the key's attempt, but only our clients describe themselves.
     boolean mayBeRecipe =
         !end.wasReleased()
             && !leased.holder().isForOneLock()
             && leased.holder().description().isEmpty();
     return state == Hold.State.HOLDING
-            && foreign.blockerOf(leased, rivalry, any -> mayBeRecipe) != null
+            && foreign.blockerOf(leased, rule, any -> mayBeRecipe) != null
         ? Hold.State.HOLDING_OR_WAITING
         : state;
   }
@@ -77,7 +77,7 @@ record HoldHistory(Rivalry rivalry, List<LeasedKey.End> ends, boolean isCut) {
         olderEnds.merge(end.leased().role().rivalKind(), end.millis(), Math::max);
       }
     }
-    long acquired = rivalry.acquiredMillis(holder, olderEnds);
+    long acquired = rule.acquiredMillis(holder, olderEnds);
     return isCut && !ends.isEmpty() && acquired < ends.get(ends.size() - 1).millis() ? 0 : acquired;
   }
 }

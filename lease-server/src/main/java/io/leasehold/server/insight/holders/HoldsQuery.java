@@ -210,7 +210,7 @@ final class HoldsQuery {
       Map<ByteArray, Long> times =
           acquisitions.of(
               held.stream().map(GroupMessages.Described::first).toList(),
-              Rivalry.of(state.clusterVersion()),
+              WaitRule.of(state.clusterVersion()),
               !request.getAfter().isEmpty());
       for (GroupMessages.Described group : held) {
         group.message().getHoldsBuilder(0).setAcquiredMillis(times.getOrDefault(group.first().role().name(), 0L));

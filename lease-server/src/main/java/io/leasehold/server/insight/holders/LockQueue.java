@@ -6,11 +6,15 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.LockKey;
 import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.core.state.LockNotes;
+import io.leasehold.raft.ReplicatedState;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,15 +36,27 @@ record LockQueue(List<LeasedKey> keys, @Nullable Blocked blocked) {
    * @param rivals the oldest keys of a queue, in the order of their tokens
    */
   static LockQueue of(
-      KeyReadTransaction view, Rivalry rivalry, List<LeasedKey> rivals, ForeignKeys foreign) {
+      KeyReadTransaction view, ReplicatedState replica, List<LeasedKey> rivals, ForeignKeys foreign) {
+    WaitRule rule = WaitRule.of(replica.clusterVersion());
+    LockNotes notes = replica.locks().notes();
     Predicate<LeasedKey> isRecipe = rival -> waitsByRecipe(view, rival);
     List<LeasedKey> holders = new ArrayList<>();
     List<LeasedKey> waiters = new ArrayList<>();
     Set<LockKey.Kind> older = EnumSet.noneOf(LockKey.Kind.class);
     Blocked blocked = null;
-    for (LeasedKey rival : rivals) {
+    // Keys that held together when the cluster's version rose keep holding, and all others wait.
+    Map<Boolean, List<LeasedKey>> byFront =
+        rivals.stream().collect(Collectors.partitioningBy(rival -> notes.of(rival.leaseId(), rival.key().key()).frontOf().equals(rival.role().name())));
+    long lastOfFront = 0;
+    for (LeasedKey rival : byFront.getOrDefault(true, List.of())) {
       LockKey.Kind kind = rival.role().rivalKind();
-      Hold.State state = rivalry.state(kind, older);
+      holders.add(rival.in(WaitRule.BY_PREFIX.state(kind, older), 0));
+      older.add(kind);
+      lastOfFront = rival.token();
+    }
+    for (LeasedKey rival : byFront.getOrDefault(false, List.of())) {
+      LockKey.Kind kind = rival.role().rivalKind();
+      Hold.State state = rival.token() < lastOfFront ? Hold.State.WAITING : rule.state(kind, older);
       if (state == Hold.State.HOLDING
           && kind == LockKey.Kind.EXCLUSIVE
           && !older.isEmpty()
@@ -49,7 +65,7 @@ record LockQueue(List<LeasedKey> keys, @Nullable Blocked blocked) {
       }
       boolean isChecked =
           state != Hold.State.WAITING || (blocked == null && waiters.size() < CHECKED_MAX);
-      ForeignKeys.Key blocker = isChecked ? foreign.blockerOf(rival, rivalry, isRecipe) : null;
+      ForeignKeys.Key blocker = isChecked ? foreign.blockerOf(rival, rule, isRecipe) : null;
       if (blocker != null) {
         blocked = blocked != null ? blocked : new Blocked(rival, blocker, isRecipe.test(rival));
         boolean takesOnePermit = kind == LockKey.Kind.PERMIT && state != Hold.State.WAITING;

@@ -4,6 +4,7 @@ import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
+import io.leasehold.raft.ReplicatedState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -47,7 +48,9 @@ record NameCount(
   record Wait(GroupId id, long sinceMillis) {}
 
   /** Counts the keys that a filter accepts. */
-  static NameCount of(KeyReadTransaction view, CurrentKeys present, ListingFilter filter, Rivalry rivalry) {
+  static NameCount of(KeyReadTransaction view, ReplicatedState state, ListingFilter filter) {
+    CurrentKeys present = new CurrentKeys(state.leases());
+    WaitRule rule = WaitRule.of(state.clusterVersion());
     Map<GroupId, NameTally> tallies = new HashMap<>();
     PartitionSetNames sets = new PartitionSetNames(filter.visibility());
     int[] keys = {0};
@@ -74,7 +77,7 @@ record NameCount(
 
     List<Wait> suspects =
         tallies.entrySet().stream()
-            .filter(entry -> entry.getValue().mayBeBlocked(rivalry))
+            .filter(entry -> entry.getValue().mayBeBlocked(rule))
             .map(entry -> new Wait(entry.getKey(), entry.getValue().headMillis()))
             .toList();
     List<GroupId> blocked = new ArrayList<>();
@@ -87,7 +90,7 @@ record NameCount(
         keysLeft -= read.read();
         areAllChecked &= read.isComplete() && keysLeft > 0;
         List<LeasedKey> head = read.rivals().stream().limit(1).toList();
-        if (LockQueue.of(view, rivalry, head, read.foreign()).blocked() != null) {
+        if (LockQueue.of(view, state, head, read.foreign()).blocked() != null) {
           blocked.add(suspect.id());
           waits.add(suspect);
         }

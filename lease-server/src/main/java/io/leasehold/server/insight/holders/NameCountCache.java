@@ -22,7 +22,6 @@ final class NameCountCache {
   private static final int COUNTS_MAX = 16;
 
   private final ReplicatedState state;
-  private final CurrentKeys present;
   private final NanoClock clock;
 
   /** The least recently used first. */
@@ -38,7 +37,6 @@ final class NameCountCache {
 
   NameCountCache(ReplicatedState state, NanoClock clock) {
     this.state = state;
-    this.present = new CurrentKeys(state.leases());
     this.clock = clock;
   }
 
@@ -56,7 +54,7 @@ final class NameCountCache {
     }
     HoldsRequest all = HoldsRequest.newBuilder().setWithoutPartitions(isWithoutPartitions).build();
     NameCount count =
-        NameCount.of(view, present, new ListingFilter(view, visibility, all), Rivalry.of(state.clusterVersion()));
+        NameCount.of(view, state, new ListingFilter(view, visibility, all));
     if (count.keys() > KEYS_PER_SECOND) {
       counts.put(scope, new Entry(count, nowNanos));
       if (counts.size() > COUNTS_MAX) {

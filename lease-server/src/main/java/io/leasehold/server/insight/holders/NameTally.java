@@ -36,7 +36,7 @@ final class NameTally {
     kinds |= 1 << role.kind().getNumber();
     // An earlier cluster version excludes fewer pairs, so no waiter is missed there.
     boolean conflicts =
-        headMode != null && role.isRival() && Rivalry.ONE_QUEUE.excludes(headMode, role.rivalKind());
+        headMode != null && role.isRival() && WaitRule.ONE_QUEUE.excludes(headMode, role.rivalKind());
     if (leased.token() >= headToken) {
       if (conflicts) {
         addWaiter(role.kind(), leased.token(), leased.key().sinceMillis());
@@ -90,7 +90,7 @@ final class NameTally {
   }
 
   /** Returns whether the oldest key may be waiting for a key outside the queue. */
-  boolean mayBeBlocked(Rivalry rivalry) {
-    return headMode != null && (rivalry == Rivalry.BY_PREFIX || !hasHeadAttempt);
+  boolean mayBeBlocked(WaitRule rule) {
+    return headMode != null && (rule == WaitRule.BY_PREFIX || !hasHeadAttempt);
   }
 }

@@ -81,8 +81,8 @@ record WhyExplanation(
     if (!rivals.isEmpty()) {
       found.queue().stream().filter(key -> key.role().isInDoubt()).findFirst().ifPresent(key -> sentences.add(QueueAdvice.doubt(key)));
     }
-    if (around.rivalry() == Rivalry.BY_PREFIX
-        && rivals.stream().map(role -> Rivalry.isReadOrWrite(role.rivalKind())).distinct().count() > 1) {
+    if (around.rule() == WaitRule.BY_PREFIX
+        && rivals.stream().map(role -> WaitRule.isReadOrWrite(role.rivalKind())).distinct().count() > 1) {
       sentences.add("Until all members run 0.7, a read-write lock and another lock of the same name do not exclude each other.");
     }
     if (around.instances() > 0) {
@@ -329,7 +329,7 @@ record WhyExplanation(
       return "";
     }
     KeyRole former = end.leased().role();
-    boolean waitedFor = former.isRival() && end.leased().token() < first().token() && found.surroundings().rivalry().excludes(former.rivalKind(), first().role().rivalKind());
+    boolean waitedFor = former.isRival() && end.leased().token() < first().token() && found.surroundings().rule().excludes(former.rivalKind(), first().role().rivalKind());
     if (!waitedFor && !end.isRestore()) {
       return "";
     }

@@ -26,8 +26,8 @@ record WhySubject(
    *
    * @param instances the number of other leased keys of its name
    */
-  record Surroundings(Rivalry rivalry, LockQueue.@Nullable Blocked blocked, int instances) {
-    static final Surroundings NONE = new Surroundings(Rivalry.ONE_QUEUE, null, 0);
+  record Surroundings(WaitRule rule, LockQueue.@Nullable Blocked blocked, int instances) {
+    static final Surroundings NONE = new Surroundings(WaitRule.ONE_QUEUE, null, 0);
   }
 
   /** Whether the queue has all leased keys, and if not, why. */

@@ -73,7 +73,7 @@ final class WhySubjectFinder {
             ? Coverage.RESTRICTED
             : now.isComplete() ? Coverage.COMPLETE : Coverage.TOO_MANY_KEYS;
     if (wanted == HoldKind.HOLD_KIND_UNSPECIFIED ? hasQueue : wanted != HoldKind.SERVICE) {
-      HoldHistory history = new HoldHistory(Rivalry.of(state.clusterVersion()), only(ends, isRival), ends.size() >= ENDS_READ_MAX);
+      HoldHistory history = new HoldHistory(WaitRule.of(state.clusterVersion()), only(ends, isRival), ends.size() >= ENDS_READ_MAX);
       return findQueue(view, subject, name, coverage, now, history);
     }
 
@@ -103,11 +103,11 @@ final class WhySubjectFinder {
 
   private WhySubject findQueue(KeyReadTransaction view, String subject, ByteArray name, Coverage coverage, CurrentKeys.Keys now, HoldHistory history) {
     boolean isComplete = coverage == Coverage.COMPLETE;
-    LockQueue queue = isComplete ? LockQueue.of(view, history.rivalry(), now.rivals(), now.foreign()) : LockQueue.ofSome(now.rivals());
+    LockQueue queue = isComplete ? LockQueue.of(view, state, now.rivals(), now.foreign()) : LockQueue.ofSome(now.rivals());
     List<LeasedKey> keys = new ArrayList<>(queue.keys());
     for (int i = 0; i < Math.min(keys.size(), LISTED_MAX); i++) {
       LeasedKey key = CurrentKeys.withTime(view, keys.get(i));
-      boolean isKnown = key.state() == Hold.State.HOLDING && (i > 0 || !wasBlocked(view, key, history.rivalry()));
+      boolean isKnown = key.state() == Hold.State.HOLDING && (i > 0 || !wasBlocked(view, key, history.rule()));
       keys.set(i, isKnown ? key.in(key.state(), history.acquiredMillis(key)) : key);
     }
     // Restores may be left out below.
@@ -125,18 +125,18 @@ final class WhySubjectFinder {
         coverage,
         keys,
         withoutHarmlessRestores(keys, ends),
-        new WhySubject.Surroundings(history.rivalry(), queue.blocked(), now.instances().size()));
+        new WhySubject.Surroundings(history.rule(), queue.blocked(), now.instances().size()));
   }
 
   /** Returns whether a holder first waited for a key outside the queue, whose end has no record. */
-  private boolean wasBlocked(KeyReadTransaction view, LeasedKey holder, Rivalry rivalry) {
+  private boolean wasBlocked(KeyReadTransaction view, LeasedKey holder, WaitRule rule) {
     boolean isRecipe = LockQueue.waitsByRecipe(view, holder);
-    if (!isRecipe && rivalry == Rivalry.ONE_QUEUE) {
+    if (!isRecipe && rule == WaitRule.ONE_QUEUE) {
       return false;
     }
     long revision = Math.max(holder.token(), view.compactedRevision());
     ForeignKeys then = present.ofName(view, revision, holder.role().name(), any -> false, CurrentKeys.VISITED_MAX).foreign();
-    return then.blockerOf(holder, rivalry, any -> isRecipe) != null;
+    return then.blockerOf(holder, rule, any -> isRecipe) != null;
   }
 
   /** Returns the restores, and the ends of wanted keys. */

@@ -84,6 +84,12 @@ public final class FakeCluster implements AutoCloseable {
     replicas.values().forEach(replica -> replica.termBegan(term, name));
   }
 
+  /** Records a cluster version. Before the first election, it replaces the newest. */
+  public synchronized void setClusterVersion(int version) {
+    log.add(new Entry(term, LoggedCommand.of(new Command.SetClusterVersion(version))));
+    replicas.values().forEach(FakeReplica::applySoon);
+  }
+
   public synchronized void commits(Commits mode) {
     commits = mode;
     List<Held> now = List.copyOf(held);

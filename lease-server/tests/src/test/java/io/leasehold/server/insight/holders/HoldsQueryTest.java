@@ -7,6 +7,7 @@ import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
+import io.leasehold.api.v1.PartitionsRequest;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
@@ -24,6 +25,7 @@ import io.leasehold.server.fake.FakeKeyReadTransaction;
 import io.leasehold.server.fake.KeyCalls;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
+import io.leasehold.server.fake.Users;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.HashSet;
@@ -46,6 +48,14 @@ final class HoldsQueryTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1");
   private final MemoryKeyStore keys = new MemoryKeyStore();
   private long rows;
+
+  /** Both clocks of the member. */
+  private long millis = 1;
+
+  private final ReplicatedState replica = cluster.replica("n1");
+  private final NameCountCache counts = new NameCountCache(replica, () -> millis * 1_000_000);
+  private final HoldsQuery lister = new HoldsQuery(replica, counts, () -> millis);
+  private final Visibility all = new Visibility(new AccessChecker(() -> AuthState.INITIAL, replica.leases()), Caller.current());
 
   /** Counts the rows that are read. */
   private final class CountingView extends FakeKeyReadTransaction {
@@ -83,17 +93,12 @@ final class HoldsQueryTest {
         new VersionedKeyValue(ByteArray.utf8(key), ByteArray.EMPTY, revision, revision, 1, leaseId);
     keys.write(revision, List.of(new KeyEvent.Put(now)));
     if (leaseId != 0) {
-      keys.attach(leaseId, Attachment.of(now, 1));
+      keys.attach(leaseId, Attachment.of(now, millis));
     }
   }
 
   /** Returns the number of holds of each name, in the order of the pages. */
   private Map<String, Integer> listAll(HoldsRequest.Builder request) {
-    ReplicatedState replica = cluster.replica("n1");
-    HoldsQuery lister = new HoldsQuery(replica, new NameCountCache(replica, System::nanoTime), System::currentTimeMillis);
-    Visibility all =
-        new Visibility(
-            new AccessChecker(() -> AuthState.INITIAL, replica.leases()), Caller.current());
     Map<String, Integer> found = new LinkedHashMap<>();
     Set<String> seen = new HashSet<>();
     rows = 0;
@@ -107,6 +112,98 @@ final class HoldsQueryTest {
       }
     } while (page.getMore());
     return found;
+  }
+
+  /** Sends the requests of the console's first page that read keys. */
+  private HoldsResponse firstPage(Visibility visibility) {
+    new PartitionsQuery(replica, new CountingView(), visibility).answer(PartitionsRequest.newBuilder().setFromCount(true).build(), counts);
+    HoldsRequest request = HoldsRequest.newBuilder().setOrder(HoldsRequest.Order.BY_WAITERS).setLimit(50).setWithTotals(true).setWithoutPartitions(true).setWithAcquired(true).build();
+    return lister.list(new CountingView(), visibility, request).build();
+  }
+
+  private static List<String> names(List<HoldsResponse.Group> groups) {
+    return groups.stream().map(group -> group.getName().toStringUtf8()).toList();
+  }
+
+  @Test
+  void aLongWaitIsFoundBehindLocksWithMoreWaiters() {
+    for (int reader = 0; reader < NameGroup.LISTED_MAX + 1; reader++) {
+      put("doc/read/a-" + reader, 0xa);
+    }
+    millis = 2;
+    put("doc/write/b-0", 0xb);
+    millis = 3;
+    put("stuck/a", 0xa);
+    put("stuck/b", 0xb);
+    put("blocked/status", 0);
+    millis = 4;
+    put("blocked/a", 0xa);
+    millis += HoldsQuery.LONG_WAIT_MILLIS + 1;
+    for (int i = 0; i < 55; i++) {
+      for (long leaseId = 0xa; leaseId <= 0xc; leaseId++) {
+        put("busy-%d/%x".formatted(i, leaseId), leaseId);
+      }
+    }
+    HoldsResponse page = firstPage(all);
+    assertThat(names(page.getGroupsList())).doesNotContain("stuck");
+    assertThat(names(page.getLongWaitsList())).containsExactly("doc", "stuck", "blocked");
+    assertThat(page.getLongWaits(0).getWaitingSinceMillis()).isEqualTo(2);
+  }
+
+  /** Returns the rows that a page reads which stays open for 100 seconds. */
+  private long rowsOfOpenPage(int locks) {
+    rows = 0;
+    millis += 1_000_000;
+    for (int refresh = 0; refresh < 20; refresh++) {
+      assertThat(firstPage(all).getTotals(0).getNames()).isEqualTo(locks);
+      millis += 5000;
+    }
+    return rows;
+  }
+
+  @Test
+  void anOpenFirstPageReadsNoMoreForMoreLocks() {
+    lock(0, 10_000, 0);
+    long few = rowsOfOpenPage(10_000);
+    lock(10_000, 40_000, 0);
+    assertThat(rowsOfOpenPage(40_000)).isLessThanOrEqualTo(few);
+  }
+
+  @Test
+  void aSharedCountSaysItsAgeAndItsLocksAreReadAgain() {
+    lock(0, 3000, 0);
+    put("stuck/a", 0xa);
+    put("stuck/b", 0xb);
+    millis += HoldsQuery.LONG_WAIT_MILLIS;
+    assertThat(firstPage(all).getLongWaitsList()).isEmpty();
+
+    millis += 1000;
+    put("stuck/c", 0xc);
+    put("a-new-lock/a", 0xa);
+    rows = 0;
+    HoldsResponse page = firstPage(all);
+    assertThat(rows).isLessThan(500);
+    assertThat(page.getCountAgeMillis()).isEqualTo(1000);
+    assertThat(page.getTotals(0).getNames()).isEqualTo(3001);
+    assertThat(page.getLongWaits(0).getWaiting()).isEqualTo(2);
+    assertThat(names(page.getGroupsList())).startsWith("stuck", "a-new-lock");
+  }
+
+  @Test
+  void aCountIsNotSharedWithAUserThatMayReadLess() {
+    lock(0, 3000, 0);
+    assertThat(firstPage(all).getTotalsList()).hasSize(1);
+    new Users(cluster).enable();
+    Visibility stranger = new Visibility(new AccessChecker(replica::auth, replica.leases()), Caller.current());
+    assertThat(firstPage(stranger).getTotalsList()).isEmpty();
+  }
+
+  @Test
+  void aKindIsFoundBehindManyLocksOfOtherKinds() {
+    lock(0, 100, 0);
+    put("pool/a", 0xa);
+    put("pool/b-1", 0xb);
+    assertThat(listAll(HoldsRequest.newBuilder().setLimit(1).setKind(HoldKind.SEMAPHORE))).containsExactly(Map.entry("pool", 2));
   }
 
   private void lock(int from, int to, int plainKeysEach) {
@@ -180,7 +277,7 @@ final class HoldsQueryTest {
   private static long succession(EndedKeys past, long id, long token) {
     ByteArray name = ByteArray.utf8("lock" + id);
     LeasedKey holder = new LeasedKey(1, Holder.UNKNOWN, new Attachment(name.plus("/1"), token, 1, ByteArray.EMPTY));
-    return past.olderEnds(Map.of(name, holder), Rivalry.ONE_QUEUE, true).getOrDefault(name, Map.of()).getOrDefault(LockKey.Kind.EXCLUSIVE, 0L);
+    return past.olderEnds(Map.of(name, holder), WaitRule.ONE_QUEUE, true).getOrDefault(name, Map.of()).getOrDefault(LockKey.Kind.EXCLUSIVE, 0L);
   }
 
   @Test

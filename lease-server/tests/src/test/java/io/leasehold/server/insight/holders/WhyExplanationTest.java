@@ -58,7 +58,7 @@ final class WhyExplanationTest {
       List<LeasedKey.End> ends,
       ClusterLastRenewals seen,
       long remainingMillis) {
-    HoldHistory history = new HoldHistory(Rivalry.ONE_QUEUE, ends, false);
+    HoldHistory history = new HoldHistory(WaitRule.ONE_QUEUE, ends, false);
     List<LeasedKey> queue = new ArrayList<>();
     for (LeasedKey key : keys) {
       queue.add(queue.isEmpty() ? key.in(Hold.State.HOLDING, history.acquiredMillis(key)) : key.in(Hold.State.WAITING, 0));

@@ -1,12 +1,13 @@
 package io.leasehold.server.insight.holders;
 
 import io.leasehold.api.v1.Hold;
+import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.key.LockKey.Kind;
 import java.util.Map;
 import java.util.Set;
 
 /** Says which older keys of a lock's queue a key waits for, by the cluster's version. */
-public enum Rivalry {
+public enum WaitRule {
   /** Only readers share a name with each other, and permits with each other. */
   ONE_QUEUE,
 
@@ -15,10 +16,8 @@ public enum Rivalry {
    */
   BY_PREFIX;
 
-  private static final int ONE_QUEUE_VERSION = 6;
-
-  public static Rivalry of(int clusterVersion) {
-    return clusterVersion >= ONE_QUEUE_VERSION ? ONE_QUEUE : BY_PREFIX;
+  public static WaitRule of(int clusterVersion) {
+    return clusterVersion >= ClusterVersion.ONE_QUEUE ? ONE_QUEUE : BY_PREFIX;
   }
 
   /** Returns whether a key certainly waits for an older one. */
