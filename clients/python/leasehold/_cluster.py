@@ -69,7 +69,8 @@ class Cluster:
         # When to log in again; 0 if requests must wait for that.
         self._login_due = 0.0
         self._login: asyncio.Task[Refused | None] | None = None
-        labels = {"host": socket.gethostname(), "process": str(os.getpid()), "service": os.getenv("OTEL_SERVICE_NAME")}
+        service = os.getenv("OTEL_SERVICE_NAME", "").strip()
+        labels = {"host": socket.gethostname(), "process": str(os.getpid()), "service": service}
         self._headers = {
             "grpc-metadata-hasleader": "true",
             "grpc-metadata-leasehold-name": quote(settings.name, ""),
@@ -282,7 +283,7 @@ class Cluster:
                     return None
             except Refused as refusal:
                 self._login_due = self._login_due and clock() + 1
-                return refusal
+                return Refused("; ".join([str(refusal), *self.settings.login_hints]))
             await self.members.pause()
 
     async def _authenticate(self, member: Member) -> tuple[str, float]:

@@ -15,10 +15,10 @@ from ._errors import Error
 from ._http import Json
 from ._leases import Leases
 from ._locks import Locks
-from ._settings import Duration, Options, Settings
+from ._settings import Duration, Options, Settings, namespace_of
 from ._tasks import clock, spawn
 from ._threads import Inbox, Loop, Result, is_last_thread, require_background, start_thread
-from ._views import Observer, Registrar, service_prefix
+from ._views import KeyFilter, Observer, Registrar, service_prefix
 
 T = TypeVar("T")
 
@@ -239,6 +239,9 @@ class Cores:
     def __init__(self, endpoints: str | Sequence[str] | None, options: Options, is_lazy: bool) -> None:
         if unknown := options.keys() - Options.__annotations__.keys():
             raise TypeError(f"unknown option {min(unknown)}")
+        if is_lazy:
+            # A mistake must fail the program's start, and not its first request.
+            namespace_of(options)
         self._read_settings: Callable[[], Settings] = lambda: Settings(endpoints, options)
         self._settings = None if is_lazy else self._read_settings()
         self._is_closed = False
@@ -269,16 +272,19 @@ class Cores:
 class BaseView(Generic[T]):
     """Follows the keys under a prefix. In a forked child, its first use reads them again."""
 
-    def __init__(self, cores: Cores, prefix: str, summarize: Callable[[Mapping[str, Json]], T]) -> None:
+    def __init__(
+        self, cores: Cores, prefix: str, summarize: Callable[[Mapping[str, Json]], T], keeps: KeyFilter | None = None
+    ) -> None:
         self._cores = cores
         self._prefix = prefix
         self._summarize = summarize
+        self._keeps = keeps
         self._is_closed = False
         self._opened = self._new_observer()
 
     def _new_observer(self) -> tuple[Core, Observer[T]]:
         core = self._cores.get()
-        return core, Observer(core.cluster, self._prefix, self._summarize)
+        return core, Observer(core.cluster, self._prefix, self._summarize, self._keeps)
 
     def _open(self) -> Result[None]:
         core, observer = self._opened

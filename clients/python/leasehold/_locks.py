@@ -52,12 +52,6 @@ _GRACE_SECONDS = 60
 _GRACE_CHECK_SECONDS = 0.1
 
 
-def _compete(one: object, other: object) -> bool:
-    """Return whether two modes of one name exclude each other. Readers and writers have a queue of their own."""
-    modes = {one, other}
-    return modes in ({"WRITE"}, {"READ", "WRITE"}) or modes.isdisjoint({"READ", "WRITE"})
-
-
 def wait_seconds(wait: Duration | None) -> float:
     seconds = math.inf if wait is None else seconds_of(wait)
     if not seconds >= 0:
@@ -133,7 +127,7 @@ class _Stream:
 class _Entry:
     """Keeps one key in the queue of a lock, under a lease of its own."""
 
-    def __init__(self, locks: "Locks", request: Json, name: bytes) -> None:
+    def __init__(self, locks: "Locks", request: Json, name: str) -> None:
         self.lease = Lease(locks.leases, request["ttl"])
         # When its first acquire was sent; 0 until then.
         self.sent_at = 0.0
@@ -142,8 +136,10 @@ class _Entry:
         self.refusal: Refused | None = None
         self.hand_over: HandOver | None = None
         self._locks = locks
-        self._request = {**request, "name": encode(name), "lease": str(self.lease.id)}
-        self.key = encode(name + _KEYS.get(request["mode"], "/{:x}").format(self.lease.id).encode())
+        self._name = name
+        full_name = locks.cluster.key(name)
+        self._request = {**request, "name": encode(full_name), "lease": str(self.lease.id)}
+        self.key = encode(full_name + _KEYS.get(request["mode"], "/{:x}").format(self.lease.id).encode())
         self._attempt = 0
         self._granted_attempt = 0
         self._first_incarnation = ""
@@ -212,7 +208,7 @@ class _Entry:
         self._locks.has_answer = True
         state = status.get("state", "")
         if status.get("warning"):
-            log.warning("a candidate waits, and %s", status["warning"])
+            log.warning("lock %s waits, and %s", self._name, status["warning"])
         if state == "HAND_OVER":
             request = status.get("hand_over", {})
             seconds = int(request.get("within_millis", 0)) / 1000
@@ -305,7 +301,7 @@ class Claim(WritingClaim):
     def refuse_deadlock(self, wait: Duration | None) -> None:
         """Fail if the calling thread or task would wait without a limit for the end of its own work.
 
-        A read lock within a read lock of its name fails later, if it has to wait. The writer that it would wait for
+        A read lock within a read lock of its name fails later, if it has to wait. The waiter that it would wait for
         waits for the enclosing work.
         """
         self._is_nested_read = self._request["mode"] == "READ" and self._note_read()
@@ -313,8 +309,7 @@ class Claim(WritingClaim):
             return
         owner = caller()
         own = {scope.claim for scope in open_scopes() if scope.owner == owner}
-        blockers = [it for it in own if isinstance(it, Claim) and self._waits_for(it)]
-        if len(blockers) >= max(1, self._permits):
+        if self._waits_for([it._request["mode"] for it in own if isinstance(it, Claim) and self._has_name_of(it)]):
             raise RuntimeError(
                 f"lock {self.name} is not reentrant, and this thread or task already holds it, so it would wait for "
                 "itself; pass the hold on instead"
@@ -332,8 +327,12 @@ class Claim(WritingClaim):
             for scope in open_scopes()
         )
 
-    def _waits_for(self, other: "Claim") -> bool:
-        return self._has_name_of(other) and _compete(self._request["mode"], other._request["mode"])
+    def _waits_for(self, held: list[object]) -> bool:
+        """Return whether holds of its name in these modes keep it waiting. Readers share, and so do permits."""
+        mode = self._request["mode"]
+        if any(it != mode for it in held):
+            return True
+        return mode != "READ" and len(held) >= max(1, self._permits)
 
     def _has_name_of(self, other: "Claim") -> bool:
         return (
@@ -357,7 +356,7 @@ class Claim(WritingClaim):
     def _check_key(self, key: str) -> None:
         advice = f"use a key such as {self.name}.data/last"
         if key.startswith(f"{self.name}/"):
-            raise ValueError(f"the key {key} would stay in the queue of lock {self.name} for ever; {advice}")
+            raise ValueError(f"the key {key} belongs to the queue of lock {self.name}; {advice}")
         if f"{key}/".startswith(f"{self.name}.once/runs/"):
             raise ValueError(f"the key {key} records the runs of lock {self.name}; {advice}")
 
@@ -388,8 +387,8 @@ class Claim(WritingClaim):
             if not self._is_nested_read:
                 raise
             raise RuntimeError(
-                f"lock {self.name} is not reentrant, and this work already holds it for reading while a writer waits, "
-                "so it would wait for itself; pass the hold on instead"
+                f"lock {self.name} is not reentrant, and this work already holds it for reading while another kind of "
+                "lock waits, so it would wait for itself; pass the hold on instead"
             ) from None
         self.begin_hold(meter)
 
@@ -465,7 +464,7 @@ class Claim(WritingClaim):
 
     def _join(self, wait: float) -> _Entry:
         request = {**self._request, "wait_millis": 0 if wait == 0 else -1}
-        self._entry = _Entry(self.locks, request, self.locks.cluster.key(self.name))
+        self._entry = _Entry(self.locks, request, self.name)
         self._lease = self._entry.lease
         return self._entry
 

@@ -8,6 +8,7 @@ import ssl
 from collections.abc import Callable, Mapping, Sequence
 from datetime import timedelta
 from decimal import Decimal
+from functools import partial
 from typing import NamedTuple, TypedDict, cast
 
 from ._metrics import LockEvent
@@ -18,6 +19,8 @@ _ARRAY = re.compile(r"\[(?![0-9a-f:.]*:[0-9a-f.]*:[0-9a-f.]*\])(.*)\]", re.IGNOR
 
 _DURATION = re.compile(r"([0-9]+(?:\.[0-9]+)?)(ms|s|m|h|d)")
 _UNIT_MILLIS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
+
+_CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f]")
 
 Duration = float | timedelta | str
 
@@ -91,15 +94,36 @@ def _is_true(name: str, value: object) -> bool:
     return text == "true"
 
 
+def _text(options: Options, name: str) -> str:
+    given = cast("Mapping[str, str | None]", options).get(name)
+    return os.environ.get(f"LEASE_CLIENT_{name.upper()}", "") if given is None else os.fspath(given)
+
+
+def _describe_control_character(options: Options, name: str) -> str:
+    """Name the first control character of a setting, and its source. Return "" if there is none."""
+    if not (found := _CONTROL.search(_text(options, name))):
+        return ""
+    source = f"LEASE_CLIENT_{name.upper()}" if options.get(name) is None else f"the option {name}"
+    cause = ", a carriage return, as from a file with CRLF line ends" if found[0] == "\r" else ""
+    return f"{source} has the control character U+{ord(found[0]):04X}{cause}"
+
+
+def namespace_of(options: Options) -> str:
+    # Removing the character would rename the locks, while running processes hold them under the former name.
+    if problem := _describe_control_character(options, "namespace"):
+        raise ValueError(f"{problem}; this client would not share its locks with the clients of the intended namespace")
+    return _text(options, "namespace")
+
+
 class Settings:
     def __init__(self, endpoints: str | Sequence[str] | None, options: Options) -> None:
-        def text(name: str) -> str:
-            given = cast("Mapping[str, str | None]", options).get(name)
-            return os.environ.get(f"LEASE_CLIENT_{name.upper()}", "") if given is None else os.fspath(given)
-
+        text = partial(_text, options)
         # With a line end in it, members take the value of a lock for that of a candidate.
         self.name = " ".join(filter(None, text("name").splitlines()))
-        self.namespace, self.user, self.password = map(text, ("namespace", "user", "password"))
+        self.namespace = namespace_of(options)
+        self.user, self.password = text("user"), text("password")
+        # The likely causes of a refused login. A password may have any character, so they are no errors.
+        self.login_hints = [hint for it in ("user", "password") if (hint := _describe_control_character(options, it))]
         self._files = [text(name).strip() for name in ("cacert", "cert", "key")]
         self.discovers_members = _is_true("discover_members", options.get("discover_members", True))
         self.prefers_leader = _is_true("prefer_leader", options.get("prefer_leader", True))

@@ -14,12 +14,16 @@ from ._cluster import Cluster, decode, encode, to_bytes, to_text, under
 from ._errors import Refused, Unavailable
 from ._http import Json
 from ._leases import Lease, Leases
+from ._lock_keys import lock_key_of
 from ._members import log
 from ._settings import Duration, millis, ttl_seconds
 from ._tasks import Signal, spawn, within
 from ._writes import check_entry
 
 T = TypeVar("T")
+
+# Decides whether a view keeps an entry, given the view's prefix.
+KeyFilter = Callable[[bytes, Json], bool]
 
 # A quiet watch looks the same as a member that hangs, so the watch is reopened after this long.
 _QUIET_SECONDS = 5
@@ -65,40 +69,61 @@ async def read_prefix(cluster: Cluster, prefix: str, summarize: Callable[[Mappin
     return summarize({_name(full, entry): entry for entry in answer.get("kvs", [])})
 
 
-async def find_holder(cluster: Cluster, lock: str) -> Holder | None:
+def is_rival(prefix: bytes, entry: Json) -> bool:
+    """Return whether a key holds or awaits a lock. The prefix is that lock's name and a slash."""
+    key = lock_key_of(entry)
+    return bool(key and key.kind_in(prefix[:-1]))
+
+
+async def find_oldest_rival(cluster: Cluster, lock: str) -> Json | None:
     prefix, limit = cluster.key(lock + "/"), 1
     while True:
         request = {**under(prefix), "sort_target": "CREATE", "sort_order": "ASCEND", "limit": limit}
         answer = await cluster.in_time(cluster.call("/v3/kv/range", request))
-        for entry in answer.get("kvs", []):
-            # A key with a further slash belongs to another lock.
-            if "/" not in _name(prefix, entry):
-                value, token = decode(entry.get("value", "")), int(entry["create_revision"])
-                if match := re.match(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)[.\d]*Z ", value):
-                    with suppress(ValueError):
-                        return Holder(value[match.end() :], datetime.fromisoformat(match[1] + "+00:00"), token)
-                return Holder(value, None, token)
-        if not answer.get("more"):
-            return None
+        oldest: Json | None = next((entry for entry in answer.get("kvs", []) if is_rival(prefix, entry)), None)
+        if oldest or not answer.get("more"):
+            return oldest
         limit *= 64
+
+
+def refuse_key_in_doubt(entry: Json) -> None:
+    """Fail before a step that would delete a rival, if that key may be the user's own."""
+    if (key := lock_key_of(entry)) and key.is_in_doubt:
+        raise Refused(
+            f"the key {decode(entry['key'])} may not belong to a lock, so this call does not end it; "
+            "if it is a lock's key, delete it yourself"
+        )
+
+
+async def find_holder(cluster: Cluster, lock: str) -> Holder | None:
+    if not (entry := await find_oldest_rival(cluster, lock)):
+        return None
+    value, token = decode(entry.get("value", "")), int(entry["create_revision"])
+    if match := re.match(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)[.\d]*Z ", value):
+        with suppress(ValueError):
+            return Holder(value[match.end() :], datetime.fromisoformat(match[1] + "+00:00"), token)
+    return Holder(value, None, token)
 
 
 async def ask_holder(cluster: Cluster, lock: str, reason: str, to: str, within: Duration | None, token: int) -> bool:
     request = {"reason": reason, "to": to, "within_millis": 0 if within is None else millis(within)}
     # A retry of this call must not reach the next holder.
     if not token:
-        if not (holder := await find_holder(cluster, lock)):
+        if not (holder := await find_oldest_rival(cluster, lock)):
             raise Refused(f"lock {lock} is not held")
-        token = holder.token
+        if within is not None:
+            refuse_key_in_doubt(holder)
+        token = int(holder["create_revision"])
     request.update(name=encode(cluster.key(lock)), token=str(token))
     answer = await cluster.in_time(cluster.call("/leasehold/v1/locks/hand-over", request))
     return bool(answer.get("is_told"))
 
 
-def leader_of(entries: Mapping[str, Json]) -> Leader | None:
-    candidates = (entry for name, entry in entries.items() if "/" not in name)
-    first = min(candidates, key=lambda entry: int(entry["create_revision"]), default=None)
-    return Leader(decode(first.get("value", "")), int(first["create_revision"])) if first else None
+def leader_of(rivals: Mapping[str, Json]) -> Leader | None:
+    oldest = min(rivals.values(), key=lambda entry: int(entry["create_revision"]), default=None)
+    if oldest and (key := lock_key_of(oldest)) and key.kind == "EXCLUSIVE":
+        return Leader(decode(oldest.get("value", "")), int(oldest["create_revision"]))
+    return None
 
 
 def instances_of(entries: Mapping[str, Json]) -> Mapping[str, str]:
@@ -118,8 +143,15 @@ def service_prefix(service: str) -> str:
 class Observer(Generic[T]):
     """Keeps the keys under a prefix in memory. Any thread may read ``current``."""
 
-    def __init__(self, cluster: Cluster, prefix: str, summarize: Callable[[Mapping[str, Json]], T]) -> None:
+    def __init__(
+        self,
+        cluster: Cluster,
+        prefix: str,
+        summarize: Callable[[Mapping[str, Json]], T],
+        keeps: KeyFilter | None = None,
+    ) -> None:
         self._cluster = cluster
+        self._keeps: KeyFilter = keeps or (lambda _prefix, _entry: True)
         self._prefix = cluster.key(prefix)
         self._summarize = summarize
         # Each change replaces the dictionary, because other threads may be reading it.
@@ -159,7 +191,8 @@ class Observer(Generic[T]):
     async def _read(self) -> None:
         incarnation = self._cluster.members.incarnation
         answer = await self._cluster.call("/v3/kv/range", under(self._prefix))
-        self._entries = {_name(self._prefix, entry): entry for entry in answer.get("kvs", [])}
+        kept = (entry for entry in answer.get("kvs", []) if self._keeps(self._prefix, entry))
+        self._entries = {_name(self._prefix, entry): entry for entry in kept}
         self._incarnation, self._revision = incarnation, int(answer["header"]["revision"])
         self._changed.notify()
 
@@ -205,7 +238,7 @@ class Observer(Generic[T]):
         entries = dict(self._entries)
         for event in events:
             name = _name(self._prefix, event["kv"])
-            if event.get("type") == "DELETE":
+            if event.get("type") == "DELETE" or not self._keeps(self._prefix, event["kv"]):
                 entries.pop(name, None)
             else:
                 entries[name] = event["kv"]

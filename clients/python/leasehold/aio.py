@@ -28,6 +28,7 @@ from ._views import (
     ask_holder,
     find_holder,
     instances_of,
+    is_rival,
     leader_of,
     read_prefix,
     read_value,
@@ -222,7 +223,7 @@ class Client(_Closing, BaseClient):
         max_hold: Duration | None = None,
         guards_database: bool = True,
     ) -> Opening[Hold]:
-        """Acquire a read-write lock for reading, shared with other readers. Wait for all earlier writers.
+        """Acquire a read-write lock for reading, shared with other readers. Wait for earlier locks of other kinds.
 
         Inside work that holds a read lock of this name, raise RuntimeError instead of waiting.
         """
@@ -237,7 +238,7 @@ class Client(_Closing, BaseClient):
         max_hold: Duration | None = None,
         guards_database: bool = True,
     ) -> Opening[Hold]:
-        """Acquire a read-write lock for writing. Wait for all earlier readers and writers."""
+        """Acquire a read-write lock for writing. Wait for all earlier holders and waiters of this name."""
         return self._hold(lambda locks: Claim(locks, "WRITE", name, ttl).with_options(max_hold, guards_database), wait)
 
     def semaphore(
@@ -298,7 +299,7 @@ class Client(_Closing, BaseClient):
         return Opening(lambda: acquire_async(core, claim, wait), f"lock {claim.name}")
 
     async def holder(self, name: str) -> Holder | None:
-        """Return the holder of a lock, or None if the lock is free."""
+        """Return the oldest holder of a name under any kind of lock, or None if the name is free."""
         core = self._cores.get()
         return await core.submit(lambda: find_holder(core.cluster, name))
 
@@ -369,7 +370,7 @@ class Client(_Closing, BaseClient):
 
     def observe(self, name: str) -> Opening[View[Leader | None]]:
         """Watch the leader of an election. The view's value is None while there is no leader."""
-        return Opening(View(self._cores, name + "/", leader_of)._started, f"observe {name}")
+        return Opening(View(self._cores, name + "/", leader_of, is_rival)._started, f"observe {name}")
 
     def register(self, service: str, instance: str, value: str, *, ttl: Duration = 10) -> Opening[Registration]:
         """Register an instance of a service, with a value such as its address.

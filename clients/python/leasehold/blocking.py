@@ -24,6 +24,7 @@ from ._views import (
     ask_holder,
     find_holder,
     instances_of,
+    is_rival,
     leader_of,
     read_prefix,
     read_value,
@@ -172,7 +173,7 @@ class Client(_Closing, BaseClient):
         max_hold: Duration | None = None,
         guards_database: bool = True,
     ) -> Hold:
-        """Acquire a read-write lock for reading, shared with other readers. Wait for all earlier writers.
+        """Acquire a read-write lock for reading, shared with other readers. Wait for earlier locks of other kinds.
 
         Inside work that holds a read lock of this name, raise RuntimeError instead of waiting.
         """
@@ -187,7 +188,7 @@ class Client(_Closing, BaseClient):
         max_hold: Duration | None = None,
         guards_database: bool = True,
     ) -> Hold:
-        """Acquire a read-write lock for writing. Wait for all earlier readers and writers."""
+        """Acquire a read-write lock for writing. Wait for all earlier holders and waiters of this name."""
         return self._hold(lambda locks: Claim(locks, "WRITE", name, ttl).with_options(max_hold, guards_database), wait)
 
     def semaphore(
@@ -249,7 +250,7 @@ class Client(_Closing, BaseClient):
         return acquire(core, claim(core.locks), wait)
 
     def holder(self, name: str) -> Holder | None:
-        """Return the holder of a lock, or None if the lock is free."""
+        """Return the oldest holder of a name under any kind of lock, or None if the name is free."""
         core = self._cores.get()
         return core.submit(lambda: find_holder(core.cluster, name)).get()
 
@@ -315,7 +316,7 @@ class Client(_Closing, BaseClient):
 
     def observe(self, name: str) -> View[Leader | None]:
         """Watch the leader of an election. The view's value is None while there is no leader."""
-        return View(self._cores, name + "/", leader_of)._started()
+        return View(self._cores, name + "/", leader_of, is_rival)._started()
 
     def register(self, service: str, instance: str, value: str, *, ttl: Duration = 10) -> Registration:
         """Register an instance of a service, with a value such as its address.

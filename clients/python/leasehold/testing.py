@@ -13,10 +13,10 @@ from functools import partial
 from pathlib import Path
 from unittest import mock
 
-from ._cluster import decode, to_bytes, under
 from ._core import END_SECONDS, Core, running_cores
 from ._errors import Error, Unavailable
 from ._tasks import clock
+from ._views import find_oldest_rival, refuse_key_in_doubt
 from .blocking import Client, connect
 
 __all__ = ["Sandbox", "cluster", "sandbox"]
@@ -80,15 +80,12 @@ class Sandbox:
         A holder in this process sees the loss before the call returns.
         """
         own = self.client._cores.get()
-        prefix = f"{self.namespace}{name}/"
-        request = {**under(to_bytes(prefix)), "sort_target": "CREATE", "sort_order": "ASCEND"}
-        for entry in own.call("/v3/kv/range", request).get().get("kvs", []):
-            if decode(entry["key"]).removeprefix(prefix).rpartition("/")[0] in ("", "read", "write"):
-                own.call("/v3/lease/revoke", {"ID": entry["lease"]}).get()
-                for core in running_cores():
-                    core.submit(partial(_lose, core, int(entry["lease"])), lambda: None).get()
-                return
-        raise Error(f"lock {name} is not held in the namespace {self.namespace}")
+        if not (entry := own.submit(lambda: find_oldest_rival(own.cluster, name)).get()):
+            raise Error(f"lock {name} is not held in the namespace {self.namespace}")
+        refuse_key_in_doubt(entry)
+        own.call("/v3/lease/revoke", {"ID": entry["lease"]}).get()
+        for core in running_cores():
+            core.submit(partial(_lose, core, int(entry["lease"])), lambda: None).get()
 
 
 async def _lose(core: Core, lease_id: int) -> None:

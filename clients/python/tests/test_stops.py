@@ -23,7 +23,7 @@ def in_thread(work):
     def run():
         try:
             result.set_result(work())
-        except Exception as e:
+        except BaseException as e:
             result.set_exception(e)
 
     threading.Thread(target=run, daemon=True).start()
@@ -250,7 +250,7 @@ def test_an_unlimited_wait_for_ones_own_lock_fails(client, until, caplog):
             return nest(name, *inner) if inner else "held"
 
     read, write = client.read_lock, client.write_lock
-    for calls in [client.lock] * 2, [read, write], [write, read], [permit] * 3:
+    for calls in [client.lock] * 2, [write, write], [permit] * 3:
         assert "not reentrant" in str(in_thread(lambda calls=calls: nest("own", *calls)).exception(30))
     assert nest("shared", read, read) == nest("pool", permit, permit) == "held"
     with client.lead("job", lambda _: client.lock("job")):
@@ -262,9 +262,25 @@ def test_a_coroutine_in_place_of_blocking_work_is_named(client, until, caplog):
         until(lambda: "it returned a coroutine" in caplog.text)
 
 
-def test_a_write_lock_does_not_wait_for_the_plain_lock_of_its_name(client):
-    with client.lock("x"), client.write_lock("x"), pytest.raises(RuntimeError, match="itself"):
-        client.read_lock("x")
+KINDS = {
+    "lock": lambda client: client.lock("x"),
+    "group": lambda client: client.locks(["x", "y"]),
+    "candidate": lambda client: client.campaign("x", "me"),
+    "read": lambda client: client.read_lock("x"),
+    "write": lambda client: client.write_lock("x"),
+    "permit": lambda client: client.semaphore("x", 2),
+}
+
+
+@pytest.mark.parametrize("outer", KINDS)
+def test_an_unlimited_wait_for_ones_own_name_fails_under_any_other_kind(client, outer):
+    def nest():
+        with KINDS[outer](client):
+            for inner in sorted(KINDS.keys() - {outer}):
+                with pytest.raises(RuntimeError, match=r"lock x is not reentrant.*itself"):
+                    KINDS[inner](client)
+
+    in_thread(nest).result(30)
 
 
 def test_a_second_read_lock_of_one_thread_fails_without_a_with_block_too(client, until):
