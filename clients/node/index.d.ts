@@ -12,7 +12,7 @@ export function connect(endpoints?: string | readonly string[], options?: Option
 export interface Options {
   /** Names this process in `leasectl why`. */
   name?: string | undefined;
-  /** A prefix for all keys and names, such as "team-a/". */
+  /** A prefix for all keys and names, such as "team-a/". It must not contain control characters. */
   namespace?: string | undefined;
   user?: string | undefined;
   password?: string | undefined;
@@ -196,11 +196,11 @@ export interface Client extends AsyncDisposable {
   /** Acquires a lock if it is free now, or returns null. Use {@link Hold.run} to do the work and release the lock. */
   tryLock(name: string, options?: HoldOptions): Promise<Hold | null>;
   /**
-   * Acquires a read-write lock for reading, shared with other readers. Waits for all earlier writers. Within work that
-   * holds the same read lock, rejects with NotAcquired instead of waiting.
+   * Acquires a read-write lock for reading, shared with other readers. Waits for earlier locks of other kinds.
+   * Within work that holds the same read lock, rejects with NotAcquired instead of waiting.
    */
   readLock(name: string, options?: LockOptions): Promise<Hold>;
-  /** Acquires a read-write lock for writing. Waits for all earlier readers and writers. */
+  /** Acquires a read-write lock for writing. Waits for all earlier holders and waiters of this name. */
   writeLock(name: string, options?: LockOptions): Promise<Hold>;
   /** Waits for one permit of a semaphore. All clients must pass the same total number of `permits`. */
   semaphore(name: string, permits: number, options?: LockOptions): Promise<Hold>;
@@ -214,7 +214,7 @@ export interface Client extends AsyncDisposable {
    * holder's client cannot receive such requests, as with etcd's clients.
    */
   handOver(name: string, options?: HandOverOptions): Promise<boolean>;
-  /** Returns the holder of a lock, or null if the lock is free. */
+  /** Returns the oldest holder of a name under any kind of lock, or null if the name is free. */
   holder(name: string): Promise<Holder | null>;
   /** Watches the leader of an election without campaigning. The view's value is null while there is no leader. */
   observe(name: string): Promise<View<Leader | null>>;

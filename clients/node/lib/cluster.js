@@ -67,7 +67,11 @@ class Cluster {
     this.renewals = new Pool(connector, 2);
     this.#logins = new Pool(connector, 1);
     this.#streams = new Pool(connector, 1);
-    const labels = { host: os.hostname(), process: `${process.pid}`, service: process.env["OTEL_SERVICE_NAME"] };
+    const labels = {
+      host: os.hostname(),
+      process: `${process.pid}`,
+      service: process.env["OTEL_SERVICE_NAME"]?.trim(),
+    };
     this.#headers = {
       "grpc-metadata-hasleader": "true",
       "grpc-metadata-leasehold-name": encodeURIComponent(settings.name),
@@ -303,7 +307,7 @@ class Cluster {
       } catch (error) {
         if (error instanceof Unavailable) continue;
         this.#loginDue &&= clock() + 1;
-        return error;
+        return error instanceof Refused ? new Refused([error.message, ...this.settings.loginHints].join("; ")) : error;
       } finally {
         attempts.close();
       }

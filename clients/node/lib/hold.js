@@ -76,8 +76,9 @@ class Hold {
   }
 
   #newEntry() {
-    // A nested reader must not wait: a writer ahead of it would wait for the enclosing work.
-    return new Entry(this.#queues, this.#isWithinOwnRead() ? { ...this.#request, wait_millis: 0 } : this.#request);
+    // A nested reader must not wait: a waiter ahead of it would wait for the enclosing work.
+    const request = this.#isWithinOwnRead() ? { ...this.#request, wait_millis: 0 } : this.#request;
+    return new Entry(this.#queues, this.name, request);
   }
 
   #isWithinOwnRead() {
@@ -142,7 +143,7 @@ class Hold {
         if (entry.refusal) throw entry.refusal;
         if (entry.state === "NOT_ACQUIRED" && this.#isWithinOwnRead()) {
           throw new NotAcquired(
-            `read lock ${this.name} would wait for itself: this work already holds it, and a writer ` +
+            `read lock ${this.name} would wait for itself: this work already holds it, and another kind of lock ` +
               "waits in between. Use the hold that the work has",
           );
         }
@@ -209,11 +210,9 @@ class Hold {
   /** Only warns, because the enclosing work need not await this call. */
   #warnOfDeadlock() {
     const { mode, permits } = this.#request;
-    const blockers = this.#heldByEnclosingWork()
-      // Readers and writers have a queue of their own.
-      .filter((it) => ["READ", "WRITE"].includes(it.mode) === ["READ", "WRITE"].includes(mode))
-      .filter((it) => it.mode !== "READ" || mode !== "READ");
-    if (blockers.length < Math.max(1, permits)) return;
+    const held = this.#heldByEnclosingWork();
+    // Readers share a name with each other, and so do permits.
+    if (held.every((it) => it.mode === mode) && (mode === "READ" || held.length < Math.max(1, permits))) return;
     warn(
       `lock ${this.name} is not reentrant, and this work already holds it. If it awaits this call, it waits for itself`,
     );

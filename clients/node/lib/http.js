@@ -7,7 +7,8 @@ const { timeout } = require("./time.js");
  * @typedef {{endpoint: import("./settings.js").Endpoint, address: string, text: string}} Member
  * @typedef {{member: Member, signal?: AbortSignal}} Target where an attempt goes, and what ends it
  * @typedef {Record<string, string>} Headers
- * @typedef {{key: string, value?: string, create_revision: string, mod_revision: string, lease?: string}} Entry
+ * @typedef {{key: string, value?: string, create_revision: string, mod_revision: string, version: string,
+ *   lease?: string}} Entry
  * @typedef {import("./errors.js").PendingHandOver} PendingHandOver
  * @typedef {{state?: string, token?: string, ttl?: string, attempt?: string, hand_over?: PendingHandOver,
  *   warning?: string}} LockStatus

@@ -33,7 +33,17 @@ const { runName } = require("./schedule.js");
 const { isInTransaction, reportStops, requireNoStop, scopeOf, unlessStopped, warnIfStopped } = require("./scopes.js");
 const { Settings } = require("./settings.js");
 const { clock, keepProcess, requireRealTimers, Signal, within } = require("./time.js");
-const { findHolder, valuesOf, leaderOf, readPrefix, Registration, View } = require("./views.js");
+const {
+  findHolder,
+  findOldestRival,
+  isRival,
+  leaderOf,
+  readPrefix,
+  refuseKeyInDoubt,
+  valuesOf,
+  Registration,
+  View,
+} = require("./views.js");
 const { Write } = require("./writes.js");
 
 /**
@@ -284,8 +294,10 @@ class Client {
     const { reason, to, within } = options;
     const request = { name: encode(this.#key(name)), reason, to, within_millis: millis(within) };
     // A retry of this call must not reach the next holder.
-    const token = options.token || (await this.holder(name))?.token;
+    const holder = options.token ? undefined : await findOldestRival(this.#cluster, this.#key(name));
+    const token = options.token || holder?.create_revision;
     if (!token) throw new Refused(`lock ${name} is not held`);
+    if (holder && request.within_millis) refuseKeyInDoubt(holder);
     const answer = await this.#cluster.call("/leasehold/v1/locks/hand-over", { ...request, token: `${token}` });
     return answer.is_told ?? false;
   };
@@ -293,13 +305,13 @@ class Client {
   /** @type {Api["holder"]} */
   holder = async (name, ...surplus) => {
     refuseSurplus("holder", surplus);
-    return findHolder(this.#cluster, `${this.#key(name)}/`);
+    return findHolder(this.#cluster, this.#key(name));
   };
 
   /** @type {Api["observe"]} */
   observe = async (name, ...surplus) => {
     refuseSurplus("observe", surplus);
-    return this.#open(new View(this.#cluster, `${this.#key(name)}/`, leaderOf));
+    return this.#open(new View(this.#cluster, `${this.#key(name)}/`, leaderOf, isRival));
   };
 
   /** @type {Api["discover"]} */

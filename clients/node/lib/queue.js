@@ -155,6 +155,7 @@ class Entry {
   /** @type {import("./errors.js").PendingHandOver | undefined} */
   handOver;
   #queues;
+  #name;
   #request;
   #attempt = 0;
   #grantedAttempt = 0;
@@ -162,10 +163,12 @@ class Entry {
 
   /**
    * @param {Queues} queues
+   * @param {string} name of the lock, without its namespace
    * @param {Request} request
    */
-  constructor(queues, request) {
+  constructor(queues, name, request) {
     this.#queues = queues;
+    this.#name = name;
     this.#request = request;
     this.lease = new Lease(request.ttl);
     queues.unanswered.add(this);
@@ -260,7 +263,7 @@ class Entry {
   told({ state = "", token = "0", ttl, hand_over = {}, warning }, incarnation) {
     this.#queues.unanswered.delete(this);
     this.#queues.hasAnswer = true;
-    if (warning) warn(`a candidate waits, and ${warning}`);
+    if (warning) warn(`lock ${this.#name} waits, and ${warning}`);
     if (state === "HAND_OVER") {
       this.handOver = hand_over;
       this.lease.changed.notify();

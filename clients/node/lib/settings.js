@@ -12,6 +12,31 @@ const ARRAY = /^\[(?![0-9a-f:.]*:[0-9a-f.]*:[0-9a-f.]*\])(.*)\]$/is;
 const LINE_END = /[\n\r\u0085\u2028\u2029]/;
 const TEXTS = /** @type {const} */ (["name", "namespace", "user", "password", "cacert", "cert", "key"]);
 
+/** @type {(options: import("../index.js").Options, name: typeof TEXTS[number]) => string} */
+const settingOf = (options, name) => options[name] ?? process.env[`LEASE_CLIENT_${name.toUpperCase()}`] ?? "";
+
+/**
+ * Names the first control character of a setting, and its source. Returns "" if there is none.
+ * @param {import("../index.js").Options} options
+ * @param {typeof TEXTS[number]} name
+ */
+function describeControlCharacter(options, name) {
+  const [found] = /\p{Cc}/u.exec(settingOf(options, name)) ?? [];
+  if (!found) return "";
+  const source = options[name] ? `the option ${name}` : `LEASE_CLIENT_${name.toUpperCase()}`;
+  const code = found.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
+  const cause = found === "\r" ? ", a carriage return, as from a file with CRLF line ends" : "";
+  return `${source} has the control character U+${code}${cause}`;
+}
+
+/** @param {import("../index.js").Options} options */
+function namespaceOf(options) {
+  const problem = describeControlCharacter(options, "namespace");
+  if (!problem) return settingOf(options, "namespace");
+  // Removing the character would rename the locks, while running processes hold them under the former name.
+  throw new TypeError(`${problem}; this client would not share its locks with the clients of the intended namespace`);
+}
+
 /** @param {boolean | undefined} option */
 function allowsUnfenced(option) {
   const variable = "LEASE_CLIENT_ALLOW_UNFENCED_DATABASES";
@@ -43,12 +68,16 @@ class Settings {
   constructor(endpoints, options) {
     checkOptions(options, [...TEXTS, "timeout", "discoverMembers", "preferLeader", "allowUnfencedDatabases", "onLock"]);
     /** @param {typeof TEXTS[number]} name */
-    const text = (name) => options[name] ?? process.env[`LEASE_CLIENT_${name.toUpperCase()}`] ?? "";
+    const text = (name) => settingOf(options, name);
     // With a line end in it, members take the value of a lock for that of a candidate.
     this.name = String(text("name")).split(LINE_END).filter(Boolean).join(" ");
-    this.namespace = text("namespace");
+    this.namespace = namespaceOf(options);
     this.user = text("user");
     this.password = text("password");
+    /** The likely causes of a refused login. A password may have any character, so they are no errors. */
+    this.loginHints = [describeControlCharacter(options, "user"), describeControlCharacter(options, "password")].filter(
+      Boolean,
+    );
     this.discoversMembers = options.discoverMembers ?? true;
     this.prefersLeader = options.preferLeader ?? true;
     this.allowsUnfenced = allowsUnfenced(options.allowUnfencedDatabases);
@@ -90,10 +119,10 @@ class Settings {
 
   /** @returns {[string[], import("../index.js").Options]} with which another thread reaches the cluster */
   toArguments() {
-    const { name, user, password } = this;
+    const { name, namespace, user, password } = this;
     const { ca: cacert, cert, key } = this.#files;
     const endpoints = this.endpoints.map(({ text }) => (this.#hasTls ? `https://${text}` : text));
-    return [endpoints, { name, user, password, cacert, cert, key, allowUnfencedDatabases: false }];
+    return [endpoints, { name, namespace, user, password, cacert, cert, key, allowUnfencedDatabases: false }];
   }
 
   /** Returns the context for a new connection. It reads the files, so replaced ones take effect. */

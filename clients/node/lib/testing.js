@@ -2,7 +2,6 @@
 "use strict";
 const { spawn } = require("node:child_process");
 const { once } = require("node:events");
-const { decode, under } = require("./bytes.js");
 const { Cluster, expectUnavailable } = require("./cluster.js");
 const { LeaseholdError } = require("./errors.js");
 const { connect } = require("./index.js");
@@ -10,6 +9,7 @@ const { running } = require("./leases.js");
 const { crypto, fs, net, os } = require("./node.js");
 const { Settings } = require("./settings.js");
 const { clock } = require("./time.js");
+const { findOldestRival, refuseKeyInDoubt } = require("./views.js");
 
 /** @typedef {import("../testing.js").Sandbox} Sandbox */
 
@@ -105,16 +105,12 @@ async function openSandbox(endpoints, open) {
 
 /** @type {(endpoints: string, namespace: string, name: string) => Promise<void>} */
 async function lose(endpoints, namespace, name) {
-  const [cluster, prefix] = [new Cluster(new Settings(endpoints, { discoverMembers: false })), `${namespace}${name}/`];
+  const cluster = new Cluster(new Settings(endpoints, { namespace, discoverMembers: false }));
   try {
     await cluster.connect();
-    const { kvs } = await cluster.call("/v3/kv/range", {
-      ...under(prefix),
-      sort_target: "CREATE",
-      sort_order: "ASCEND",
-    });
-    const oldest = kvs?.find(({ key }) => /^(read\/|write\/)?[^/]+$/.test(decode(key, prefix)));
+    const oldest = await findOldestRival(cluster, namespace + name);
     if (!oldest?.lease) throw new LeaseholdError(`lock ${name} is not held in the namespace ${namespace}`);
+    refuseKeyInDoubt(oldest);
     await cluster.call("/v3/lease/revoke", { ID: oldest.lease });
     running.get(BigInt(oldest.lease))?.end("its key is gone");
   } finally {

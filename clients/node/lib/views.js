@@ -4,13 +4,16 @@ const { refuseOptions } = require("./arguments.js");
 const { SILENCE_SECONDS } = require("./attempts.js");
 const { decode, encode, under } = require("./bytes.js");
 const { Refused, Unavailable, warn } = require("./errors.js");
+const { kindIn, lockKeyOf } = require("./lock-keys.js");
 const { util } = require("./node.js");
 const { reportStops, unlessStopped } = require("./scopes.js");
 const { keepProcess, Signal } = require("./time.js");
 
 /**
  * @typedef {import("./cluster.js").Cluster} Cluster
- * @typedef {ReadonlyMap<string, import("./http.js").Entry>} Entries by the part of the key after the prefix
+ * @typedef {import("./http.js").Entry} Entry
+ * @typedef {ReadonlyMap<string, Entry>} Entries by the part of the key after the prefix
+ * @typedef {(prefix: string, entry: Entry) => boolean} KeyFilter decides whether a view keeps an entry
  */
 
 // A quiet watch looks the same as a member that hangs, so the watch is reopened after this long.
@@ -23,44 +26,76 @@ const CATCH_UP_SECONDS_MAX = 60;
 const PROGRESS_ID = "-1";
 
 /**
- * @param {Cluster} cluster
- * @param {string} prefix
- * @returns {Promise<import("../index.js").Holder | null>}
+ * Returns whether a key holds or awaits a lock. The prefix is that lock's name and a slash.
+ * @type {KeyFilter}
  */
-async function findHolder(cluster, prefix) {
+function isRival(prefix, entry) {
+  const key = lockKeyOf(entry);
+  return Boolean(key && kindIn(key, prefix.slice(0, -1)));
+}
+
+/**
+ * @param {Cluster} cluster
+ * @param {string} lock with its namespace
+ */
+async function findOldestRival(cluster, lock) {
+  const prefix = `${lock}/`;
   for (let limit = 1; ; limit *= 64) {
     const request = { ...under(prefix), sort_target: "CREATE", sort_order: "ASCEND", limit };
     const { kvs, more } = await cluster.call("/v3/kv/range", request);
-    // A key with a further slash belongs to another lock.
-    const first = kvs?.find((entry) => !decode(entry.key, prefix).includes("/"));
-    if (first) {
-      const [value, token] = [decode(first.value), BigInt(first.create_revision)];
-      const [, since, name] = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) (.*)$/s.exec(value) ?? [];
-      return { name: name ?? value, since: since ? new Date(since) : null, token };
-    }
-    if (!more) return null;
+    const oldest = kvs?.find((entry) => isRival(prefix, entry));
+    if (oldest || !more) return oldest;
   }
+}
+
+/**
+ * Throws before a step that would delete a rival, if that key may be the user's own.
+ * @param {Entry} entry
+ */
+function refuseKeyInDoubt(entry) {
+  if (!lockKeyOf(entry)?.isInDoubt) return;
+  throw new Refused(
+    `the key ${decode(entry.key)} may not belong to a lock, so this call does not end it; ` +
+      "if it is a lock's key, delete it yourself",
+  );
+}
+
+/**
+ * @param {Cluster} cluster
+ * @param {string} lock with its namespace
+ * @returns {Promise<import("../index.js").Holder | null>}
+ */
+async function findHolder(cluster, lock) {
+  const oldest = await findOldestRival(cluster, lock);
+  if (!oldest) return null;
+  const [value, token] = [decode(oldest.value), BigInt(oldest.create_revision)];
+  const [, since, name] = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) (.*)$/s.exec(value) ?? [];
+  return { name: name ?? value, since: since ? new Date(since) : null, token };
 }
 
 /**
  * Reads the keys under a prefix at one revision.
  * @param {Cluster} cluster
  * @param {string} prefix
+ * @param {KeyFilter} keeps
  */
-async function readPrefix(cluster, prefix) {
+async function readPrefix(cluster, prefix, keeps = () => true) {
   const { kvs, header } = await cluster.call("/v3/kv/range", under(prefix));
-  const entries = new Map(kvs?.map((entry) => [decode(entry.key, prefix), entry]));
+  const entries = new Map(
+    kvs?.filter((entry) => keeps(prefix, entry)).map((entry) => [decode(entry.key, prefix), entry]),
+  );
   return { entries, revision: BigInt(header?.revision ?? 0) };
 }
 
-/** @param {Entries} entries */
-function leaderOf(entries) {
-  let leader = null;
-  for (const [name, entry] of entries) {
+/** @param {Entries} rivals */
+function leaderOf(rivals) {
+  let oldest = null;
+  for (const entry of rivals.values()) {
     const token = BigInt(entry.create_revision);
-    if (!name.includes("/") && (!leader || token < leader.token)) leader = { value: decode(entry.value), token };
+    if (!oldest || token < oldest.token) oldest = { entry, token };
   }
-  return leader;
+  if (!oldest || lockKeyOf(oldest.entry)?.kind !== "EXCLUSIVE") return null;
+  return { value: decode(oldest.entry.value), token: oldest.token };
 }
 
 /** @param {Entries} entries */
@@ -113,7 +148,8 @@ class View extends Repeater {
   #cluster;
   #prefix;
   #summarize;
-  /** @type {Map<string, import("./http.js").Entry>} */
+  #keeps;
+  /** @type {Map<string, Entry>} */
   #entries = new Map();
   /** The entries include all changes up to this revision. */
   #revision = 0n;
@@ -125,12 +161,14 @@ class View extends Repeater {
    * @param {Cluster} cluster
    * @param {string} prefix
    * @param {(entries: Entries) => T} summarize
+   * @param {KeyFilter} keeps
    */
-  constructor(cluster, prefix, summarize) {
+  constructor(cluster, prefix, summarize, keeps = () => true) {
     super();
     this.#cluster = cluster;
     this.#prefix = prefix;
     this.#summarize = summarize;
+    this.#keeps = keeps;
   }
 
   get current() {
@@ -174,12 +212,12 @@ class View extends Repeater {
     await members.pause();
   }
 
-  /** @param {import("./http.js").Entry} entry */
+  /** @param {Entry} entry */
   #name = (entry) => decode(entry.key, this.#prefix);
 
   async #read() {
     const { incarnation } = this.#cluster.members;
-    const { entries, revision } = await readPrefix(this.#cluster, this.#prefix);
+    const { entries, revision } = await readPrefix(this.#cluster, this.#prefix, this.#keeps);
     this.#entries = entries;
     this.#revision = revision;
     this.#incarnation = incarnation;
@@ -220,7 +258,7 @@ class View extends Repeater {
   /** @param {NonNullable<import("./http.js").Message["events"]>} events */
   #apply(events) {
     for (const { type, kv } of events) {
-      if (type === "DELETE") this.#entries.delete(this.#name(kv));
+      if (type === "DELETE" || !this.#keeps(this.#prefix, kv)) this.#entries.delete(this.#name(kv));
       else this.#entries.set(this.#name(kv), kv);
       this.#revision = BigInt(kv.mod_revision);
     }
@@ -298,4 +336,14 @@ class Registration extends Repeater {
   }
 }
 
-module.exports = { findHolder, leaderOf, readPrefix, valuesOf, View, Registration };
+module.exports = {
+  findHolder,
+  findOldestRival,
+  isRival,
+  leaderOf,
+  readPrefix,
+  refuseKeyInDoubt,
+  valuesOf,
+  View,
+  Registration,
+};
