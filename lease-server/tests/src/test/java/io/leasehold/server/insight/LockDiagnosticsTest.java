@@ -7,11 +7,11 @@ import static io.leasehold.server.fake.KeyCalls.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.authpb.Permission;
-import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.AcquireRequest.Mode;
 import io.leasehold.api.v1.ConnectionState;
 import io.leasehold.api.v1.End;
+import io.leasehold.api.v1.Event;
 import io.leasehold.api.v1.EventPosition;
 import io.leasehold.api.v1.EventsRequest;
 import io.leasehold.api.v1.ExamineRequest;
