@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -83,7 +85,7 @@ final class HoldsQuery {
       if (!isByWaiters && search.isEmpty()) {
         addPage(NameOrderScan.groups(view, present, filter, KeyMessages.bytes(request.getAfter()), limit + 1));
       } else if (count != null && search.isEmpty() && filter.isOpen()) {
-        addPage(contendedFirst(count));
+        addPage(counted(count));
       } else {
         addPage(chosen());
       }
@@ -121,14 +123,36 @@ final class HoldsQuery {
       return count;
     }
 
-    /** Reads the locks that had the most waiters in a count, and the first names in order. */
-    private List<NameGroup> contendedFirst(NameCount count) {
-      Map<GroupId, NameGroup> groups = new HashMap<>();
-      read(count.contended().stream().limit(limit + 1L).toList()).forEach(group -> groups.put(group.id(), group));
-      NameOrderScan.groups(view, present, filter, ByteArray.EMPTY, limit + 1).forEach(group -> groups.putIfAbsent(group.id(), group));
-      return groups.values().stream()
-          .sorted(Comparator.comparing(group -> Map.entry(group.id(), group.tally()), NameTally.BY_WAITERS))
-          .toList();
+    /**
+     * Reads the first names of a count. If too many of them have ended since, adds a few names that are held now.
+     */
+    private List<NameGroup> counted(NameCount count) {
+      List<NameGroup> groups = new ArrayList<>();
+      readUntilFull(count.first(), groups);
+      if (groups.size() <= limit && response.getCountAgeMillis() > 0) {
+        Set<GroupId> others = new LinkedHashSet<>();
+        int[] left = {NameCount.KEPT_MAX};
+        view.forEachAttachment(
+            (leaseId, attachment) -> {
+              LeasedKey leased = present.recorded(view, leaseId, attachment);
+              if (filter.accepts(leased)) {
+                others.add(leased.role().group());
+              }
+              return --left[0] > 0;
+            });
+        groups.forEach(group -> others.remove(group.id()));
+        readUntilFull(List.copyOf(others), groups);
+      }
+      groups.sort(Comparator.comparing(group -> Map.entry(group.id(), group.tally()), NameTally.BY_WAITERS));
+      return groups;
+    }
+
+    private void readUntilFull(List<GroupId> ids, List<NameGroup> groups) {
+      for (List<GroupId> some : Lists.partition(ids, limit + 2)) {
+        if (groups.size() <= limit) {
+          groups.addAll(read(some));
+        }
+      }
     }
 
     /** Reads all leased keys to choose the names. */

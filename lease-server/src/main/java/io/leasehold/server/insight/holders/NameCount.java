@@ -1,5 +1,6 @@
 package io.leasehold.server.insight.holders;
 
+import com.google.common.collect.Comparators;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.core.key.ByteArray;
@@ -17,7 +18,7 @@ import java.util.Map;
  * Summarises one scan of all leased keys: the totals, and the few names that deserve a closer look. Its size does not depend on the number of keys. Immutable.
  *
  * @param keys how many leased keys were read
- * @param contended the locks with the most waiters first
+ * @param first the first queues and services in the order by waiters
  * @param waits the locks with the earliest waiter first
  * @param blocked the locks whose oldest key waits for a key outside the queue
  * @param partitionSets one more than are listed, if there are more
@@ -27,7 +28,7 @@ import java.util.Map;
 record NameCount(
     int keys,
     List<HoldsResponse.Total> totals,
-    List<GroupId> contended,
+    List<GroupId> first,
     List<Wait> waits,
     List<GroupId> blocked,
     List<String> partitionSets,
@@ -36,8 +37,8 @@ record NameCount(
   /** Maximum leased keys that a count reads. It is then reused for less than a long wait lasts. */
   private static final int KEYS_MAX = 400_000;
 
-  /** Maximum names in each list. */
-  private static final int KEPT_MAX = 1000;
+  /** Maximum names in each list: one more than the longest page. */
+  static final int KEPT_MAX = 1001;
 
   /** Maximum keys below one name, and below all names, that are read to find blocked locks. */
   static final int CHECKED_KEYS_MAX = 2000;
@@ -70,10 +71,12 @@ record NameCount(
           return ++keys[0] <= KEYS_MAX;
         });
 
-    List<Map.Entry<GroupId, NameTally>> contended =
-        tallies.entrySet().stream().filter(entry -> entry.getValue().contenders() > 0).toList();
     List<Wait> waits = new ArrayList<>();
-    contended.forEach(entry -> waits.add(new Wait(entry.getKey(), entry.getValue().waiterMillis())));
+    tallies.forEach((id, tally) -> {
+      if (tally.contenders() > 0) {
+        waits.add(new Wait(id, tally.waiterMillis()));
+      }
+    });
 
     List<Wait> suspects =
         tallies.entrySet().stream()
@@ -101,7 +104,7 @@ record NameCount(
     return new NameCount(
         keys[0],
         totals(tallies.values()),
-        contended.stream().sorted(NameTally.BY_WAITERS).limit(KEPT_MAX).map(Map.Entry::getKey).toList(),
+        tallies.entrySet().stream().collect(Comparators.least(KEPT_MAX, NameTally.BY_WAITERS)).stream().map(Map.Entry::getKey).toList(),
         earliest(waits),
         blocked,
         sets.names(),
@@ -110,7 +113,7 @@ record NameCount(
   }
 
   private static List<Wait> earliest(List<Wait> waits) {
-    return waits.stream().sorted(Comparator.comparingLong(Wait::sinceMillis)).limit(KEPT_MAX).toList();
+    return waits.stream().collect(Comparators.least(KEPT_MAX, Comparator.comparingLong(Wait::sinceMillis)));
   }
 
   private static List<HoldsResponse.Total> totals(Collection<NameTally> tallies) {

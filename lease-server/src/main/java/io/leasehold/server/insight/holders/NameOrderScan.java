@@ -4,6 +4,7 @@ import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReadTransaction;
+import io.leasehold.core.key.LockKey;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -107,9 +108,9 @@ final class NameOrderScan {
     if (leaseId == 0) {
       return --budget >= 0;
     }
-    ByteArray parent = KeyRole.parentOf(key);
-    // The name of a reader or writer ends one slash earlier.
-    if (isOnPage(parent) || isOnPage(KeyRole.parentOf(parent))) {
+    // A reader's or writer's key has the name of its lock, unless it turns out to be an instance's.
+    LockKey lock = LockKey.of(key, leaseId, ByteArray.EMPTY, true);
+    if (isOnPage(KeyRole.parentOf(key)) || (lock != null && isOnPage(lock.name()))) {
       add(leaseId, view.attachment(leaseId, key));
     }
     return true;

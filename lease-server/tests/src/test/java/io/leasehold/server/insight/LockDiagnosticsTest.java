@@ -347,7 +347,7 @@ final class LockDiagnosticsTest {
   @Test
   void anExpiryAfterAMissedHandOverSaysSo() {
     start();
-    grant(1, 3);
+    grant(1, 2);
     acquire("nightly", Mode.EXCLUSIVE, 1);
     LocksGrpc.newBlockingStub(cluster.sharedChannel("n1")).handOver(HandOverRequest.newBuilder().setName(bytes("nightly")).setWithinMillis(1).build());
     await().until(() -> why("nightly").getHolds(0).getMissedHandOver());

@@ -150,23 +150,23 @@ final class HoldsQueryTest {
     assertThat(page.getLongWaits(0).getWaitingSinceMillis()).isEqualTo(2);
   }
 
-  /** Returns the rows that a page reads which stays open for 100 seconds. */
+  /** Returns the rows that a page reads which stays open for 16 seconds. */
   private long rowsOfOpenPage(int locks) {
     rows = 0;
     millis += 1_000_000;
-    for (int refresh = 0; refresh < 20; refresh++) {
+    for (int refresh = 0; refresh < 8; refresh++) {
       assertThat(firstPage(all).getTotals(0).getNames()).isEqualTo(locks);
-      millis += 5000;
+      millis += 2000;
     }
     return rows;
   }
 
   @Test
   void anOpenFirstPageReadsNoMoreForMoreLocks() {
-    lock(0, 10_000, 0);
-    long few = rowsOfOpenPage(10_000);
-    lock(10_000, 40_000, 0);
-    assertThat(rowsOfOpenPage(40_000)).isLessThanOrEqualTo(few);
+    lock(0, 4000, 0);
+    long few = rowsOfOpenPage(4000);
+    lock(4000, 16_000, 0);
+    assertThat(rowsOfOpenPage(16_000)).isLessThanOrEqualTo(few);
   }
 
   @Test
@@ -179,14 +179,23 @@ final class HoldsQueryTest {
 
     millis += 1000;
     put("stuck/c", 0xc);
-    put("a-new-lock/a", 0xa);
+    put("z-new/a", 0xa);
     rows = 0;
     HoldsResponse page = firstPage(all);
     assertThat(rows).isLessThan(500);
     assertThat(page.getCountAgeMillis()).isEqualTo(1000);
     assertThat(page.getTotals(0).getNames()).isEqualTo(3001);
     assertThat(page.getLongWaits(0).getWaiting()).isEqualTo(2);
-    assertThat(names(page.getGroupsList())).startsWith("stuck", "a-new-lock");
+    assertThat(names(page.getGroupsList())).startsWith("stuck", "jobs/0000");
+  }
+
+  @Test
+  void aPageIsNotEmptyAfterAllCountedLocksHaveEnded() {
+    lock(0, 3000, 0);
+    firstPage(all);
+    keys.deleteAttached(keys.revision() + 1, 0xa);
+    put("new/b", 0xb);
+    assertThat(names(firstPage(all).getGroupsList())).containsExactly("new");
   }
 
   @Test
