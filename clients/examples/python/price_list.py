@@ -8,7 +8,7 @@ import leasehold
 action = sys.argv[1]
 with leasehold.connect() as client:
     take = {"read": client.read_lock, "write": client.write_lock}[action]
-    with take("prices-rw", wait=60) as hold:
+    with take("prices", wait=60) as hold:
         hold.require()
         print("starting to", action)
         time.sleep(0.5)  # Your work goes here.

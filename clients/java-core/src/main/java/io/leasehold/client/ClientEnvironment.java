@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.Namespace;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the settings of a client from environment variables. */
 final class ClientEnvironment {
   private static final String ENDPOINTS = "LEASE_CLIENT_ENDPOINTS";
+  private static final String NAMESPACE = "LEASE_CLIENT_NAMESPACE";
 
   private ClientEnvironment() {}
 
@@ -23,7 +25,7 @@ final class ClientEnvironment {
     LeaseClient.Builder builder =
         LeaseClient.builder(endpoints)
             .name(environment.getOrDefault("LEASE_CLIENT_NAME", ""))
-            .namespace(environment.getOrDefault("LEASE_CLIENT_NAMESPACE", ""))
+            .namespace(Namespace.checked(NAMESPACE, environment.getOrDefault(NAMESPACE, "")))
             .allowUnfencedDatabases(isTrue(environment, "LEASE_CLIENT_ALLOW_UNFENCED_DATABASES"));
     String user = environment.getOrDefault("LEASE_CLIENT_USER", "");
     if (!user.isEmpty()) {

@@ -61,7 +61,8 @@ final class ClusterSessions {
     }
     var unused =
         cluster
-            .leasing().leases()
+            .leasing()
+            .leases()
             .grantedToKeep(main.ttl())
             .whenComplete(
                 (granted, failure) -> {

@@ -90,7 +90,8 @@ public final class DistributedLock implements Lock {
   @Override
   public void lockInterruptibly() throws InterruptedException {
     if (lockLocally(Long.MAX_VALUE)) {
-      acquireOrFree(session::currentLease, WaitTimeout.endless(context.clock()), PendingLock::await);
+      acquireOrFree(
+          session::currentLease, WaitTimeout.endless(context.clock()), PendingLock::await);
     }
   }
 

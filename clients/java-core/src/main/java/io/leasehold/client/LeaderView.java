@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.protocol.LockKey;
 import io.leasehold.client.internal.cluster.ObservableKeys;
+import io.leasehold.client.internal.protocol.LockKey;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.Comparator;
 import java.util.Optional;
@@ -19,7 +19,8 @@ public final class LeaderView implements AutoCloseable {
   private LeaderView(ObservableKeys cluster, Bytes name, LeaderListener listener) {
     this.name = name;
     this.listener = listener;
-    this.view = new WatchedPrefix(cluster, name.plus(Bytes.of("/")), this::changed, cluster.callbacks());
+    this.view =
+        new WatchedPrefix(cluster, name.plus(Bytes.of("/")), this::changed, cluster.callbacks());
   }
 
   static LeaderView start(ObservableKeys cluster, String name, LeaderListener listener) {

@@ -79,7 +79,8 @@ public final class Leadership implements AutoCloseable {
                 ? context.identity().describeProcess()
                 : context.identity().name());
     LockSpec candidate = options.priority.candidate(name, Bytes.of(value));
-    campaign = new Campaign(context, candidate, LeaseSource.own(context.leasing(), ttl), this::begin);
+    campaign =
+        new Campaign(context, candidate, LeaseSource.own(context.leasing(), ttl), this::begin);
     ended = CallFutures.on(context.executors().waiting(), campaign.ended());
     shutdownLimit = new ShutdownLimit(context.clock(), options.shutdownWaitOrDefault());
     next = new Term();

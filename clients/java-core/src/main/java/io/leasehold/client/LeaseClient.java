@@ -2,6 +2,7 @@ package io.leasehold.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.internal.LockTimes;
+import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.KeyClusters;
 import io.leasehold.client.internal.grpc.Transport;
@@ -393,9 +394,11 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
      * Adds a prefix, such as {@code team-a/}, to all keys, including those of locks, elections and
      * services. The client sees only these keys, with the prefix removed; only {@link
      * LeaseStatus#keys} returns full keys.
+     *
+     * @throws IllegalArgumentException if it has a control character
      */
     public Builder namespace(String prefix) {
-      namespace = prefix;
+      namespace = Namespace.checked("the namespace", prefix);
       return this;
     }
 

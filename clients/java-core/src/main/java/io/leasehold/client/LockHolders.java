@@ -1,10 +1,10 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.protocol.LockKey;
 import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Order;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.internal.grpc.GrpcKeyValue;
+import io.leasehold.client.internal.protocol.LockKey;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.List;
 import java.util.Optional;

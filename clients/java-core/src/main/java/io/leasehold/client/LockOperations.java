@@ -57,7 +57,7 @@ public interface LockOperations extends LockCalls {
 
   /**
    * Returns the holder of a lock, with its client's {@link LeaseClient.Builder#name(String)}; empty
-   * if the lock is free.
+   * if the lock is free. Of several readers or permits, it returns the oldest.
    *
    * @throws LeaseholdException if the holder cannot be read
    */
@@ -71,6 +71,7 @@ public interface LockOperations extends LockCalls {
    * <p>To let the holder finish its current step first, use {@link #handOver}.
    *
    * @return whether there was a holder
+   * @throws IllegalStateException if the lock waits for a key that may be one of your own
    * @throws LeaseholdException if the cluster is unreachable
    */
   boolean breakLock(String lock);

@@ -2,7 +2,6 @@ package io.leasehold.client;
 
 import io.leasehold.client.internal.cluster.ClientIdentity;
 import io.leasehold.client.internal.cluster.LeaseContext;
-import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.lock.LeaseSource;
 import io.leasehold.client.internal.lock.WaitTimeout;

@@ -38,7 +38,10 @@ final class LockedCall {
     while (taken.isEmpty()) {
       PendingLock pending =
           Acquisition.startBlocking(
-              context, options.lock(context.identity(), name), options.ownLease(context.leasing()), timeout);
+              context,
+              options.lock(context.identity(), name),
+              options.ownLease(context.leasing()),
+              timeout);
       taken = usable(pending.await().orElseThrow(pending::whyNot));
     }
 
@@ -90,7 +93,11 @@ final class LockedCall {
 
   private void acquireFor(CompletableFuture<?> result, Consumer<Hold> next) {
     PendingLock pending =
-        Acquisition.start(context, options.lock(context.identity(), name), options.ownLease(context.leasing()), timeout);
+        Acquisition.start(
+            context,
+            options.lock(context.identity(), name),
+            options.ownLease(context.leasing()),
+            timeout);
     var unusedStop = result.whenComplete((value, failure) -> pending.stop());
     enclosing.onStop(result, pending::stop);
     var unused =

@@ -1,7 +1,5 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Scheduler;
-import io.leasehold.client.internal.cluster.ClientIdentity;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Put;
@@ -10,7 +8,8 @@ import io.leasehold.client.RunList.Line;
 import io.leasehold.client.ScheduledNames.Origin;
 import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EnclosingTransactions;
-import io.leasehold.client.internal.cluster.LockContext;
+import io.leasehold.client.internal.Scheduler;
+import io.leasehold.client.internal.cluster.ClientIdentity;
 import io.leasehold.client.internal.lock.ConfirmedWrites;
 import io.leasehold.client.internal.lock.GuardedWork;
 import io.leasehold.client.internal.lock.HeldKey;
@@ -210,8 +209,7 @@ public final class NamedRun {
           throw new RefusedException(
               e.code(), "run " + name + " has succeeded, but may run again: " + e.getMessage(), e);
         }
-        boolean unused =
-            CallFutures.await(scheduler.within(RETRY.toNanos(), held.released()));
+        boolean unused = CallFutures.await(scheduler.within(RETRY.toNanos(), held.released()));
       }
     }
   }
@@ -239,7 +237,10 @@ public final class NamedRun {
     // A closed client grants no lease. Keeping the record for ever is safe.
     if (keep != null && !held.context().isClosed()) {
       return List.of(
-          new Put(ownKey, Bytes.of(Line.of(own).text()), held.context().leasing().leases().grant(keep).id()));
+          new Put(
+              ownKey,
+              Bytes.of(Line.of(own).text()),
+              held.context().leasing().leases().grant(keep).id()));
     }
     Line line =
         origin
@@ -260,7 +261,8 @@ public final class NamedRun {
   private Stored read() {
     TxnResult read =
         held.context()
-            .leasing().holderKeys()
+            .leasing()
+            .holderKeys()
             .commit(
                 Txn.when()
                     .then(Read.of(KeyRange.of(key)), Read.of(KeyRange.of(ownKey)))

@@ -82,7 +82,10 @@ final class PartitionWorker {
   private void startThread(HeldKey key) {
     held = key;
     Thread thread =
-        key.context().executors().threads().adopt(new Thread(() -> serve(key), "leasehold-" + lock));
+        key.context()
+            .executors()
+            .threads()
+            .adopt(new Thread(() -> serve(key), "leasehold-" + lock));
     var unusedRequest = key.handOvers().request().thenAccept(stop::complete);
     var unusedStop =
         stop.thenAccept(
@@ -96,7 +99,8 @@ final class PartitionWorker {
 
   private void unlessReturnedSoon(Runnable action) {
     var unused =
-        context.scheduler()
+        context
+            .scheduler()
             .within(STOP_NANOS, returned)
             .thenAccept(
                 hasReturned -> {

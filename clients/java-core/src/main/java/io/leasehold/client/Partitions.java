@@ -88,7 +88,9 @@ public final class Partitions implements AutoCloseable {
     try {
       long leaseId = session.leaseId();
       String client =
-          context.identity().name().isEmpty() ? "" : context.identity().name().replace('/', '-') + "-";
+          context.identity().name().isEmpty()
+              ? ""
+              : context.identity().name().replace('/', '-') + "-";
       InstanceKey key =
           new InstanceKey(
               context.keys(),

@@ -179,7 +179,8 @@ public final class ReentrantLocks implements LockCalls {
   /** Throws during an outage, which a caller in a queue cannot tell from a busy lock. */
   private static void requireAnswer(LockContext context, String name) {
     CompletableFuture<Boolean> isAnswered =
-        context.keys()
+        context
+            .keys()
             .found(Read.of(KeyRange.of(WaitQueue.of(name).key(0, 0))))
             .handle(
                 (found, failure) ->

@@ -188,7 +188,8 @@ public final class Registration implements AutoCloseable {
     long leaseId = session.leaseId();
     long incarnation = context.leasing().incarnations().moves();
     var unused =
-        context.keys()
+        context
+            .keys()
             .committed(write(key, now, leaseId))
             .whenComplete(
                 (result, failure) -> {

@@ -1,8 +1,8 @@
 package io.leasehold.client;
 
-import java.util.function.Function;
 import io.leasehold.client.internal.cluster.LockContext;
 import java.time.Duration;
+import java.util.function.Function;
 
 /** Registers and discovers service instances under a common key prefix. */
 public final class ServiceRegistry {

@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.CallFutures;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.cluster.OpenSessions;
@@ -147,7 +147,9 @@ public final class Session implements AutoCloseable {
       return;
     }
     var unused =
-        context.leasing().leases()
+        context
+            .leasing()
+            .leases()
             .grantedToKeep(ttl)
             .whenComplete(
                 (granted, failure) -> {

@@ -3,6 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.SimulatedUser.Use;
+import io.leasehold.client.internal.protocol.WaitQueue;
 import io.leasehold.client.sim.SimulatedMember;
 import io.leasehold.client.sim.VirtualTime;
 import io.leasehold.core.state.MemoryStore;
@@ -22,6 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * faults drawn from a seed. {@code -Dsim.seed=N -Dsim.runs=M} chooses other seeds.
  */
 final class ClientSimulationTest {
+  /** Keys of the users' own, under the name of a lock. */
+  private static final List<String> PLAIN_KEYS = List.of("q/a/status", "q/a/7", "q/a/write/status");
+
   private static final Duration STEP = Duration.ofMillis(100);
   private static final int STEPS = 1200;
 
@@ -81,7 +85,9 @@ final class ClientSimulationTest {
     pass(canBeTold ? 0 : users.size(), () -> users.forEach(SimulatedUser::resign));
     pass(20, () -> {});
 
-    assertThat(member.queue("q/")).as("keys of locks, under live sessions").isEmpty();
+    assertThat(member.queue("q/"))
+        .as("keys of locks, under live sessions")
+        .allMatch(one -> PLAIN_KEYS.contains(one.key().text()));
     assertThat(member.queue("e/")).as("candidates").hasSameSizeAs(users);
     assertThat(member.leaseCount()).as("leases").isEqualTo(3L * users.size());
     assertThat(users).filteredOn(SimulatedUser::isLeader).hasSize(1);
@@ -171,6 +177,10 @@ final class ClientSimulationTest {
       user.faults.silenceOne(user.network.streams(""));
     } else if (lot < 600) {
       user.callAsync();
+    } else if (lot < 610) {
+      long lease = user.session.leaseId();
+      member.put(
+          PLAIN_KEYS.get(lot % 3), "data", lot % 2 == 0 && member.hasLease(lease) ? lease : 0);
     }
   }
 
@@ -206,14 +216,26 @@ final class ClientSimulationTest {
     }
   }
 
+  /** Judges by the key's text alone, which is enough for the keys that this simulation writes. */
+  private static int permitsTaken(WaitQueue queue, String olderKey) {
+    String rest = olderKey.substring(queue.name().size());
+    if (PLAIN_KEYS.contains(olderKey) || !rest.matches("/((read|write)/)?[^/]+")) {
+      return 0;
+    } else if (queue.mode() == WaitQueue.Mode.READ) {
+      return rest.startsWith("/read/") ? 0 : 1;
+    }
+    return rest.matches("/[^/]+-[0-9]+") ? 1 : queue.permits();
+  }
+
   private void check(SimulatedUser user, Use use) {
     long token = use.hold.fencingToken();
     List<KeyEntry> keys = member.queue(use.queue.name().text());
     boolean holds =
         keys.stream().anyMatch(one -> one.createRevision() == token)
             && keys.stream()
-                    .filter(one -> one.createRevision() < token && use.queue.isRival(one.key()))
-                    .count()
+                    .filter(one -> one.createRevision() < token)
+                    .mapToInt(older -> permitsTaken(use.queue, older.key().text()))
+                    .sum()
                 < use.queue.permits();
     if (holds) {
       use.seenNanos = time.nanoTime();

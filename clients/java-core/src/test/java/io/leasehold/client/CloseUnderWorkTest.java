@@ -63,7 +63,8 @@ final class CloseUnderWorkTest {
             switch (way) {
               case "withLock" -> call().run(step::run);
               case "async" -> call().runAsync(step::start);
-              case "lead" -> Leadership.start(cluster.context, "l", LeadOptions.defaults(), step::run);
+              case "lead" ->
+                  Leadership.start(cluster.context, "l", LeadOptions.defaults(), step::run);
               case "session" -> session().lock("l").runWhileHeld(step::run);
               default ->
                   call()
@@ -89,7 +90,11 @@ final class CloseUnderWorkTest {
   @Test
   void workThatHangsLosesItsRenewalsAfterAMinuteAndOtherLeasesAtOnce() {
     KeptLease other =
-        cluster.context.leasing().leases().keepAlive(cluster.context.leasing().leases().grant(TTL), event -> {});
+        cluster
+            .context
+            .leasing()
+            .leases()
+            .keepAlive(cluster.context.leasing().leases().grant(TTL), event -> {});
     BackgroundCall.start(() -> call().run(step::run));
     step.begun.join();
     cluster.client.close();

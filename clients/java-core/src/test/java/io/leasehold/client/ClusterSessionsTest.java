@@ -114,7 +114,9 @@ final class ClusterSessionsTest {
     assertThat(main.context.leasing().sessions().leaseAt(orders.context, 77).get()).isEqualTo(77);
     orders.member.endLease(there);
     pass(TTL);
-    assertThatThrownBy(() -> main.context.leasing().sessions().leaseAt(orders.context, session.leaseId()).get())
+    assertThatThrownBy(
+            () ->
+                main.context.leasing().sessions().leaseAt(orders.context, session.leaseId()).get())
         .isInstanceOf(ExecutionException.class)
         .hasCauseInstanceOf(LeaseLostException.class);
   }

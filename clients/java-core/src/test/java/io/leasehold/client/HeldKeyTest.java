@@ -114,9 +114,19 @@ final class HeldKeyTest {
     DistributedLock lock = session.lock("l");
     lock.lock();
     cluster.pass(SOON);
-    cluster.member.put(lock.key().orElseThrow().text(), "x");
+    cluster.member.put(lock.key().orElseThrow().text(), "x", session.leaseId());
     cluster.settle();
     assertThat(lock.isHeld()).isTrue();
+  }
+
+  @Test
+  void aLockKeyThatIsOverwrittenWithoutALeaseIsLost() {
+    DistributedLock lock = session.lock("l");
+    lock.lock();
+    cluster.pass(SOON);
+    cluster.member.put(lock.key().orElseThrow().text(), "x");
+    cluster.settle();
+    assertThat(lock.isHeld()).isFalse();
   }
 
   @Test
@@ -142,7 +152,7 @@ final class HeldKeyTest {
 
   @Test
   void valueOfAForeignHolderIsUsedAsItsName() {
-    cluster.member.put("l/1", "anything at all");
+    var unused = cluster.member.joinByRecipe("l", "anything at all");
     LockHolder holder = LockHolders.find(cluster.context.keys(), "l").orElseThrow();
     assertThat(holder.name()).isEqualTo("anything at all");
     assertThat(holder.since()).isEmpty();

@@ -98,7 +98,8 @@ final class LeadershipTest {
 
   @Test
   void anEmptyNameIsRefusedAtOnce() {
-    assertThatThrownBy(() -> Leadership.start(cluster.context, "", LeadOptions.defaults(), hold -> {}))
+    assertThatThrownBy(
+            () -> Leadership.start(cluster.context, "", LeadOptions.defaults(), hold -> {}))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

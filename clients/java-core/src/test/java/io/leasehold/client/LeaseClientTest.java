@@ -77,6 +77,16 @@ final class LeaseClientTest {
   }
 
   @Test
+  void aNamespaceWithAControlCharacterIsRefused() {
+    Map<String, String> fromCrlf =
+        Map.of("LEASE_CLIENT_ENDPOINTS", "127.0.0.1:1", "LEASE_CLIENT_NAMESPACE", "staging/\r");
+    assertThatThrownBy(() -> LeaseClient.fromEnvironment(fromCrlf))
+        .hasMessageContainingAll("LEASE_CLIENT_NAMESPACE", "U+000D", "CRLF");
+    assertThatThrownBy(() -> LeaseClient.builder("127.0.0.1:1").namespace("a\tb/"))
+        .hasMessageContaining("U+0009");
+  }
+
+  @Test
   void settingsAreFoundInTheEnvironment() {
     assertThatThrownBy(() -> LeaseClient.fromEnvironment(Map.of()))
         .hasMessageContaining("LEASE_CLIENT_ENDPOINTS");

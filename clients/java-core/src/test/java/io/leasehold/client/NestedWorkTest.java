@@ -202,7 +202,7 @@ final class NestedWorkTest {
   @ParameterizedTest
   @ValueSource(strings = {"withLock", "lock", "permit", "async"})
   void aStopEndsAWaitAndEachLaterOne(String way) throws Exception {
-    cluster.member.put("busy/other", "");
+    var unused = cluster.member.joinByRecipe("busy", "");
     var outer =
         BackgroundCall.run(
             () ->

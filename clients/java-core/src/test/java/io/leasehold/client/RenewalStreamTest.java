@@ -48,7 +48,12 @@ final class RenewalStreamTest {
     Duration ttl = Duration.ofSeconds(seconds);
     long untilNanos = cluster.time.nanoTime() + ttl.toNanos() / 2;
     ids.forEach(
-        id -> cluster.context.leasing().leases().keepAlive(new GrantedLease(id, ttl, untilNanos), events::add));
+        id ->
+            cluster
+                .context
+                .leasing()
+                .leases()
+                .keepAlive(new GrantedLease(id, ttl, untilNanos), events::add));
   }
 
   private void renew() {
@@ -82,7 +87,13 @@ final class RenewalStreamTest {
   void aLeaseWithAnUnknownTtlIsSentInItsOwnBatch() {
     renew();
     Stream.of(31, 32, 33)
-        .forEach(ttl -> cluster.context.leasing().leases().keepAlive(cluster.member.grant(ttl), events::add));
+        .forEach(
+            ttl ->
+                cluster
+                    .context
+                    .leasing()
+                    .leases()
+                    .keepAlive(cluster.member.grant(ttl), events::add));
     renew();
     assertThat(batches).hasSize(3).allMatch(ids -> ids.size() == 1);
     assertThat(List.of(31, 32, 33)).allMatch(ttl -> renewedWith(ttl).count() == 1);

@@ -27,7 +27,8 @@ final class RunRecordsTest {
   @BeforeEach
   void lock() throws InterruptedException {
     hold =
-        LeasedLocks.take(cluster.context, "job", Duration.ZERO, Duration.ofSeconds(10)).orElseThrow();
+        LeasedLocks.take(cluster.context, "job", Duration.ZERO, Duration.ofSeconds(10))
+            .orElseThrow();
   }
 
   private boolean runs(String name) throws Exception {

@@ -38,6 +38,9 @@ final class SimulatedUser {
       List.of(
           WaitQueue.of("q/a"),
           WaitQueue.of("q/a/nested"),
+          WaitQueue.of("q/a", Mode.READ, 1),
+          WaitQueue.of("q/a", Mode.WRITE, 1),
+          WaitQueue.of("q/a", Mode.PERMIT, 2),
           WaitQueue.of("q/rw", Mode.READ, 1),
           WaitQueue.of("q/rw", Mode.WRITE, 1),
           WaitQueue.of("q/s", Mode.PERMIT, 2));
@@ -171,7 +174,10 @@ final class SimulatedUser {
     }
     boolean isExclusive = queue.mode() == Mode.EXCLUSIVE;
     LeaseSource leases =
-        List.of(session.currentLease(), session.anyLease(), LeaseSource.own(context.leasing(), ttl()))
+        List.of(
+                session.currentLease(),
+                session.anyLease(),
+                LeaseSource.own(context.leasing(), ttl()))
             .get(random.nextInt(isExclusive ? 3 : 2));
     Duration wait = Duration.ofSeconds(List.of(0, 1, 30).get(random.nextInt(3)));
     long endNanos = time.nanoTime() + wait.toNanos();

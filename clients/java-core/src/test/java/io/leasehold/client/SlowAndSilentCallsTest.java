@@ -46,7 +46,11 @@ final class SlowAndSilentCallsTest {
 
   private void watch() {
     Watcher unused =
-        cluster.context.observableKeys().watches().watch(KeyRange.of(Bytes.of("k")), 0, events::add);
+        cluster
+            .context
+            .observableKeys()
+            .watches()
+            .watch(KeyRange.of(Bytes.of("k")), 0, events::add);
   }
 
   @ParameterizedTest

@@ -20,7 +20,8 @@ final class ViewsTest {
   private static final ServiceInstance TWO = new ServiceInstance("web", "2", "b");
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
-  private final ServiceRegistry registry = new ServiceRegistry(key -> cluster.context, Bytes.of("services/"));
+  private final ServiceRegistry registry =
+      new ServiceRegistry(key -> cluster.context, Bytes.of("services/"));
   private final List<List<ServiceInstance>> heard = new CopyOnWriteArrayList<>();
 
   private ServiceView view() {
@@ -142,15 +143,15 @@ final class ViewsTest {
     List<Optional<Leader>> observed = new CopyOnWriteArrayList<>();
     LeaderView view = LeaderView.start(cluster.context.observableKeys(), "e", observed::add);
     assertThat(view.leader()).isEmpty();
-    cluster.member.put("e/9", "first");
-    cluster.member.put("e/1", "second");
+    String first = cluster.member.joinByRecipe("e", "first");
+    String second = cluster.member.joinByRecipe("e", "second");
     cluster.settle();
-    long token = cluster.entry("e/9").orElseThrow().createRevision();
+    long token = cluster.entry(first).orElseThrow().createRevision();
     assertThat(view.leader()).contains(new Leader("first", token));
-    cluster.member.delete("e/9");
+    cluster.member.delete(first);
     cluster.settle();
     assertThat(view.leader()).map(Leader::value).contains("second");
-    cluster.member.delete("e/1");
+    cluster.member.delete(second);
     cluster.settle();
     assertThat(observed)
         .extracting(one -> one.map(Leader::value))
@@ -162,7 +163,8 @@ final class ViewsTest {
   void aCacheHasTheKeysOfItsPrefix() {
     cluster.member.put("config/a", "1");
     List<List<KeyEntry>> told = new CopyOnWriteArrayList<>();
-    KeyCache cache = KeyCache.start(cluster.context.observableKeys(), Bytes.of("config/"), told::add);
+    KeyCache cache =
+        KeyCache.start(cluster.context.observableKeys(), Bytes.of("config/"), told::add);
     assertThat(cache.get(Bytes.of("config/a"))).map(KeyEntry::value).contains(Bytes.of("1"));
     // Otherwise the first notification could already include the change.
     cluster.settle();

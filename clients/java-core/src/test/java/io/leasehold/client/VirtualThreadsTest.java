@@ -21,7 +21,8 @@ final class VirtualThreadsTest {
   @Test
   void callersWaitOutsideOfMonitors() throws Exception {
     try (SimulatedCluster cluster = new SimulatedCluster()) {
-      assertThat(Session.open(cluster.context, LONG, OnLoss.STAY_LOST).lock("l").tryLock()).isTrue();
+      assertThat(Session.open(cluster.context, LONG, OnLoss.STAY_LOST).lock("l").tryLock())
+          .isTrue();
       Session session = Session.open(cluster.context, LONG, OnLoss.GRANT_ANEW);
       assertParks(cluster, () -> session.lock("l").tryLock(LONG));
       cluster.fallSilent();

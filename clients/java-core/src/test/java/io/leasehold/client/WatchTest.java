@@ -26,7 +26,11 @@ final class WatchTest {
   void watch() {
     cluster.member.restore(new MemoryStore(), 50);
     Watcher unused =
-        cluster.context.observableKeys().watches().watch(KeyRange.of(Bytes.of("k")), 0, events::add);
+        cluster
+            .context
+            .observableKeys()
+            .watches()
+            .watch(KeyRange.of(Bytes.of("k")), 0, events::add);
     assertThat(cluster.watchCount()).as("created before the call returns").isOne();
   }
 

@@ -15,6 +15,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,16 +149,35 @@ final class Fencing implements Checker {
       return hold != null && hold.key().equals(key) ? hold : null;
     }
 
-    /** Returns the revision from which fewer older rivals were left than the mode permits. */
+    /** Returns the revision from which the older rivals had left a permit of a mode. */
     long turnOf(Hold hold, Request.Mode mode) {
-      return holds.headMap(hold.created()).values().stream()
-          .filter(older -> older.deleted() > hold.created())
-          .filter(older -> mode != Request.Mode.READ || !older.key().contains("/read/"))
-          .map(Hold::deleted)
+      List<Hold> rivals =
+          holds.headMap(hold.created()).values().stream()
+              .filter(older -> older.deleted() > hold.created() && !older.key().endsWith("/status"))
+              .toList();
+      Predicate<Hold> shares = older -> mode.isShared() && modeOf(older.key()) == mode;
+      long ofOtherKinds = lastButSome(rivals.stream().filter(shares.negate()), 0);
+      return mode == Request.Mode.PERMIT
+          ? Math.max(ofOtherKinds, lastButSome(rivals.stream().filter(shares), mode.permits() - 1))
+          : ofOtherKinds;
+    }
+
+    /** Returns the revision from which at most so many of some keys were left. */
+    private static long lastButSome(Stream<Hold> keys, int left) {
+      return keys.map(Hold::deleted)
           .sorted(Comparator.reverseOrder())
-          .skip(mode.permits() - 1)
+          .skip(left)
           .findFirst()
           .orElse(0L);
+    }
+
+    private static Request.Mode modeOf(String key) {
+      if (!key.endsWith("-0")) {
+        return Request.Mode.EXCLUSIVE;
+      } else if (key.contains("/read/")) {
+        return Request.Mode.READ;
+      }
+      return key.contains("/write/") ? Request.Mode.WRITE : Request.Mode.PERMIT;
     }
   }
 

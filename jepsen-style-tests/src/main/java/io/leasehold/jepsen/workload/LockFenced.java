@@ -13,6 +13,8 @@ import java.util.Map;
 final class LockFenced implements Workload {
   private static final int CLIENTS = 8;
   private static final int SHARING_CLIENTS = 8;
+  private static final int MIXING_CLIENTS = 4;
+  private static final String MIXED = "lock/mixed";
   private static final int LOCKS = 3;
   private static final long STOP_MILLIS = 5500;
 
@@ -51,6 +53,27 @@ final class LockFenced implements Workload {
             }
           });
     }
+    for (int i = 0; i < MIXING_CLIENTS; i++) {
+      LeaseKeeper keeper = context.keeper(i);
+      context.startClient(
+          "mixer-" + i,
+          i,
+          client -> {
+            Request.Mode[] modes = Request.Mode.values();
+            turn(client, keeper, store, MIXED, modes[client.random().nextInt(modes.length)]);
+          });
+    }
+    context.startClient("neighbour", 0, LockFenced::keepPlainKey);
+  }
+
+  /** Keeps a key under a lock's name, but only for a while: etcd's calls wait for every key. */
+  private static void keepPlainKey(WorkloadClient client) throws InterruptedException {
+    Long leaseId = client.chance(0.5) ? client.grant(2) : null;
+    String key = MIXED + (client.chance(0.5) ? "/status" : "/write/status");
+    client.put(key, leaseId == null ? 0 : leaseId);
+    client.sleepAbout(500);
+    client.call(Request.Delete.of(key));
+    client.sleepAbout(500);
   }
 
   /** Takes the lock with a new lease and any of the calls, writes under it, and releases it. */

@@ -87,6 +87,15 @@ class FencingTest {
     queued(Request.Mode.WRITE, "l/read/1-0", "l/write/2-0").isRefused(checker, "another had it");
   }
 
+  @Test
+  void kindsOfLockWaitForEachOtherButNotForPlainKeys() {
+    queued(Request.Mode.READ, "l/1", "l/read/2-0").isRefused(checker, "another had it");
+    queued(Request.Mode.PERMIT, "l/1", "l/2-0").isRefused(checker, "another had it");
+    queued(Request.Mode.PERMIT, "l/read/1-0", "l/2-0").isRefused(checker, "another had it");
+    queued(Request.Mode.EXCLUSIVE, "l/read/1-0", "l/2").isRefused(checker, "another had it");
+    queued(Request.Mode.EXCLUSIVE, "l/status", "l/2").isFine(checker);
+  }
+
   /** The last key is granted the lock while all exist. */
   private static TraceBuilder queued(Request.Mode mode, String... keys) {
     int last = keys.length;

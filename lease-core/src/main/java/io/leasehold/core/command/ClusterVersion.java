@@ -25,7 +25,9 @@ public final class ClusterVersion {
    */
   public static final int REQUIRED = 5;
 
-  /** From this version on, all kinds of lock share the queue of their name, and no other key does. */
+  /**
+   * From this version on, all kinds of lock share the queue of their name, and no other key does.
+   */
   public static final int ONE_QUEUE = 6;
 
   /** The highest version that this release understands. */

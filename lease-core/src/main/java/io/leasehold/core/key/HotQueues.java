@@ -139,7 +139,9 @@ public final class HotQueues implements RangeView {
           if (rival != null) {
             seenBytes[0] += AnswerBudget.sizeOf(one);
             taken[0] +=
-                one.createRevision() < createRevision ? rivalry.permitsTaken(rule, rival.kind()) : 0;
+                one.createRevision() < createRevision
+                    ? rivalry.permitsTaken(rule, rival.kind())
+                    : 0;
           }
           return taken[0] < rule.permits();
         });

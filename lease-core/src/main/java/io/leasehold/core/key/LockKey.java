@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a key that holds or awaits a lock. {@link #of} is the one test that tells such keys from
- * the others under a lock's name.
+ * Describes a key that holds or awaits a lock. {@link #of} is the one test that tells such keys
+ * from the others under a lock's name.
  *
  * <p>The test decides how entries apply, so a change needs a new cluster version. The clients have
  * the same test, and tests/lock-keys.tsv has the cases of all.

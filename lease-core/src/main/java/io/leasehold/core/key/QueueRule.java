@@ -1,11 +1,10 @@
 package io.leasehold.core.key;
 
-import java.util.Arrays;
 import java.util.List;
 
 /**
- * Describes a request for a lock, whose keys have the layout of etcd's recipes. {@link Rivalry} says
- * when it holds.
+ * Describes a request for a lock, whose keys have the layout of etcd's recipes. {@link Rivalry}
+ * says when it holds.
  *
  * @param permits 1, unless the mode is {@link Mode#PERMIT}
  */

@@ -18,7 +18,8 @@ final class ClusterFacts {
   private Incarnation incarnation = Incarnation.NONE;
   private long hash;
 
-  ClusterFacts(StateStore store, KeySpace keys, EventRecorder recorder, EarlierHolders earlierHolders) {
+  ClusterFacts(
+      StateStore store, KeySpace keys, EventRecorder recorder, EarlierHolders earlierHolders) {
     this.store = store;
     this.keys = keys;
     this.recorder = recorder;

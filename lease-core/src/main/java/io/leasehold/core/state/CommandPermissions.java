@@ -58,9 +58,7 @@ public final class CommandPermissions {
     needs.add(new RequiredPermission.Keys(Verb.WRITE, KeyBounds.single(acquire.key())));
     needs.add(new RequiredPermission.RenewLease(acquire.leaseId()));
     if (acquire.options().priority() != 0) {
-      needs.add(
-          new RequiredPermission.Keys(
-              Verb.WRITE, KeyBounds.prefix(acquire.rule().prefix())));
+      needs.add(new RequiredPermission.Keys(Verb.WRITE, KeyBounds.prefix(acquire.rule().prefix())));
     }
     return needs;
   }

@@ -69,7 +69,8 @@ final class EarlierHolders {
       boolean mayHold = place == 0 || keys.attachmentOf(rival.own).attempt() != 0;
       QueueRule rule = new QueueRule(name, QueueRule.Mode.valueOf(rival.kind.name()), 1);
       if (mayHold
-          && (rival.kind == Kind.PERMIT || keys.queues().admits(rule, rival.own.createRevision()))) {
+          && (rival.kind == Kind.PERMIT
+              || keys.queues().admits(rule, rival.own.createRevision()))) {
         notes.put(notes.of(rival.own).atFrontOf(name));
       }
     }

@@ -29,7 +29,8 @@ final class HandOvers {
   private final LockNotes notes;
   private final EventRecorder recorder;
 
-  HandOvers(KeySpace keys, LeaseTable leases, LockTable locks, LockNotes notes, EventRecorder recorder) {
+  HandOvers(
+      KeySpace keys, LeaseTable leases, LockTable locks, LockNotes notes, EventRecorder recorder) {
     this.keys = keys;
     this.leases = leases;
     this.locks = locks;

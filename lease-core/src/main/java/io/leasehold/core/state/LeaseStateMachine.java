@@ -97,7 +97,8 @@ public final class LeaseStateMachine {
     this.leaseCommands =
         new LeaseCommands(
             store, leases, keys, access, alarms, cluster, notes, releases, recorder, listener);
-    this.locks = new LockTable(keys, leases, leaseCommands.ofLocks(), releases, notes, earlierHolders);
+    this.locks =
+        new LockTable(keys, leases, leaseCommands.ofLocks(), releases, notes, earlierHolders);
     this.handOvers = new HandOvers(keys, leases, locks, notes, recorder);
   }
 

@@ -1,13 +1,13 @@
 package io.leasehold.core.state;
 
-import java.util.HashMap;
-import java.util.HashSet;
 import io.leasehold.core.command.HandOverRecord;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 
 /**
- * Keeps the {@link LockNote}s of all locks. Replicated. The apply thread writes; any
- * thread may read.
+ * Keeps the {@link LockNote}s of all locks. Replicated. The apply thread writes; any thread may
+ * read.
  */
 public final class LockNotes {
   private final StateStore store;

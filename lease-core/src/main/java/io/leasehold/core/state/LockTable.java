@@ -1,6 +1,5 @@
 package io.leasehold.core.state;
 
-import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
@@ -10,6 +9,7 @@ import io.leasehold.core.key.HotQueues;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.KeySpace;
+import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.TxnOutcome;

@@ -3,7 +3,9 @@ package io.leasehold.core.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -24,7 +26,7 @@ class HotQueuesTest {
     AtomicBoolean isTold = new AtomicBoolean();
     Runnable observer = () -> isTold.set(true);
     for (int step = 0; step < 3000; step++) {
-      queues.toObserve(observed.rivals().get(0), false).observe(observer);
+      queues.toObserve(observed).observe(observer);
       long before = older(observed, Long.MAX_VALUE);
       isTold.set(false);
 
@@ -49,12 +51,57 @@ class HotQueuesTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {4, 1500, 8000, HotQueues.BYTES})
+  void oneQueueOfAnyLengthCountsOnlyTheKeysOfLocks(long bytesMax) {
+    HotQueues queues = new HotQueues(store, bytesMax);
+    queues.startOver(Rivalry.ONE_QUEUE);
+    KeySpace keys = new KeySpace(store, lease -> true, lease -> {}, following(queues), 2);
+    Random random = new Random(bytesMax);
+    Map<ByteArray, QueueRule.Mode> locks = new HashMap<>();
+    for (int step = 0; step < 3000; step++) {
+      QueueRule rule = anyRuleOfA(random);
+      long lease = 1L + random.nextInt(2);
+      boolean isLock = random.nextInt(4) > 0;
+      ByteArray key = isLock ? rule.key(lease, 0) : rule.key(lease, 0).plus("-own");
+      keys.entryBegins();
+      locks.remove(key);
+      if (random.nextInt(4) > 0) {
+        keys.transact(Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(key), false)));
+      } else if (random.nextInt(8) == 0) {
+        keys.transact(Transaction.of(new TxnOp.Put(key, key, 0, false, false, false)));
+      } else {
+        keys.transact(Transaction.of(new TxnOp.Put(key, key, lease, false, false, false)));
+        locks.compute(key, (any, former) -> isLock ? rule.mode() : null);
+      }
+
+      QueueRule asked = anyRuleOfA(random);
+      long token = keys.revision() + 1 - random.nextInt(10);
+      List<QueueRule.Mode> older =
+          locks.keySet().stream()
+              .filter(one -> store.pending().get(one, keys.revision()).createRevision() < token)
+              .map(locks::get)
+              .toList();
+      int shares = asked.mode() == QueueRule.Mode.READ ? Integer.MAX_VALUE : asked.permits();
+      assertThat(queues.admits(asked, token))
+          .as("%s behind %s", asked, older)
+          .isEqualTo(older.size() < shares && older.stream().allMatch(asked.mode()::equals));
+      assertThat(queues.get(key, keys.revision()))
+          .isEqualTo(store.pending().get(key, keys.revision()));
+    }
+  }
+
+  private static QueueRule anyRuleOfA(Random random) {
+    QueueRule.Mode mode = QueueRule.Mode.values()[random.nextInt(4)];
+    return new QueueRule(ByteArray.utf8("a"), mode, mode == QueueRule.Mode.PERMIT ? 2 : 1);
+  }
+
   private static QueueRule rule(String name) {
     return new QueueRule(ByteArray.utf8(name), QueueRule.Mode.PERMIT, 3);
   }
 
   private long older(QueueRule rule, long token) {
-    ByteArray prefix = rule.rivals().get(0);
+    ByteArray prefix = rule.prefix();
     long[] count = {0};
     store
         .pending()
@@ -98,12 +145,14 @@ class HotQueuesTest {
     for (ByteArray key : byAge) {
       keys.transact(Transaction.of(new TxnOp.Put(key, key, 1, false, false, false)));
     }
-    assertThat(queues.oldest(prefix, 2))
+    assertThat(queues.oldest(rule("a"), 2))
         .extracting(VersionedKeyValue::key)
         .isEqualTo(byAge.subList(0, 2));
     assertThat(queues.get(byAge.get(2), keys.revision() - 1)).isNull();
 
-    queues.toObserve(prefix, true).observe(() -> {});
+    queues
+        .toObserve(new QueueRule(ByteArray.utf8("a"), QueueRule.Mode.NESTED, 1))
+        .observe(() -> {});
     List<ByteArray> visited = new ArrayList<>();
     queues.forEachWithoutValue(
         KeyBounds.prefix(prefix),
@@ -118,20 +167,19 @@ class HotQueuesTest {
   @Test
   void queuesWithTheSameHashAreDistinct() {
     HotQueues queues = new HotQueues(store, HotQueues.BYTES);
-    assertThat(queues.toObserve(ByteArray.utf8("Aa/"), false))
-        .isNotSameAs(queues.toObserve(ByteArray.utf8("BB/"), false));
+    assertThat(queues.toObserve(rule("Aa"))).isNotSameAs(queues.toObserve(rule("BB")));
   }
 
   @Test
   void keyThatIsCreatedAgainLosesItsPlace() {
     ByteArray key = ByteArray.utf8("a/1");
-    KeyQueue queue = new KeyQueue(ByteArray.utf8("a/"));
+    KeyQueue queue = new KeyQueue(ByteArray.utf8("a"), Rivalry.ONE_QUEUE);
     queue.put(new VersionedKeyValue(key, key, 2, 2, 1, 1));
     AtomicBoolean isNotified = new AtomicBoolean();
     queue.observe(() -> isNotified.set(true));
     queue.put(new VersionedKeyValue(key, key, 5, 5, 1, 1));
     assertThat(isNotified).isTrue();
-    assertThat(queue.countOlder(4, 1)).isZero();
+    assertThat(queue.admits(rule("a"), 4)).isTrue();
   }
 
   @Test
@@ -139,7 +187,7 @@ class HotQueuesTest {
     HotQueues queues = new HotQueues(store, 1000);
     ByteArray key = ByteArray.utf8("a/1");
     store.write(2, List.of(new KeyEvent.Put(new VersionedKeyValue(key, key, 2, 2, 1, 0))));
-    assertThat(queues.oldest(ByteArray.utf8("a/"), 1)).hasSize(1);
-    assertThat(queues.toObserve(ByteArray.utf8("a/"), false).get(key)).isNotNull();
+    assertThat(queues.oldest(rule("a"), 1)).hasSize(1);
+    assertThat(queues.toObserve(rule("a")).get(key)).isNotNull();
   }
 }

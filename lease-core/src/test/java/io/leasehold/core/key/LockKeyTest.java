@@ -13,7 +13,10 @@ final class LockKeyTest {
       String key, long lease, long version, String value, String kind, String isInDoubt) {
     LockKey found =
         LockKey.of(
-            ByteArray.utf8(key), lease, ByteArray.utf8(value.equals("-") ? "" : value), version > 1);
+            ByteArray.utf8(key),
+            lease,
+            ByteArray.utf8(value.equals("-") ? "" : value),
+            version > 1);
     LockKey.Kind inQueue = found == null ? null : found.kindIn(ByteArray.utf8("x"));
 
     assertThat(inQueue == null ? "none" : inQueue.name()).isEqualTo(kind);

@@ -1,6 +1,5 @@
 package io.leasehold.server.lock;
 
-import io.leasehold.core.key.LockKey;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Status;
 import io.leasehold.api.v1.HandOverRequest;
@@ -11,6 +10,7 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyView;
+import io.leasehold.core.key.LockKey;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.text.Words;
 import io.leasehold.server.auth.Caller;
@@ -97,7 +97,10 @@ final class HandOverCall {
     view.forEach(queue, view.revision(), this::consider);
     VersionedKeyValue asked = holder;
     if (asked == null) {
-      return refuse(hasReadWriteLock ? READ_WRITE_LOCK : "nobody holds a lock or leads an election of this name");
+      return refuse(
+          hasReadWriteLock
+              ? READ_WRITE_LOCK
+              : "nobody holds a lock or leads an election of this name");
     } else if (request.getToken() != 0 && request.getToken() != asked.createRevision()) {
       return refuse(
           "the holder has token " + asked.createRevision() + ", not " + request.getToken());
@@ -214,7 +217,10 @@ final class HandOverCall {
     String refusal =
         switch (decided.result()) {
           case DONE -> null;
-          case NOT_HELD -> hasReadWriteLock ? READ_WRITE_LOCK : "token " + response.getToken() + " no longer holds the lock";
+          case NOT_HELD ->
+              hasReadWriteLock
+                  ? READ_WRITE_LOCK
+                  : "token " + response.getToken() + " no longer holds the lock";
           case NO_SUCH_WAITER -> "the waiter has just left its place in the queue";
           case WAITER_AHEAD ->
               "a client ahead cannot step back: it uses etcd's recipe, or this is a semaphore";

@@ -84,7 +84,8 @@ final class KeyParts {
             threads.watchDispatch,
             threads.watchReads);
     LockTable locks = replica.state().locks();
-    lockClaims = new LockClaims(locks.queues(), locks::admits, locks::wasReleased, locks::attemptOf);
+    lockClaims =
+        new LockClaims(locks.queues(), locks::admits, locks::wasReleased, locks::attemptOf);
     quota =
         new SpaceQuota(
             member.id(),

@@ -97,8 +97,17 @@ final class IdentityConformanceIT {
             long kept = client.awaitHeld(client.name + "-kept");
             assertThat(client.ask("holder " + client.name + "-kept")).endsWith(" " + kept);
             assertThat(client.hold("lock", client.name + "-late", LONG_TTL)).isGreaterThan(BUMPED);
-            client.await("holder services/" + client.name, "at " + client.name + " \\d{10,}");
           });
+      try (LeaseClient reader = LeaseClient.connect(other.endpoints())) {
+        for (Adapter client : clients) {
+          Bytes key = Bytes.of("services/" + client.name + "/" + client.name);
+          Conditions.await(
+              key + " is registered again",
+              Duration.ofMinutes(1),
+              () ->
+                  reader.keys().get(key).filter(one -> one.createRevision() > BUMPED).isPresent());
+        }
+      }
     }
   }
 

@@ -71,37 +71,11 @@ final class RecipesIT {
       second.endInput();
       writer.awaitOutput("starting to write");
       assertWaits(example, lateReader);
-      // The guide warns that a plain lock of the same name does not wait for the writer.
       try (Session session = example.client.openSession(SOON)) {
-        assertThat(session.lock("prices-rw").tryLock()).isTrue();
+        assertThat(session.lock("prices").tryLock()).isFalse();
       }
       writer.endInput();
       assertThat(resume(lateReader)).isEqualTo(example.shown());
-    }
-  }
-
-  @Test
-  void theReleaseWithBothLocksExcludesOldAndNewWriters() throws Exception {
-    try (ExampleRunner example = example("price_list_migration.py");
-        Session session = example.client.openSession(SOON)) {
-      DistributedLock oldLock = session.lock("prices");
-      var newLock = session.readWriteLock("prices-rw");
-      for (String action : List.of("read", "write")) {
-        assertThat(oldLock.tryLock()).isTrue();
-        Hold newWriter = newLock.write();
-        ChildProcess both = startWaiter(example, action);
-        assertThat(leasesByAge(example.client, "prices/")).hasSize(2);
-
-        oldLock.unlock();
-        awaitKeys(example.client, "prices-rw/", 2);
-        assertWaits(example, both);
-
-        newWriter.close();
-        both.awaitOutput("starting to " + action);
-        assertThat(oldLock.tryLock()).isFalse();
-        assertThat(newLock.tryWrite(Duration.ZERO)).isEmpty();
-        assertThat(resume(both)).endsWith("done");
-      }
     }
   }
 

@@ -14,6 +14,7 @@ import io.leasehold.client.Hold;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
+import io.leasehold.client.Session;
 import io.leasehold.harness.Background;
 import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.ChildProcess;
@@ -50,7 +51,8 @@ final class UpgradeIT {
           "--initial-cluster",
           "--initial-cluster-token",
           "--initial-advertise-peer-urls");
-  private static final int NEWEST_VERSION = 5;
+  private static final int FORMER_VERSION = 5;
+  private static final int NEWEST_VERSION = 6;
   private static final int LEASES = 1000;
   private static final String CLUSTER_VERSION = "leasehold_cluster_version";
 
@@ -60,11 +62,14 @@ final class UpgradeIT {
   @Test
   void lastReleaseReopensOurDataAndLoadsOurSnapshot() throws Exception {
     Server.FORMER.assumeBuilt();
-    try (LoopbackCluster cluster = LoopbackCluster.start(home, "--snapshot-count=100")) {
-      MemberProcess leader = cluster.leader();
-      MemberProcess reopens = cluster.othersThan(leader).get(0);
-      MemberProcess lags = cluster.othersThan(leader).get(1);
+    try (LoopbackCluster cluster =
+        LoopbackCluster.start(Server.FORMER, home, "--snapshot-count=100")) {
+      // While this member is not upgraded, the cluster's version stays.
+      MemberProcess lags = cluster.follower();
+      cluster.othersThan(lags).forEach(member -> restart(cluster, member, Server.LEASEHOLD));
       assertThat(lags.stop()).isZero();
+      MemberProcess leader = cluster.leader();
+      MemberProcess reopens = cluster.follower();
       List<Long> leases = new ArrayList<>();
       // A snapshot cuts the log up to the snapshot before it.
       while (MetricsPage.value(leader, "leasehold_engine_snapshots_saved") < 3) {
@@ -73,12 +78,9 @@ final class UpgradeIT {
         }
       }
 
-      lags.runBy(Server.FORMER);
       cluster.startAgain(lags);
       assertThat(MetricsPage.value(lags, "leasehold_engine_snapshots_loaded")).isPositive();
-      assertThat(reopens.stop()).isZero();
-      reopens.runBy(Server.FORMER);
-      cluster.startAgain(reopens);
+      restart(cluster, reopens, Server.FORMER);
 
       cluster.awaitEqualStates(SOON);
       leader.kill();
@@ -96,14 +98,15 @@ final class UpgradeIT {
           BulkGrants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
       MemberProcess last = cluster.member(2);
       for (MemberProcess member : cluster.members()) {
-        awaitVersion(member, NEWEST_VERSION);
+        awaitVersion(member, FORMER_VERSION);
       }
 
       replace(cluster, cluster.member(0), Server.LEASEHOLD, Server.LEASEHOLD);
-      replace(cluster, cluster.member(1), Server.FORMER, Server.LEASEHOLD);
-      replace(cluster, last, Server.LEASEHOLD, Server.FORMER);
-      move(cluster, load, Server.LEASEHOLD, last);
-      move(cluster, load, Server.FORMER, cluster.leader());
+      replace(cluster, cluster.member(1), Server.LEASEHOLD, Server.FORMER);
+      replace(cluster, last, Server.FORMER, Server.LEASEHOLD);
+      move(cluster, load, Server.FORMER, last);
+      move(cluster, load, Server.LEASEHOLD, last, cluster.member(1));
+      awaitVersion(last, NEWEST_VERSION);
 
       assertThat(writer.stop()).isGreaterThan(100);
       for (MemberProcess member : cluster.members()) {
@@ -111,6 +114,46 @@ final class UpgradeIT {
         writer.assertAllAreIn(member);
         assertThat(member.logText()).doesNotContain(StateHashesIT.DIFFERS);
       }
+    }
+  }
+
+  @Test
+  void noHolderLosesItsLockWhenTheKindsOfLockBeginToShareAQueue() throws Exception {
+    Server.FORMER.assumeBuilt();
+    Duration ttl = Duration.ofMinutes(10);
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
+        LeaseClient client = LeaseClient.connect(cluster.endpoints());
+        Session session = client.openSession(ttl)) {
+      MemberProcess last = cluster.follower();
+      cluster.othersThan(last).forEach(member -> restart(cluster, member, Server.LEASEHOLD));
+      Hold reader = session.readWriteLock("job").read();
+      var writer = Background.call(() -> session.readWriteLock("job").write());
+      awaitQueue(client, 2);
+      AcquireRequest.Builder plain =
+          AcquireRequest.newBuilder()
+              .setName(ByteString.copyFromUtf8("job"))
+              .setLease(7)
+              .setTtl(600);
+      assertThat(last.ask(LocksGrpc.getAcquireMethod(), plain.setAttempt(1).build()).getState())
+          .isEqualTo(State.HELD);
+      client.keys().put("sync/status", "done");
+      var blocked = Background.call(() -> client.tryHold("sync", ttl, ttl));
+      Conditions.await("a waiter", SOON, () -> client.keys().getPrefix("sync/").size() == 2);
+      cluster.awaitEqualStates(SOON);
+      assertThat(blocked).isNotDone();
+
+      restart(cluster, last, Server.LEASEHOLD);
+
+      assertThat(blocked.get()).isPresent();
+      awaitVersion(last, NEWEST_VERSION);
+      assertThat(reader.confirmHeld()).isTrue();
+      assertThat(reader.release()).isTrue();
+      LockStatus again = last.ask(LocksGrpc.getAcquireMethod(), plain.setAttempt(2).build());
+      assertThat(again.getState()).isEqualTo(State.HELD);
+      cluster.awaitEqualStates(SOON);
+      assertThat(writer).isNotDone();
+      client.leases().revoke(again.getLease());
+      assertThat(writer.get().confirmHeld()).isTrue();
     }
   }
 
@@ -166,9 +209,10 @@ final class UpgradeIT {
 
         // The first member reads the lock's rows from its disk, while the others have them cached.
         move(cluster, load, Server.LEASEHOLD, present.toArray(MemberProcess[]::new));
-        awaitVersion(first, NEWEST_VERSION);
+        awaitVersion(first, FORMER_VERSION);
         absent.runBy(Server.LEASEHOLD);
         cluster.startAgain(absent);
+        awaitVersion(first, NEWEST_VERSION);
 
         assertThat(writer.stop()).isGreaterThan(100);
         cluster.awaitEqualStates(SOON);
@@ -237,9 +281,7 @@ final class UpgradeIT {
       long lastToken = client.keys().put(Bytes.of("later"), Bytes.of(""));
 
       for (MemberProcess member : cluster.members()) {
-        assertThat(member.stop()).isZero();
-        member.runBy(Server.LEASEHOLD);
-        cluster.startAgain(member);
+        restart(cluster, member, Server.LEASEHOLD);
         assertThat(waiters).noneMatch(CompletableFuture::isDone);
         assertThat(holder.release()).isTrue();
         holder = waiters.remove(0).get().orElseThrow();
@@ -299,11 +341,15 @@ final class UpgradeIT {
   private static void move(
       LoopbackCluster cluster, RenewalLoad load, Server release, MemberProcess... members) {
     for (MemberProcess member : members) {
-      assertThat(member.stop()).as(member.lastLines()).isZero();
-      member.runBy(release);
-      cluster.startAgain(member);
+      restart(cluster, member, release);
       assertThat(load.ended()).as("leases lost with %s on %s", member.name(), release).isEmpty();
     }
+  }
+
+  private static void restart(LoopbackCluster cluster, MemberProcess member, Server release) {
+    assertThat(member.stop()).as(member.lastLines()).isZero();
+    member.runBy(release);
+    cluster.startAgain(member);
   }
 
   private static void awaitVersion(MemberProcess member, int version) {

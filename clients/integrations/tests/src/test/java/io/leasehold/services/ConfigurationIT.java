@@ -73,6 +73,28 @@ final class ConfigurationIT {
   }
 
   @Test
+  void theNamespaceOfTheOtherClientsIsNeitherIgnoredNorAppliedInSilence() {
+    ApplicationContextRunner staging =
+        application.withPropertyValues(
+            "leasehold.endpoints=" + cluster.connectString(), "LEASE_CLIENT_NAMESPACE=staging/");
+    staging.run(
+        context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContaining("leasehold.namespace"));
+    staging
+        .withPropertyValues("leasehold.namespace=${LEASE_CLIENT_NAMESPACE}")
+        .run(context -> context.getBean(LeaseClient.class).keys().put("chosen", "yes"));
+    staging
+        .withPropertyValues("leasehold.namespace=")
+        .run(
+            context ->
+                assertThat(context.getBean(LeaseClient.class).keys().get("staging/chosen"))
+                    .contains("yes"));
+  }
+
+  @Test
   void locksOutliveTheBeansThatUseThem() {
     application
         .withPropertyValues("leasehold.endpoints=" + cluster.connectString())

@@ -14,6 +14,7 @@ import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * Adds a client's namespace prefix to the keys in requests, and strips it from the keys in
@@ -27,6 +28,25 @@ public final class Namespace {
 
   public Namespace(Bytes prefix) {
     this.prefix = prefix;
+  }
+
+  /**
+   * Returns a namespace as the user has given it.
+   *
+   * @param source names the setting, for the message
+   * @throws IllegalArgumentException if it has a control character, which would rename all locks
+   */
+  public static String checked(String source, String prefix) {
+    OptionalInt control = prefix.chars().filter(Character::isISOControl).findFirst();
+    if (control.isEmpty()) {
+      return prefix;
+    }
+    throw new IllegalArgumentException(
+        "%s has the control character U+%04X%s. Remove it, but first stop the processes that run with it, since their locks have other names"
+            .formatted(
+                source,
+                control.getAsInt(),
+                control.getAsInt() == '\r' ? ", probably from a file with CRLF line ends" : ""));
   }
 
   public Bytes inside(Bytes key) {

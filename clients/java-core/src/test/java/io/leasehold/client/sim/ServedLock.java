@@ -96,7 +96,7 @@ final class ServedLock implements SimulatedMember.Subscription {
   public boolean publish() {
     LockTable locks = member.machine.locks();
     VersionedKeyValue own = locks.find(key, token);
-    if (own == null) {
+    if (own == null || own.leaseId() == 0) {
       send(status(locks.wasReleased(key, token) ? State.RELEASED : State.LOST));
       return false;
     }

@@ -293,9 +293,21 @@ public final class SimulatedMember {
   }
 
   public synchronized void put(String key, String value) {
+    put(key, value, 0);
+  }
+
+  public synchronized void put(String key, String value, long lease) {
     transact(
         Transaction.of(
-            new TxnOp.Put(ByteArray.utf8(key), ByteArray.utf8(value), 0, false, false, false)));
+            new TxnOp.Put(ByteArray.utf8(key), ByteArray.utf8(value), lease, false, false, false)));
+  }
+
+  /** Joins the queue of a name as a client of etcd does, and returns the key. */
+  public synchronized String joinByRecipe(String name, String value) {
+    long lease = grant(600);
+    String key = name + "/" + Long.toHexString(lease);
+    put(key, value, lease);
+    return key;
   }
 
   public synchronized void delete(String key) {

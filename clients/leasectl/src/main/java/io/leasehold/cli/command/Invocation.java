@@ -53,6 +53,10 @@ public final class Invocation implements AutoCloseable {
     return environment;
   }
 
+  NamespaceGuard namespace() {
+    return NamespaceGuard.of(environment);
+  }
+
   Terminal terminal() {
     return terminal;
   }
@@ -153,6 +157,7 @@ public final class Invocation implements AutoCloseable {
 
   /** Runs a command, and adds to the failure of a request what the user can do about it. */
   public int run(CliCommand command) throws InterruptedException {
+    namespace().check(command.name(), flags.arguments());
     try {
       return command.action().run(this);
     } catch (WireException | LeaseholdException e) {

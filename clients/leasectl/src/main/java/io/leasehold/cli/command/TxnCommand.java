@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Implements {@code txn}, which reads conditions and requests from standard input in three sections
@@ -53,7 +54,19 @@ final class TxnCommand {
     part(in).forEach(line -> request.addSuccess(operation(line)));
     prompt(call, isAsking, "failure requests (get, put, del):");
     part(in).forEach(line -> request.addFailure(operation(line)));
+    request.getCompareList().forEach(compare -> call.namespace().check(compare.getKey()));
+    Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+        .forEach(operation -> call.namespace().check(keyOf(operation)));
     call.print(call.printer().transaction(call.change(KVGrpc.getTxnMethod(), request.build())));
+  }
+
+  private static ByteString keyOf(RequestOp operation) {
+    if (operation.hasRequestPut()) {
+      return operation.getRequestPut().getKey();
+    }
+    return operation.hasRequestRange()
+        ? operation.getRequestRange().getKey()
+        : operation.getRequestDeleteRange().getKey();
   }
 
   private static void prompt(Invocation call, boolean isAsking, String part) {

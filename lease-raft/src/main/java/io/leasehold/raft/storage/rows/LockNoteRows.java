@@ -27,7 +27,10 @@ public final class LockNoteRows {
 
   public static byte[] value(LockNote note) {
     LockNoteRow.Builder row =
-        LockNoteRow.newBuilder().setPriority(note.priority()).setFirstToken(note.firstToken()).setFrontOf(ByteString.copyFrom(note.frontOf().array()));
+        LockNoteRow.newBuilder()
+            .setPriority(note.priority())
+            .setFirstToken(note.firstToken())
+            .setFrontOf(ByteString.copyFrom(note.frontOf().array()));
     HandOverRecord request = note.request();
     if (request != null) {
       row.setAskedToken(request.token())

@@ -35,7 +35,10 @@ public final class FakeKeys implements KeyAccess, KeyListener {
   private final KeySpace space = new KeySpace(store, leases::contains, this);
   private final LockClaims claims =
       new LockClaims(
-          space.queues(), space.queues()::admits, (key, token) -> false, own -> space.attachmentOf(own).attempt());
+          space.queues(),
+          space.queues()::admits,
+          (key, token) -> false,
+          own -> space.attachmentOf(own).attempt());
   private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
   private final List<Runnable> parked = new ArrayList<>();
   private final List<Watch> watches = new ArrayList<>();

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.api.etcdserverpb.AlarmRequest;
 import io.leasehold.api.etcdserverpb.AlarmType;
 import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
+import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
@@ -411,6 +414,48 @@ class LocksServiceTest {
     assertThat(stream.expect(State.QUEUED).getWarning()).contains("no space");
     assertThat(locks("n1").handOver(handOver().setTo("2").build()).getHeader().getRevision())
         .isEqualTo(token);
+  }
+
+  private void put(String key, long lease) {
+    KVGrpc.newBlockingStub(cluster.channel("n1"))
+        .put(PutRequest.newBuilder().setKey(copyFromUtf8(key)).setLease(lease).build());
+  }
+
+  @Test
+  void aWaiterIsToldOfAKeyInDoubt() {
+    LeaseGrpc.newBlockingStub(cluster.channel("n1"))
+        .leaseGrant(LeaseGrantRequest.newBuilder().setID(9).setTTL(60).build());
+    put("a/7", 9);
+    put("a/7", 9);
+    Stream stream = new Stream("n2");
+
+    stream.acquire(own(1), State.QUEUED);
+
+    assertThat(stream.expect(State.QUEUED).getWarning()).contains("the key a/7 is ahead");
+    put("a/7", 0);
+    stream.expect(State.HELD);
+  }
+
+  @Test
+  void aHolderWhoseKeyLosesItsLeaseIsToldBeforeItsSuccessor() {
+    Stream stream = new Stream("n1");
+    LockStatus held = stream.acquire(own(1), State.HELD);
+    stream.acquire(own(2), State.QUEUED);
+
+    put(held.getKey().toStringUtf8(), 0);
+
+    stream.expect(State.LOST);
+    stream.expect(State.HELD);
+  }
+
+  @Test
+  void readersCannotBeAskedToHandOver() {
+    Stream stream = new Stream("n1");
+    stream.acquire(own(1).setMode(AcquireRequest.Mode.READ), State.HELD);
+    stream.acquire(own(2), State.QUEUED);
+
+    assertThatThrownBy(() -> locks("n1").handOver(handOver().build()))
+        .hasMessageContaining("read-write lock");
   }
 
   @Test

@@ -72,6 +72,7 @@ public final class LeaseholdAutoConfiguration {
       LeaseholdConnectionDetails connection,
       Environment environment,
       ObjectProvider<LeaseClientCustomizer> customizers) {
+    requireChosenNamespace(environment);
     String name = properties.name();
     LeaseClient.Builder builder =
         LeaseClient.builder(connection.getEndpoints().toArray(String[]::new))
@@ -95,6 +96,21 @@ public final class LeaseholdAutoConfiguration {
     logIn(builder, connection.getUsername(), connection.getPassword());
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return builder.build();
+  }
+
+  /**
+   * The other clients take their namespace from a variable. Ignoring it would let two environments
+   * share their locks, and applying it would rename the locks in the middle of a deployment.
+   */
+  private static void requireChosenNamespace(Environment environment) {
+    if (!environment.getProperty("LEASE_CLIENT_NAMESPACE", "").isEmpty()
+        && !environment.containsProperty("leasehold.namespace")) {
+      throw new IllegalStateException(
+          "LEASE_CLIENT_NAMESPACE is set, but Spring takes its namespace from leasehold.namespace."
+              + " Set leasehold.namespace=${LEASE_CLIENT_NAMESPACE}. That renames all locks and runs,"
+              + " so first stop the instances that run without it. To keep their names instead, set"
+              + " leasehold.namespace to an empty value");
+    }
   }
 
   /** Sets the user, unless name and password are empty, as a placeholder's default may be. */

@@ -32,7 +32,6 @@ import io.leasehold.client.internal.keepalive.KeepAliveEngine;
 import io.leasehold.client.internal.keepalive.KeepAliveState;
 import io.leasehold.client.internal.keepalive.KeptLeases;
 import io.leasehold.client.internal.keepalive.RenewalCounters;
-import io.leasehold.client.internal.protocol.LockProtocol;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
 import io.leasehold.client.internal.time.SecureLeaseIds;

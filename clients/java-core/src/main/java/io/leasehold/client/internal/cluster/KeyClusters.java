@@ -1,7 +1,5 @@
 package io.leasehold.client.internal.cluster;
 
-import io.leasehold.client.internal.grpc.GrpcCluster;
-import io.leasehold.client.internal.grpc.GrpcHandOvers;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.ClientStatistics;
 import io.leasehold.client.Condition;
@@ -16,6 +14,8 @@ import io.leasehold.client.Txn;
 import io.leasehold.client.Watch;
 import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.Namespace;
+import io.leasehold.client.internal.grpc.GrpcCluster;
+import io.leasehold.client.internal.grpc.GrpcHandOvers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

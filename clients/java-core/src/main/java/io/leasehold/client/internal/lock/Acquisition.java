@@ -77,7 +77,8 @@ public final class Acquisition implements OpenSessions.Open {
     this.lock = lock;
     this.leases = leases;
     this.timeout = timeout;
-    this.firstResponse = new FirstResponse(context.scheduler(), context.connectAllowance(), timeout);
+    this.firstResponse =
+        new FirstResponse(context.scheduler(), context.connectAllowance(), timeout);
     this.firstIncarnation = context.leasing().incarnations().moves();
     this.round = new Round();
   }
@@ -204,7 +205,12 @@ public final class Acquisition implements OpenSessions.Open {
     OwnedLease lease = round.lease;
     long leaseId = lease == null ? context.service().newLeaseId() : lease.id();
     QueueEntry entry =
-        new QueueEntry(context.leasing(), lock.queue().key(leaseId, lock.number()), leaseId, ownsLease(), lease);
+        new QueueEntry(
+            context.leasing(),
+            lock.queue().key(leaseId, lock.number()),
+            leaseId,
+            ownsLease(),
+            lease);
     round.entry = entry;
     round.incarnation = context.leasing().incarnations().moves();
     if (lease == null || ownsLease()) {
@@ -358,7 +364,8 @@ public final class Acquisition implements OpenSessions.Open {
         var unused = over.thenRun(() -> coming.cancel(false));
         if (!waits()) {
           var unusedTimer =
-              context.scheduler()
+              context
+                  .scheduler()
                   .within(TRY_MAX.toNanos() - timeout.elapsedNanos(), coming)
                   .thenAccept(
                       isInTime -> {

@@ -111,7 +111,8 @@ public final class ConfirmedWrites {
             conditions.add(Condition.modifiedAt(key, entry.map(KeyEntry::modRevision).orElse(0L))));
     List<Operation> checks =
         locks.stream().<Operation>map(lock -> Operation.Read.of(KeyRange.of(lock.key()))).toList();
-    TxnResult result = held.context().leasing().holderKeys().commit(new Txn(conditions, writes, checks, true));
+    TxnResult result =
+        held.context().leasing().holderKeys().commit(new Txn(conditions, writes, checks, true));
     if (result.succeeded()) {
       return Result.WRITTEN;
     }

@@ -57,7 +57,11 @@ public record EnclosingWork(List<GuardedWork> works) {
     long permitsTaken =
         works.stream()
             .map(work -> work.held)
-            .filter(held -> held.context().equals(context) && held.name().equals(queue.name()) && held.isHeld())
+            .filter(
+                held ->
+                    held.context().equals(context)
+                        && held.name().equals(queue.name())
+                        && held.isHeld())
             .distinct()
             .mapToLong(held -> queue.permitsTakenBy(held.mode()))
             .sum();

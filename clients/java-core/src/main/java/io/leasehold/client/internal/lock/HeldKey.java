@@ -148,9 +148,7 @@ public final class HeldKey {
     lease.onEnd(entry.removed, entry::abandon);
     Long limit = limitNanos;
     if (limit != null) {
-      context.scheduler()
-          .owner()
-          .executeAt(limit + lease.ttl().toNanos(), entry::remove);
+      context.scheduler().owner().executeAt(limit + lease.ttl().toNanos(), entry::remove);
     }
   }
 
@@ -288,8 +286,7 @@ public final class HeldKey {
         : lease
             .kept()
             .lossReason()
-            .orElse(
-                lease.isOverdue() ? LossReason.REVOKED : LossReason.UNREACHABLE);
+            .orElse(lease.isOverdue() ? LossReason.REVOKED : LossReason.UNREACHABLE);
   }
 
   /** Returns what to throw when this is found lost. */
@@ -474,17 +471,21 @@ public final class HeldKey {
   public CompletableFuture<Boolean> releaseAfterAsync(long restNanos) {
     giveUp();
     CompletableFuture<TxnResult> moved = moveToOwnLease(restNanos);
-    return context.scheduler()
+    return context
+        .scheduler()
         .within(OpenSessions.CLOSE_MAX.toNanos(), moved)
         .thenApply(isInTime -> endMove(moved, restNanos, true));
   }
 
   private CompletableFuture<TxnResult> moveToOwnLease(long restNanos) {
-    return context.leasing().leases()
+    return context
+        .leasing()
+        .leases()
         .granted(Duration.ofNanos(Math.max(restNanos, leftToStopNanos())))
         .thenCompose(
             last ->
-                context.keys()
+                context
+                    .keys()
                     .committed(
                         Txn.when(Condition.createdAt(entry.key, token))
                             .then(new Put(entry.key, lock.value(), last.id()))

@@ -31,7 +31,11 @@ public record LeaseSource(
     DeadlineRule.requireTtl(ttl);
     return new LeaseSource(
         ttl,
-        () -> leasing.leases().grantedToKeep(ttl).thenApply(lease -> OwnedLease.ofOneLock(leasing, lease)),
+        () ->
+            leasing
+                .leases()
+                .grantedToKeep(ttl)
+                .thenApply(lease -> OwnedLease.ofOneLock(leasing, lease)),
         true);
   }
 }

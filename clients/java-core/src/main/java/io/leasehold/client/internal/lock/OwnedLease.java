@@ -119,7 +119,9 @@ public final class OwnedLease implements OpenSessions.Open {
     return leasing.kept().ttl(kept);
   }
 
-  /** Returns whether the cluster renews this no more, since it has missed a hand-over's deadline. */
+  /**
+   * Returns whether the cluster renews this no more, since it has missed a hand-over's deadline.
+   */
   boolean isOverdue() {
     return leasing.kept().isOverdue(kept);
   }
@@ -233,7 +235,8 @@ public final class OwnedLease implements OpenSessions.Open {
     extension = over;
     kept.close();
     var unused =
-        leasing.scheduler()
+        leasing
+            .scheduler()
             .within(EXTENSION_MAX.toNanos(), CompletableFuture.anyOf(work.whenEnded(), over))
             .thenAccept(
                 isInTime -> {
@@ -273,7 +276,8 @@ public final class OwnedLease implements OpenSessions.Open {
     long leftNanos = WaitTimeout.nanos(renewals.remaining());
     renewals.close();
     var unused =
-        leasing.scheduler()
+        leasing
+            .scheduler()
             .within(leftNanos, workEnded)
             .thenCompose(
                 isIdle ->

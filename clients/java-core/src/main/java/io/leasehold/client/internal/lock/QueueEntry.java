@@ -65,7 +65,11 @@ final class QueueEntry {
   private @Nullable Retry retry;
 
   QueueEntry(
-      LeaseContext leasing, Bytes key, long leaseId, boolean ownsLease, @Nullable OwnedLease lease) {
+      LeaseContext leasing,
+      Bytes key,
+      long leaseId,
+      boolean ownsLease,
+      @Nullable OwnedLease lease) {
     this.leasing = leasing;
     this.key = key;
     this.leaseId = leaseId;
@@ -222,7 +226,8 @@ final class QueueEntry {
    * Deletes the key whatever its token is. It is read first, so a late deletion hits no later key.
    */
   CompletableFuture<Boolean> deleteStray() {
-    return leasing.holderKeys()
+    return leasing
+        .holderKeys()
         .found(Read.of(KeyRange.of(key)))
         .thenCompose(
             found -> {

@@ -103,7 +103,9 @@ public final class QueueKeys {
             planLateScan();
           }
         };
-    leasing.scheduler().after(LATE_SCAN_NANOS, () -> scan(new Retry(leasing.scheduler(), scans), done));
+    leasing
+        .scheduler()
+        .after(LATE_SCAN_NANOS, () -> scan(new Retry(leasing.scheduler(), scans), done));
   }
 
   /**

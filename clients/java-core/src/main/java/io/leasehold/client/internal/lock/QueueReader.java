@@ -1,7 +1,6 @@
 package io.leasehold.client.internal.lock;
 
 import io.leasehold.client.Bytes;
-import io.leasehold.client.KeyEntry;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.Operation.Order;
 import io.leasehold.client.Operation.Read;
@@ -36,7 +35,8 @@ record QueueReader(GrpcKeyValue keys, WaitQueue queue, Bytes key, long token) {
               List<LockKey> rivals =
                   found.entries().stream()
                       .flatMap(entry -> LockKey.of(queue.name(), entry).stream())
-                      .filter(one -> counts.test(one.mode()) && queue.permitsTakenBy(one.mode()) > 0)
+                      .filter(
+                          one -> counts.test(one.mode()) && queue.permitsTakenBy(one.mode()) > 0)
                       .limit(limit == 0 ? Long.MAX_VALUE : 1)
                       .toList();
               boolean mayBeHidden =
@@ -57,7 +57,8 @@ record QueueReader(GrpcKeyValue keys, WaitQueue queue, Bytes key, long token) {
     return keys.found(Read.of(KeyRange.of(key)))
         .thenApply(
             found ->
-                found.entries().stream().anyMatch(one -> one.createRevision() == token)
+                found.entries().stream()
+                        .anyMatch(one -> one.createRevision() == token && one.leaseId() != 0)
                     ? OptionalLong.of(found.revision())
                     : OptionalLong.empty());
   }
@@ -74,7 +75,9 @@ record QueueReader(GrpcKeyValue keys, WaitQueue queue, Bytes key, long token) {
     KeyRange range =
         isReadWrite
             ? new KeyRange(
-                queue.mode() == Mode.READ ? writers : new WaitQueue(queue.name(), Mode.READ, 1).own(),
+                queue.mode() == Mode.READ
+                    ? writers
+                    : new WaitQueue(queue.name(), Mode.READ, 1).own(),
                 writers.prefixEnd())
             : queue.range();
     Predicate<Mode> isOfOwnKind =

@@ -1,8 +1,5 @@
 package io.leasehold.client.internal.lock;
 
-import java.util.Map;
-import java.util.HashMap;
-import io.leasehold.client.internal.protocol.LockKey;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.Condition;
@@ -21,6 +18,7 @@ import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.WatchObserver;
 import io.leasehold.client.internal.cluster.ObservableKeys;
 import io.leasehold.client.internal.cluster.Retry;
+import io.leasehold.client.internal.protocol.LockKey;
 import io.leasehold.client.internal.protocol.LockProtocol;
 import io.leasehold.client.internal.protocol.LockProtocol.HoldListener;
 import io.leasehold.client.internal.protocol.LockProtocol.Listener;
@@ -29,9 +27,9 @@ import io.leasehold.client.internal.protocol.LockProtocol.Request;
 import io.leasehold.client.internal.protocol.Outcome;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -151,7 +149,9 @@ final class Recipe implements LockProtocol.Ticket {
             ahead.keys().stream().filter(LockKey::isInDoubt).forEach(this::warnOfKeyInDoubt);
             // A waiter with a single predecessor must not be notified of all other entries.
             KeyRange range =
-                queue.permits() == 1 ? KeyRange.of(ahead.keys().get(0).entry().key()) : queue.range();
+                queue.permits() == 1
+                    ? KeyRange.of(ahead.keys().get(0).entry().key())
+                    : queue.range();
             watch(range, request.incarnation(), ahead.revision(), new Predecessors(ahead.keys()));
           } else {
             listener.decided(Outcome.TAKEN);

@@ -45,7 +45,10 @@ public record LockKey(KeyEntry entry, Mode mode, boolean isInDoubt) {
     Mode direct = isNumbered ? Mode.PERMIT : Mode.EXCLUSIVE;
     Mode mode = folder == null ? direct : folder.equals("read") ? Mode.READ : Mode.WRITE;
     boolean namesLease = names(id, entry.leaseId());
-    if (!namesLease && !isNumbered && entry.value().size() == 0 && NANOSECONDS.matcher(id).matches()) {
+    if (!namesLease
+        && !isNumbered
+        && entry.value().size() == 0
+        && NANOSECONDS.matcher(id).matches()) {
       return folder == null ? Optional.empty() : Optional.of(new LockKey(entry, mode, false));
     } else if (folder != null && !isNumbered) {
       // It belongs to a plain lock whose name ends with that folder.

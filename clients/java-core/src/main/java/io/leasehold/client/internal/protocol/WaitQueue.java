@@ -1,9 +1,8 @@
 package io.leasehold.client.internal.protocol;
 
-import io.leasehold.client.KeyEntry;
 import io.leasehold.client.Bytes;
+import io.leasehold.client.KeyEntry;
 import io.leasehold.client.KeyRange;
-import java.util.List;
 import java.util.Optional;
 
 /**

@@ -1,12 +1,11 @@
 package io.leasehold.client.internal.sql;
 
-import io.leasehold.client.internal.Scheduler;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.RefusedException;
 import io.leasehold.client.internal.CallFutures;
-import io.leasehold.client.internal.cluster.LockContext;
+import io.leasehold.client.internal.Scheduler;
 import io.leasehold.client.internal.lock.HeldKey;
 import io.leasehold.client.internal.lock.WaitTimeout;
 import java.sql.Connection;
@@ -113,10 +112,9 @@ public final class Fence {
     database.mark();
     long patienceSeconds = 2 * Math.min(ttl.toSeconds(), IDLE_SECONDS_MAX);
     Future<?> warning =
-        scheduler
-            .after(
-                Duration.ofSeconds(patienceSeconds).toNanos(),
-                () -> warnOfBlocker(database, patienceSeconds));
+        scheduler.after(
+            Duration.ofSeconds(patienceSeconds).toNanos(),
+            () -> warnOfBlocker(database, patienceSeconds));
     try {
       for (Row row : rows) {
         database.prepare(row.literal(database), idleSeconds);
@@ -153,8 +151,7 @@ public final class Fence {
                     .formatted(database.server(), names(), ttl.toSeconds())
                 + " repair its replication, or read in a transaction that is not read-only");
       }
-      boolean unused =
-          CallFutures.await(scheduler.within(pauseNanos, new CompletableFuture<>()));
+      boolean unused = CallFutures.await(scheduler.within(pauseNanos, new CompletableFuture<>()));
       if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
         // The first read has fixed the snapshot.
         connection.rollback();
