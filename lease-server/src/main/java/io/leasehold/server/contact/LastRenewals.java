@@ -70,7 +70,11 @@ public final class LastRenewals {
           leaseId,
           millis,
           renewer.client(),
-          probe != null ? probe.finding() : connectionOf(renewer) == null ? ClientProber.Finding.UNOBSERVED : ClientProber.Finding.NOTHING,
+          probe != null
+              ? probe.finding()
+              : connectionOf(renewer) == null
+                  ? ClientProber.Finding.UNOBSERVED
+                  : ClientProber.Finding.NOTHING,
           "");
     }
   }

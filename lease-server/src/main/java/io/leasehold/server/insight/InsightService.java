@@ -138,7 +138,11 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
         cluster ->
             holders.blockedLocks(
                 visibility,
-                locks -> answer.send(bySeverity(cluster.mergeFrom(locks)).setHeader(headers.current()).build())));
+                locks ->
+                    answer.send(
+                        bySeverity(cluster.mergeFrom(locks))
+                            .setHeader(headers.current())
+                            .build())));
   }
 
   private static ExamineResponse.Builder bySeverity(ExamineResponse.Builder response) {

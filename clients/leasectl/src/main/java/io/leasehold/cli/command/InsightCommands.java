@@ -47,9 +47,11 @@ final class InsightCommands {
             "Shows who holds a lock, election, service or lease, who is waiting, and why previous holders"
                 + " lost it",
             InsightCommands::why,
-            Flag.toggle("instances", "show the instances under a name that is also a lock or election"),
+            Flag.toggle(
+                "instances", "show the instances under a name that is also a lock or election"),
             Flag.text("search", "", "list only holders, waiters or instances that match this text"),
-            Flag.number("skip", "0", "skip this many holders, waiters or instances; 100 are listed")),
+            Flag.number(
+                "skip", "0", "skip this many holders, waiters or instances; 100 are listed")),
         CliCommand.of(
             "locks",
             "",
@@ -105,7 +107,10 @@ final class InsightCommands {
             InsightGrpc.getWhyMethod(),
             WhyRequest.newBuilder()
                 .setSubject(subject)
-                .setKind(call.flags().isSet("instances") ? HoldKind.SERVICE : HoldKind.HOLD_KIND_UNSPECIFIED)
+                .setKind(
+                    call.flags().isSet("instances")
+                        ? HoldKind.SERVICE
+                        : HoldKind.HOLD_KIND_UNSPECIFIED)
                 .setSearch(call.flags().text("search"))
                 .setOffset((int) Math.max(0, Math.min(skip, Integer.MAX_VALUE)))
                 .setTimeZone(ZoneId.systemDefault().getId())

@@ -97,9 +97,13 @@ public final class InsightPrinter {
     int next = answer.getOffset() + listed;
     return "Showing %s of %s%s.%s\n"
         .formatted(
-            listed == 0 ? "none" : Words.number(answer.getOffset() + 1L) + " to " + Words.number(next),
+            listed == 0
+                ? "none"
+                : Words.number(answer.getOffset() + 1L) + " to " + Words.number(next),
             Words.number(answer.getMatching()),
-            answer.getMatching() < answer.getCount() ? " matching, of " + Words.number(answer.getCount()) + " in all" : "",
+            answer.getMatching() < answer.getCount()
+                ? " matching, of " + Words.number(answer.getCount()) + " in all"
+                : "",
             next < answer.getMatching() ? " For more, use --skip " + next + "." : "");
   }
 
@@ -109,7 +113,9 @@ public final class InsightPrinter {
     headings.addAll(showsKeys ? List.of("key", "value") : List.of("token"));
     headings.addAll(List.of("lease", "ttl left", "last renewal"));
     TextTable table = new TextTable(headings.toArray(String[]::new));
-    boolean isFromHead = answer.getOffset() == 0 && (answer.getMatching() == 0 || answer.getMatching() == answer.getCount());
+    boolean isFromHead =
+        answer.getOffset() == 0
+            && (answer.getMatching() == 0 || answer.getMatching() == answer.getCount());
     for (int i = 0; i < answer.getHoldsCount(); i++) {
       Hold hold = answer.getHolds(i);
       boolean isChosen = i > 0 && hold.getKey().equals(answer.getHolds(0).getHandOver().getTo());
@@ -136,7 +142,9 @@ public final class InsightPrinter {
       return answer.getIsLease() ? "holding the lease" : "registered";
     }
     Hold hold = answer.getHolds(position);
-    return hold.getState() == Hold.State.STATE_UNSPECIFIED ? roleByPosition(answer, position) : role(answer.getKind(), hold);
+    return hold.getState() == Hold.State.STATE_UNSPECIFIED
+        ? roleByPosition(answer, position)
+        : role(answer.getKind(), hold);
   }
 
   private static String role(HoldKind kind, Hold hold) {
@@ -169,8 +177,12 @@ public final class InsightPrinter {
 
   private static String status(Hold hold) {
     return (hold.getPriority() == 0 ? "" : ", priority " + hold.getPriority())
-        + (hold.getMissedHandOver() ? ", missed a hand-over" : hold.hasHandOver() ? ", asked to hand over" : "")
-        + (hold.getLastRenewal().getConnection() == ConnectionState.UNOBSERVED ? ", connection not visible" : "")
+        + (hold.getMissedHandOver()
+            ? ", missed a hand-over"
+            : hold.hasHandOver() ? ", asked to hand over" : "")
+        + (hold.getLastRenewal().getConnection() == ConnectionState.UNOBSERVED
+            ? ", connection not visible"
+            : "")
         + switch (hold.getStatus()) {
           case DISCONNECTED -> ", disconnected";
           case UNRESPONSIVE -> ", unresponsive";
@@ -238,7 +250,10 @@ public final class InsightPrinter {
     for (End end : answer.getEndsList()) {
       table.row(
           List.of(
-              holder(end.getHold()) + (end.getHold().getState() == Hold.State.HOLDING_OR_WAITING ? ", held or waited" : ""),
+              holder(end.getHold())
+                  + (end.getHold().getState() == Hold.State.HOLDING_OR_WAITING
+                      ? ", held or waited"
+                      : ""),
               number(end.getHold().getFencingToken()),
               time(end.getMillis()),
               reason(end),
@@ -269,12 +284,21 @@ public final class InsightPrinter {
       Hold first = group.getHolds(0);
       if (first.getState() == Hold.State.WAITING) {
         String blocker = plain(group.getBlocker().getKey().toStringUtf8());
-        table.row(List.of(plain(group.getName().toStringUtf8()), "none: blocked by " + blocker, "", "", number(group.getWaiting())));
+        table.row(
+            List.of(
+                plain(group.getName().toStringUtf8()),
+                "none: blocked by " + blocker,
+                "",
+                "",
+                number(group.getWaiting())));
         continue;
       }
       int others = group.getCount() - 1;
       // Only its clients know how many permits a semaphore has.
-      boolean isUnknown = group.getHoldsList().stream().anyMatch(hold -> hold.getState() == Hold.State.HOLDING_OR_WAITING) || group.getKind() == HoldKind.SEMAPHORE;
+      boolean isUnknown =
+          group.getHoldsList().stream()
+                  .anyMatch(hold -> hold.getState() == Hold.State.HOLDING_OR_WAITING)
+              || group.getKind() == HoldKind.SEMAPHORE;
       int waiting = isUnknown ? others : group.getWaiting();
       table.row(
           List.of(
@@ -283,8 +307,7 @@ public final class InsightPrinter {
                   + (others > waiting ? " and " + Words.count(others - waiting, "other") : ""),
               since(first),
               number(first.getFencingToken()),
-              (waiting > group.getWaiting() ? "up to " : "")
-                  + number(waiting)));
+              (waiting > group.getWaiting() ? "up to " : "") + number(waiting)));
     }
     return Text.of(table.text());
   }
@@ -451,7 +474,10 @@ public final class InsightPrinter {
 
   /** A holder may have waited first, so the time at which it asked is no substitute. */
   private String since(Hold hold) {
-    return age(hold.getState() == Hold.State.HOLDING ? hold.getAcquiredMillis() : Math.max(hold.getSinceMillis(), hold.getAcquiredMillis()));
+    return age(
+        hold.getState() == Hold.State.HOLDING
+            ? hold.getAcquiredMillis()
+            : Math.max(hold.getSinceMillis(), hold.getAcquiredMillis()));
   }
 
   private String age(long millis) {

@@ -23,7 +23,10 @@ final class InsightPrinterTest {
   private final InsightPrinter printer = new InsightPrinter(60_000, ZoneOffset.UTC);
 
   private static Hold.Builder hold(String value, Hold.State state) {
-    return Hold.newBuilder().setValue(ByteString.copyFromUtf8(value)).setState(state).setSinceMillis(1000);
+    return Hold.newBuilder()
+        .setValue(ByteString.copyFromUtf8(value))
+        .setState(state)
+        .setSinceMillis(1000);
   }
 
   @Test
@@ -31,16 +34,27 @@ final class InsightPrinterTest {
     WhyResponse answer =
         WhyResponse.newBuilder()
             .setKind(HoldKind.SEMAPHORE)
-            .addHolds(hold("web-1", Hold.State.HOLDING).setLastRenewal(LastRenewal.newBuilder().setConnection(ConnectionState.UNOBSERVED)))
+            .addHolds(
+                hold("web-1", Hold.State.HOLDING)
+                    .setLastRenewal(
+                        LastRenewal.newBuilder().setConnection(ConnectionState.UNOBSERVED)))
             .addHolds(hold("web-2", Hold.State.WAITING).setMode(Hold.Mode.WRITE))
             .setCount(130)
             .setMatching(130)
             .setOffset(100)
             .addEnds(End.newBuilder().setHold(hold("web-3", Hold.State.HOLDING_OR_WAITING)))
-            .addEnds(End.newBuilder().setCause(EndCause.EXPIRED).setHold(hold("web-4", Hold.State.HOLDING).setMissedHandOver(true)))
+            .addEnds(
+                End.newBuilder()
+                    .setCause(EndCause.EXPIRED)
+                    .setHold(hold("web-4", Hold.State.HOLDING).setMissedHandOver(true)))
             .build();
     assertThat(printer.why(answer).toStringUtf8())
-        .contains("holding, connection not visible", "waiting, writer", "web-3, held or waited", "expired after a missed hand-over", "Showing 101 to 102 of 130. For more, use --skip 102.")
+        .contains(
+            "holding, connection not visible",
+            "waiting, writer",
+            "web-3, held or waited",
+            "expired after a missed hand-over",
+            "Showing 101 to 102 of 130. For more, use --skip 102.")
         .as("only the waiter has a known duration")
         .containsOnlyOnce("59.0s");
   }
@@ -54,7 +68,9 @@ final class InsightPrinterTest {
             .setWaiting(1)
             .setBlocker(Blocker.newBuilder().setKey(ByteString.copyFromUtf8("sync/status")))
             .build();
-    assertThat(printer.locks(List.of(group)).toStringUtf8()).contains("none: blocked by sync/status").doesNotContain("web-1");
+    assertThat(printer.locks(List.of(group)).toStringUtf8())
+        .contains("none: blocked by sync/status")
+        .doesNotContain("web-1");
   }
 
   @Test

@@ -68,11 +68,15 @@ final class EventFeed {
   /** Marks the hold that an expiry ended, if its holder had missed the deadline of a hand-over. */
   private static Event withMissedHandOver(Event event, Set<Long> overdue) {
     Hold ended = event.hasFormer() ? event.getFormer() : event.getHold();
-    if (event.getCause() != io.leasehold.api.v1.EndCause.EXPIRED || !overdue.contains(ended.getLeaseId())) {
+    if (event.getCause() != io.leasehold.api.v1.EndCause.EXPIRED
+        || !overdue.contains(ended.getLeaseId())) {
       return event;
     }
     Hold marked = ended.toBuilder().setMissedHandOver(true).build();
-    return (event.hasFormer() ? event.toBuilder().setFormer(marked) : event.toBuilder().setHold(marked)).build();
+    return (event.hasFormer()
+            ? event.toBuilder().setFormer(marked)
+            : event.toBuilder().setHold(marked))
+        .build();
   }
 
   private void add(

@@ -88,10 +88,14 @@ final class QueueEvents {
   }
 
   private boolean competes(LeasedKey leased) {
-    return leased.role().isRival() && rule.competes(leased.role().rivalKind(), LockKey.Kind.EXCLUSIVE);
+    return leased.role().isRival()
+        && rule.competes(leased.role().rivalKind(), LockKey.Kind.EXCLUSIVE);
   }
 
-  /** Adds the change of a queue's head, in which readers, writers and permits count only as successors. */
+  /**
+   * Adds the change of a queue's head, in which readers, writers and permits count only as
+   * successors.
+   */
   private void add(List<Change> changes, @Nullable LeasedKey former, @Nullable LeasedKey head) {
     LeasedKey now = head == null || blocked.contains(head.key().key()) ? null : head;
     if (former != null && isExclusive(former)) {

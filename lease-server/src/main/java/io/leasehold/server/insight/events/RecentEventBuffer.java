@@ -45,7 +45,8 @@ final class RecentEventBuffer {
    * @param isMissing whether some were already discarded
    * @param overdue the leases among them that expired after a missed hand-over
    */
-  record Behind(List<TimedEvent> events, boolean isMissing, EventPosition start, Set<Long> overdue) {}
+  record Behind(
+      List<TimedEvent> events, boolean isMissing, EventPosition start, Set<Long> overdue) {}
 
   /**
    * @param appliedIndex index of the last entry whose events this journal does not receive
@@ -105,7 +106,9 @@ final class RecentEventBuffer {
     for (EntryEvents entry : wanted) {
       for (EntryEvents.EndedLeases ended : entry.ended()) {
         if (ended.cause() == EndCause.EXPIRED) {
-          ended.leases().stream().filter(Lease::areRenewalsStopped).forEach(lease -> overdue.add(lease.id()));
+          ended.leases().stream()
+              .filter(Lease::areRenewalsStopped)
+              .forEach(lease -> overdue.add(lease.id()));
         }
       }
       List<TimedEvent> ofEntry = new ArrayList<>();

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds when the holders on a page acquired their locks. Remembers the results, so that a page that is refreshed does not read the event log again. Reads the disk; any thread.
+ * Finds when the holders on a page acquired their locks. Remembers the results, so that a page that
+ * is refreshed does not read the event log again. Reads the disk; any thread.
  */
 final class AcquisitionTimes {
   private static final int REMEMBERED_MAX = 2000;

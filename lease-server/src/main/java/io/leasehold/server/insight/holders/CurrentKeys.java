@@ -45,7 +45,12 @@ public final class CurrentKeys {
    * @param read how many keys below the name were read
    * @param isComplete whether those were all
    */
-  record Keys(List<LeasedKey> rivals, List<LeasedKey> instances, ForeignKeys foreign, int read, boolean isComplete) {}
+  record Keys(
+      List<LeasedKey> rivals,
+      List<LeasedKey> instances,
+      ForeignKeys foreign,
+      int read,
+      boolean isComplete) {}
 
   /** Returns the holders and then the waiters of a name, with their states. */
   public List<LeasedKey> queueOf(KeyReadTransaction view, ByteArray name, ReplicatedState state) {
@@ -54,12 +59,18 @@ public final class CurrentKeys {
   }
 
   /** Finds the keys of a name among a limited number of keys. */
-  Keys ofName(KeyReadTransaction view, ByteArray name, Predicate<LeasedKey> isVisible, int keysMax) {
+  Keys ofName(
+      KeyReadTransaction view, ByteArray name, Predicate<LeasedKey> isVisible, int keysMax) {
     return ofName(view, view.revision(), name, isVisible, keysMax);
   }
 
   /** Finds the keys that a name had at a revision, which must not be compacted. */
-  Keys ofName(KeyReadTransaction view, long revision, ByteArray name, Predicate<LeasedKey> isVisible, int keysMax) {
+  Keys ofName(
+      KeyReadTransaction view,
+      long revision,
+      ByteArray name,
+      Predicate<LeasedKey> isVisible,
+      int keysMax) {
     List<LeasedKey> rivals = new ArrayList<>();
     List<LeasedKey> instances = new ArrayList<>();
     ForeignKeys foreign = new ForeignKeys(name);
@@ -136,7 +147,10 @@ public final class CurrentKeys {
             keyValue.createRevision(),
             sinceMillis,
             isCut ? ByteArray.wrap(Arrays.copyOf(value.array(), VALUE_BYTES_MAX)) : value),
-        isCut, KeyRole.of(keyValue), Hold.State.STATE_UNSPECIFIED, 0);
+        isCut,
+        KeyRole.of(keyValue),
+        Hold.State.STATE_UNSPECIFIED,
+        0);
   }
 
   /**
@@ -146,7 +160,9 @@ public final class CurrentKeys {
   LeasedKey withValue(KeyReadTransaction view, LeasedKey leased) {
     VersionedKeyValue now =
         leased.key().key().isEmpty() ? null : view.get(leased.key().key(), view.revision());
-    return now == null ? leased : leased(now, leased.key().sinceMillis()).in(leased.state(), leased.acquiredMillis());
+    return now == null
+        ? leased
+        : leased(now, leased.key().sinceMillis()).in(leased.state(), leased.acquiredMillis());
   }
 
   /** Returns the leased key with its start time, if recorded. */
@@ -157,14 +173,20 @@ public final class CurrentKeys {
         leased.leaseId(),
         leased.holder(),
         new Attachment(now.key(), now.createRevision(), sinceMillis, now.value()),
-        leased.isValueCut(), leased.role(), leased.state(), leased.acquiredMillis());
+        leased.isValueCut(),
+        leased.role(),
+        leased.state(),
+        leased.acquiredMillis());
   }
 
   /**
-   * Returns the leased key of an attachment record. The key itself is read if its role depends on it, or if it was attached before cluster version 3 and so has an empty record.
+   * Returns the leased key of an attachment record. The key itself is read if its role depends on
+   * it, or if it was attached before cluster version 3 and so has an empty record.
    */
   LeasedKey recorded(KeyReadTransaction view, long leaseId, Attachment attachment) {
-    LeasedKey leased = new LeasedKey(leaseId, holderOf(leaseId), attachment);
-    return attachment.isDescribed() && !KeyRole.dependsOnKey(attachment.key(), leaseId) ? leased : withValue(view, leased);
+    KeyRole role = attachment.isDescribed() ? KeyRole.ofRecordIfCertain(leaseId, attachment) : null;
+    return role != null
+        ? new LeasedKey(leaseId, holderOf(leaseId), attachment, role)
+        : withValue(view, new LeasedKey(leaseId, holderOf(leaseId), attachment));
   }
 }

@@ -18,8 +18,8 @@ final class EndIndex {
   private static final long FNV_PRIME = 0x100000001b3L;
 
   /**
-   * Each end has a row of the hash of its name and kind, its token, its time, and the next row of its bucket. Row
-   * 0 ends a chain.
+   * Each end has a row of the hash of its name and kind, its token, its time, and the next row of
+   * its bucket. Row 0 ends a chain.
    */
   private static final int COLUMNS = 4;
 

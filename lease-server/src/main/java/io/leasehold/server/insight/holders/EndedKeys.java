@@ -1,6 +1,5 @@
 package io.leasehold.server.insight.holders;
 
-import io.leasehold.api.v1.End;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.event.ClusterEvent;
 import io.leasehold.core.event.EndCause;
@@ -99,13 +98,16 @@ final class EndedKeys {
   }
 
   /**
-   * Returns when the last older key of each kind ended, for the holder of each name. Omits ends that cannot have made it the holder.
+   * Returns when the last older key of each kind ended, for the holder of each name. Omits ends
+   * that cannot have made it the holder.
    *
    * @param isLongList whether more pages are likely to follow
    */
-  Map<ByteArray, Map<LockKey.Kind, Long>> olderEnds(Map<ByteArray, LeasedKey> holders, WaitRule rule, boolean isLongList) {
+  Map<ByteArray, Map<LockKey.Kind, Long>> olderEnds(
+      Map<ByteArray, LeasedKey> holders, WaitRule rule, boolean isLongList) {
     IndexedEnds indexed = isLongList ? index() : null;
-    long earliest = holders.values().stream().mapToLong(holder -> holder.key().sinceMillis()).min().orElse(0);
+    long earliest =
+        holders.values().stream().mapToLong(holder -> holder.key().sinceMillis()).min().orElse(0);
     Map<ByteArray, Map<LockKey.Kind, Long>> times = new HashMap<>();
     Map<ByteArray, LeasedKey> open = new HashMap<>(holders);
     newestFirst(
@@ -129,14 +131,16 @@ final class EndedKeys {
       for (LeasedKey holder : open.values()) {
         ByteArray name = holder.role().name();
         for (LockKey.Kind kind : LockKey.Kind.values()) {
-          timesOf(times, name).putIfAbsent(kind, indexed.ends().lastEndBefore(name, kind, holder.token()));
+          timesOf(times, name)
+              .putIfAbsent(kind, indexed.ends().lastEndBefore(name, kind, holder.token()));
         }
       }
     }
     return times;
   }
 
-  private static Map<LockKey.Kind, Long> timesOf(Map<ByteArray, Map<LockKey.Kind, Long>> times, ByteArray name) {
+  private static Map<LockKey.Kind, Long> timesOf(
+      Map<ByteArray, Map<LockKey.Kind, Long>> times, ByteArray name) {
     return times.computeIfAbsent(name, any -> new EnumMap<>(LockKey.Kind.class));
   }
 
@@ -195,18 +199,26 @@ final class EndedKeys {
       for (Attachment key : keys) {
         LeasedKey leased = new LeasedKey(end.leaseId(), end.holder(), key);
         if (isWanted.test(leased)) {
-          found.add(new LeasedKey.End(leased, end.cause(), end.by(), timed.timeMillis(), timed.position().index()));
+          found.add(
+              new LeasedKey.End(
+                  leased, end.cause(), end.by(), timed.timeMillis(), timed.position().index()));
         }
       }
     } else if (timed.event() instanceof ClusterEvent.KeyDetached lost) {
       LeasedKey leased = new LeasedKey(lost.leaseId(), lost.holder(), lost.key());
       if (isWanted.test(leased)) {
-        found.add(new LeasedKey.End(leased, lost.cause(), lost.by(), timed.timeMillis(), timed.position().index()));
+        found.add(
+            new LeasedKey.End(
+                leased, lost.cause(), lost.by(), timed.timeMillis(), timed.position().index()));
       }
     } else if (timed.event() instanceof ClusterEvent.StateRestored) {
       found.add(
           new LeasedKey.End(
-              LeasedKey.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, timed.timeMillis(), timed.position().index()));
+              LeasedKey.UNKNOWN,
+              EndCause.RESTORED,
+              ClientIdentity.NONE,
+              timed.timeMillis(),
+              timed.position().index()));
     }
   }
 }

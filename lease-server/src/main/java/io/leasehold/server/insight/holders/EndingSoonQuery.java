@@ -155,7 +155,8 @@ final class EndingSoonQuery {
               .setHolder(holders.computeIfAbsent(lease.holder(), HolderMessages::holder))
               .setDisplayName(leased.name())
               .setTtlMillis(lease.ttlMillis())
-              .setRemainingMillis(remainingMillis).setMissedHandOver(lease.areRenewalsStopped());
+              .setRemainingMillis(remainingMillis)
+              .setMissedHandOver(lease.areRenewalsStopped());
       if (request.getAtRisk()) {
         message.setStatus(
             seen.status(lease.id(), lease.ttlMillis(), remainingMillis, clock.millis()));
@@ -180,7 +181,7 @@ final class EndingSoonQuery {
       keys.stream()
           .filter(leased -> !leased.key().key().isEmpty() && visibility.isVisible(leased))
           .map(leased -> present.recorded(view, lease.id(), leased.key()))
-.forEach(leased -> names.putIfAbsent(leased.role().group(), leased));
+          .forEach(leased -> names.putIfAbsent(leased.role().group(), leased));
       message.setMoreNames(names.size() > NAMES_MAX || keys.size() > KEYS_MAX);
       names.entrySet().stream()
           .limit(NAMES_MAX)

@@ -27,25 +27,36 @@ final class ExactSubjects {
     Set<Long> leaseIds = new HoldSearch(text).leaseIds();
     for (long leaseId : leaseIds) {
       Lease lease = leases.get(leaseId);
-      if (lease != null && (visibility.isOwn(lease.holder()) || visibility.isVisible(present.ofLease(view, lease, 1).get(0)))) {
+      if (lease != null
+          && (visibility.isOwn(lease.holder())
+              || visibility.isVisible(present.ofLease(view, lease, 1).get(0)))) {
         return ofLease(leaseId).build();
       }
     }
     ByteArray name = ByteArray.utf8(text);
-    CurrentKeys.Keys now = present.ofName(view, name, visibility::isVisible, CurrentKeys.VISITED_MAX);
+    CurrentKeys.Keys now =
+        present.ofName(view, name, visibility::isVisible, CurrentKeys.VISITED_MAX);
     if (!now.rivals().isEmpty()) {
       return null;
     }
     Predicate<KeyRole> isFreeName =
-        role -> role.name().equals(name) && filter.wants(role.kind()) && (role.isRival() || now.instances().isEmpty());
+        role ->
+            role.name().equals(name)
+                && filter.wants(role.kind())
+                && (role.isRival() || now.instances().isEmpty());
     LeasedKey.End end =
-        past.latest(leased -> (isFreeName.test(leased.role()) || leaseIds.contains(leased.leaseId())) && visibility.isVisible(leased));
+        past.latest(
+            leased ->
+                (isFreeName.test(leased.role()) || leaseIds.contains(leased.leaseId()))
+                    && visibility.isVisible(leased));
     if (end == null) {
       return null;
     }
     KeyRole role = end.leased().role();
     HoldsResponse.Subject.Builder subject =
-        isFreeName.test(role) ? HoldsResponse.Subject.newBuilder().setSubject(text).setKind(role.kind()) : ofLease(end.leased().leaseId());
+        isFreeName.test(role)
+            ? HoldsResponse.Subject.newBuilder().setSubject(text).setKind(role.kind())
+            : ofLease(end.leased().leaseId());
     return subject.setEndedMillis(end.millis()).build();
   }
 

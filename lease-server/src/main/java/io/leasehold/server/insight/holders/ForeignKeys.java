@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the oldest keys under a lock's name that are not in its queue. etcd's recipes wait for such keys, and so does {@link WaitRule#BY_PREFIX}. One thread.
+ * Keeps the oldest keys under a lock's name that are not in its queue. etcd's recipes wait for such
+ * keys, and so does {@link WaitRule#BY_PREFIX}. One thread.
  */
 final class ForeignKeys {
   /** Lists the sets of keys that some kind of client waits for. */

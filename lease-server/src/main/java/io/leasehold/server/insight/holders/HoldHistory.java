@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Derives from the ended keys of a lock which of them held it, and when each holder acquired it. The event log records only when a key joined the queue and when it left. Immutable.
+ * Derives from the ended keys of a lock which of them held it, and when each holder acquired it.
+ * The event log records only when a key joined the queue and when it left. Immutable.
  *
  * @param ends of holders and waiters, and restores; the newest first
  * @param isCut whether earlier ends are on record, and were not read
@@ -30,19 +31,25 @@ record HoldHistory(WaitRule rule, List<LeasedKey.End> ends, boolean isCut) {
     for (int i = 0; i < ends.size() && holders.size() < most; i++) {
       LeasedKey.End end = ends.get(i);
       // No client can have learned of a lock that it gained and lost in one log entry.
-      while (counted < ends.size() && ends.get(counted).entry() >= end.entry()) {
+      while (counted < ends.size() && (counted <= i || isOneEntry(ends.get(counted), end))) {
         LeasedKey other = ends.get(counted++).leased();
         if (other.token() != 0) {
           oldest.merge(other.role().rivalKind(), other.token(), Math::min);
         }
       }
-      Hold.State state = end.isRestore() ? Hold.State.STATE_UNSPECIFIED : state(end, oldest, foreign);
+      Hold.State state =
+          end.isRestore() ? Hold.State.STATE_UNSPECIFIED : state(end, oldest, foreign);
       if (state != Hold.State.WAITING) {
         long acquired = state == Hold.State.HOLDING ? acquiredMillis(end.leased()) : 0;
         holders.add(end.of(end.leased().in(state, acquired)));
       }
     }
     return holders;
+  }
+
+  /** When the event log is trimmed, the ends of many entries share the index of one record. */
+  private static boolean isOneEntry(LeasedKey.End one, LeasedKey.End other) {
+    return one.entry() == other.entry() && one.millis() == other.millis();
   }
 
   private Hold.State state(LeasedKey.End end, Map<Kind, Long> oldest, ForeignKeys foreign) {

@@ -18,7 +18,9 @@ final class HoldSearch {
   HoldSearch(String text) {
     this.text = text.toLowerCase(Locale.ROOT);
     // leasectl prints an ID in hexadecimal, and JSON has it in decimal.
-    Stream.of(LeasedKey.parseId(text, 16), LeasedKey.parseId(text, 10)).filter(Objects::nonNull).forEach(leaseIds::add);
+    Stream.of(LeasedKey.parseId(text, 16), LeasedKey.parseId(text, 10))
+        .filter(Objects::nonNull)
+        .forEach(leaseIds::add);
   }
 
   boolean isEmpty() {
@@ -40,7 +42,9 @@ final class HoldSearch {
       return true;
     }
     Attachment key = leased.key();
-    if (leased.role().isRival() ? lowerCase(key.key()).equals(text) : matches(key.key()) || matches(key.value())) {
+    if (leased.role().isRival()
+        ? lowerCase(key.key()).equals(text)
+        : matches(key.key()) || matches(key.value())) {
       return true;
     }
     Holder holder = leased.holder();

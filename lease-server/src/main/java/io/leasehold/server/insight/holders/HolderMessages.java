@@ -37,7 +37,11 @@ public final class HolderMessages {
             .setSinceMillis(leased.key().sinceMillis())
             .setDisplayName(leased.name())
             .setValue(KeyMessages.field(leased.key().value()))
-            .setIsValueCut(leased.isValueCut()).setState(leased.state()).setAcquiredMillis(leased.acquiredMillis()).setMode(mode(leased.role())).setIsInDoubt(leased.role().isInDoubt());
+            .setIsValueCut(leased.isValueCut())
+            .setState(leased.state())
+            .setAcquiredMillis(leased.acquiredMillis())
+            .setMode(mode(leased.role()))
+            .setIsInDoubt(leased.role().isInDoubt());
     Lease lease = leases.get(leased.leaseId());
     if (lease != null) {
       hold.setTtlMillis(lease.ttlMillis()).setMissedHandOver(lease.areRenewalsStopped());

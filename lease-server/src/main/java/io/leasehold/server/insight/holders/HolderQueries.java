@@ -172,14 +172,19 @@ public final class HolderQueries {
         isStale ->
             scans.read(
                 view ->
-                    new PartitionsQuery(state, view, visibility).answer(request, counts).setIsStale(isStale),
+                    new PartitionsQuery(state, view, visibility)
+                        .answer(request, counts)
+                        .setIsStale(isStale),
                 answer,
                 failed));
   }
 
   /** Finds keys that block locks. The answer is empty if the keys cannot be read now. */
   public void blockedLocks(Visibility visibility, Consumer<ExamineResponse> answer) {
-    scans.read(view -> blocked.examine(view, visibility), answer, error -> answer.accept(ExamineResponse.getDefaultInstance()));
+    scans.read(
+        view -> blocked.examine(view, visibility),
+        answer,
+        error -> answer.accept(ExamineResponse.getDefaultInstance()));
   }
 
   /** Lists the leases that end soonest. */

@@ -83,7 +83,9 @@ final class HoldsQuery {
       NameCount count = request.getWithTotals() ? addCount() : null;
       boolean isByWaiters = request.getOrder() == HoldsRequest.Order.BY_WAITERS;
       if (!isByWaiters && search.isEmpty()) {
-        addPage(NameOrderScan.groups(view, present, filter, KeyMessages.bytes(request.getAfter()), limit + 1));
+        addPage(
+            NameOrderScan.groups(
+                view, present, filter, KeyMessages.bytes(request.getAfter()), limit + 1));
       } else if (count != null && search.isEmpty() && filter.isOpen()) {
         addPage(counted(count));
       } else {
@@ -95,23 +97,34 @@ final class HoldsQuery {
           response.setExact(exact);
         }
       }
-      return response.setIsFiltered(!visibility.seesAllKeys()).setIsPartial(response.getIsPartial() || choice.isPartial());
+      return response
+          .setIsFiltered(!visibility.seesAllKeys())
+          .setIsPartial(response.getIsPartial() || choice.isPartial());
     }
 
     /** A wait that is long now had begun before the count, so the count knows its lock. */
     private NameCount addCount() {
       NameCountCache.Aged aged = counts.get(view, visibility, request.getWithoutPartitions());
       NameCount count = aged.count();
-      response.addAllTotals(count.totals()).setCountAgeMillis(aged.ageMillis()).setIsPartial(count.isPartial());
+      response
+          .addAllTotals(count.totals())
+          .setCountAgeMillis(aged.ageMillis())
+          .setIsPartial(count.isPartial());
       long before = clock.millis() - LONG_WAIT_MILLIS;
       List<GroupId> candidates =
-          count.waits().stream().takeWhile(wait -> wait.sinceMillis() < before).map(NameCount.Wait::id).distinct().toList();
+          count.waits().stream()
+              .takeWhile(wait -> wait.sinceMillis() < before)
+              .map(NameCount.Wait::id)
+              .distinct()
+              .toList();
       List<HoldsResponse.Group> found = new ArrayList<>();
       for (List<GroupId> some : Lists.partition(candidates, LONG_WAITS_MAX + 1)) {
         if (found.size() <= LONG_WAITS_MAX) {
           read(some).stream()
               .map(group -> messages.describe(group).message().build())
-              .filter(group -> group.getWaitingSinceMillis() > 0 && group.getWaitingSinceMillis() < before)
+              .filter(
+                  group ->
+                      group.getWaitingSinceMillis() > 0 && group.getWaitingSinceMillis() < before)
               .forEach(found::add);
         }
       }
@@ -124,7 +137,8 @@ final class HoldsQuery {
     }
 
     /**
-     * Reads the first names of a count. If too many of them have ended since, adds a few names that are held now.
+     * Reads the first names of a count. If too many of them have ended since, adds a few names that
+     * are held now.
      */
     private List<NameGroup> counted(NameCount count) {
       List<NameGroup> groups = new ArrayList<>();
@@ -143,7 +157,9 @@ final class HoldsQuery {
         groups.forEach(group -> others.remove(group.id()));
         readUntilFull(List.copyOf(others), groups);
       }
-      groups.sort(Comparator.comparing(group -> Map.entry(group.id(), group.tally()), NameTally.BY_WAITERS));
+      groups.sort(
+          Comparator.comparing(
+              group -> Map.entry(group.id(), group.tally()), NameTally.BY_WAITERS));
       return groups;
     }
 
@@ -170,13 +186,15 @@ final class HoldsQuery {
     }
 
     /**
-     * Reads the keys of each group that still has some. Only if too many keys lie below a name are all leased keys read.
+     * Reads the keys of each group that still has some. Only if too many keys lie below a name are
+     * all leased keys read.
      */
     private List<NameGroup> read(List<GroupId> ids) {
       Map<GroupId, NameGroup> groups = new LinkedHashMap<>();
       Map<GroupId, NameGroup> incomplete = new HashMap<>();
       for (GroupId id : ids) {
-        CurrentKeys.Keys keys = present.ofName(view, id.name(), visibility::isVisible, CurrentKeys.VISITED_MAX);
+        CurrentKeys.Keys keys =
+            present.ofName(view, id.name(), visibility::isVisible, CurrentKeys.VISITED_MAX);
         NameGroup group = keys.isComplete() ? NameGroup.of(view, id, keys) : new NameGroup(id);
         groups.put(id, group);
         if (!keys.isComplete()) {
@@ -211,11 +229,13 @@ final class HoldsQuery {
     private void addPage(List<NameGroup> groups) {
       int size = Math.min(limit, groups.size());
       // The next page begins after a name, so this one needs both its groups.
-      if (size < groups.size() && groups.get(size).id().name().equals(groups.get(size - 1).id().name())) {
+      if (size < groups.size()
+          && groups.get(size).id().name().equals(groups.get(size - 1).id().name())) {
         size++;
       }
       response.setMore(size < groups.size());
-      List<GroupMessages.Described> page = groups.stream().limit(size).map(messages::describe).toList();
+      List<GroupMessages.Described> page =
+          groups.stream().limit(size).map(messages::describe).toList();
       if (request.getWithAcquired()) {
         addAcquired(page);
       }
@@ -230,14 +250,18 @@ final class HoldsQuery {
     }
 
     private void addAcquired(List<GroupMessages.Described> page) {
-      List<GroupMessages.Described> held = page.stream().filter(group -> group.first().state() == Hold.State.HOLDING).toList();
+      List<GroupMessages.Described> held =
+          page.stream().filter(group -> group.first().state() == Hold.State.HOLDING).toList();
       Map<ByteArray, Long> times =
           acquisitions.of(
               held.stream().map(GroupMessages.Described::first).toList(),
               WaitRule.of(state.clusterVersion()),
               !request.getAfter().isEmpty());
       for (GroupMessages.Described group : held) {
-        group.message().getHoldsBuilder(0).setAcquiredMillis(times.getOrDefault(group.first().role().name(), 0L));
+        group
+            .message()
+            .getHoldsBuilder(0)
+            .setAcquiredMillis(times.getOrDefault(group.first().role().name(), 0L));
       }
     }
   }

@@ -10,13 +10,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies a leased key as part of a lock or election, if {@link LockKey} says so, and otherwise as an instance of a service.
+ * Classifies a leased key as part of a lock or election, if {@link LockKey} says so, and otherwise
+ * as an instance of a service.
  *
  * @param name of the lock, election or service
  * @param mode null for an instance
  * @param isInDoubt see {@link LockKey#isInDoubt}
  */
-public record KeyRole(HoldKind kind, ByteArray name, LockKey.@Nullable Kind mode, boolean isInDoubt) {
+public record KeyRole(
+    HoldKind kind, ByteArray name, LockKey.@Nullable Kind mode, boolean isInDoubt) {
   private static final ByteArray OWN_VALUE = ByteArray.utf8("value");
 
   /** Returns the role of a key, which must have its value. */
@@ -25,17 +27,24 @@ public record KeyRole(HoldKind kind, ByteArray name, LockKey.@Nullable Kind mode
   }
 
   /**
-   * Returns the role of a key by its attachment record, which does not say whether the key was rewritten. A key counts as moved from another lease only if both its name and its value are a lock's.
+   * Returns the role of a key by its attachment record, which does not say whether the key was
+   * rewritten. A key counts as moved from another lease only if both its name and its value are a
+   * lock's.
    */
   static KeyRole ofRecord(long leaseId, Attachment record) {
     LockKey lock = LockKey.of(record.key(), leaseId, record.value(), true);
     return of(record.key(), record.value(), lock == null || lock.isInDoubt() ? null : lock);
   }
 
-  /** Returns whether only a key's current value and version show whether it is a lock's. */
-  static boolean dependsOnKey(ByteArray key, long leaseId) {
-    return LockKey.of(key, leaseId, OWN_VALUE, false) == null
-        && LockKey.of(key, leaseId, ByteArray.EMPTY, true) != null;
+  /**
+   * Returns the role of a live key by its attachment record; null if the key itself must be read.
+   */
+  static @Nullable KeyRole ofRecordIfCertain(long leaseId, Attachment record) {
+    // The first case is the least like a lock's key, and the second the most.
+    LockKey certain = LockKey.of(record.key(), leaseId, OWN_VALUE, false);
+    return certain != null || LockKey.of(record.key(), leaseId, ByteArray.EMPTY, true) == null
+        ? of(record.key(), record.value(), certain)
+        : null;
   }
 
   private static KeyRole of(ByteArray key, ByteArray value, @Nullable LockKey lock) {

@@ -22,7 +22,14 @@ import org.jspecify.annotations.Nullable;
  * @param state unspecified unless its queue was read
  * @param acquiredMillis when it began to hold its lock; 0 if unknown
  */
-public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isValueCut, KeyRole role, Hold.State state, long acquiredMillis) {
+public record LeasedKey(
+    long leaseId,
+    Holder holder,
+    Attachment key,
+    boolean isValueCut,
+    KeyRole role,
+    Hold.State state,
+    long acquiredMillis) {
   public static final Attachment NO_KEY = Attachment.of(ByteArray.EMPTY);
 
   /** Placeholder for a leased key that was not recorded. */
@@ -36,7 +43,18 @@ public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isV
 
   /** Describes a leased key by its record, which keeps only the beginning of a value. */
   public LeasedKey(long leaseId, Holder holder, Attachment key) {
-    this(leaseId, holder, key, key.value().length() >= Attachment.VALUE_BYTES_MAX, KeyRole.ofRecord(leaseId, key), Hold.State.STATE_UNSPECIFIED, 0);
+    this(leaseId, holder, key, KeyRole.ofRecord(leaseId, key));
+  }
+
+  LeasedKey(long leaseId, Holder holder, Attachment key, KeyRole role) {
+    this(
+        leaseId,
+        holder,
+        key,
+        key.value().length() >= Attachment.VALUE_BYTES_MAX,
+        role,
+        Hold.State.STATE_UNSPECIFIED,
+        0);
   }
 
   LeasedKey in(Hold.State newState, long newAcquiredMillis) {
@@ -52,7 +70,7 @@ public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isV
    *
    * @param leased {@link #UNKNOWN} where a restore may have ended anything
    * @param by who revoked the lease, or took the key
-   * @param entry the index of the log entry that ended it
+   * @param entry the index of its record in the event log
    * @param wasOverdue whether its renewals had been stopped at the deadline of a hand-over
    * @param wasReleased whether a release, which names the token, has deleted the key
    */

@@ -19,7 +19,8 @@ final class ListingFilter {
 
   ListingFilter(KeyReadTransaction view, Visibility visibility, HoldsRequest request) {
     this.visibility = visibility;
-    this.leftOut = request.getWithoutPartitions() ? new PartitionNames(view, visibility) : name -> false;
+    this.leftOut =
+        request.getWithoutPartitions() ? new PartitionNames(view, visibility) : name -> false;
     this.contains = request.getContains();
     if (request.getKind() != HoldKind.HOLD_KIND_UNSPECIFIED) {
       kinds.retainAll(List.of(request.getKind()));
@@ -38,13 +39,17 @@ final class ListingFilter {
     return contains.isEmpty() && kinds.size() == HoldKind.values().length;
   }
 
-  /** Accepts all keys of a queue or none: a key of another kind may be the holder's. */
   boolean accepts(LeasedKey leased) {
-    KeyRole role = leased.role();
-    return (role.isRival() ? wantsQueues() : wants(HoldKind.SERVICE))
-        && (contains.isEmpty() || new String(role.name().array(), StandardCharsets.UTF_8).contains(contains))
+    return mayAccept(leased.role())
         && visibility.isVisible(leased)
-        && !leftOut.test(role.name());
+        && !leftOut.test(leased.role().name());
+  }
+
+  /** Accepts all keys of a queue or none: a key of another kind may be the holder's. */
+  boolean mayAccept(KeyRole role) {
+    return (role.isRival() ? wantsQueues() : wants(HoldKind.SERVICE))
+        && (contains.isEmpty()
+            || new String(role.name().array(), StandardCharsets.UTF_8).contains(contains));
   }
 
   /** Judges a queue or service once all its keys are counted. */

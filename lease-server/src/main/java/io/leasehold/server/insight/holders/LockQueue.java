@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Separates the holders of a lock from its waiters. Immutable.
  *
- * @param keys with their states: the holders and then the waiters, each in the order of their tokens
+ * @param keys with their states: the holders and then the waiters, each in the order of their
+ *     tokens
  * @param blocked the first waiter that waits for a key outside the queue
  */
 record LockQueue(List<LeasedKey> keys, @Nullable Blocked blocked) {
@@ -36,7 +37,10 @@ record LockQueue(List<LeasedKey> keys, @Nullable Blocked blocked) {
    * @param rivals the oldest keys of a queue, in the order of their tokens
    */
   static LockQueue of(
-      KeyReadTransaction view, ReplicatedState replica, List<LeasedKey> rivals, ForeignKeys foreign) {
+      KeyReadTransaction view,
+      ReplicatedState replica,
+      List<LeasedKey> rivals,
+      ForeignKeys foreign) {
     WaitRule rule = WaitRule.of(replica.clusterVersion());
     LockNotes notes = replica.locks().notes();
     Predicate<LeasedKey> isRecipe = rival -> waitsByRecipe(view, rival);
@@ -46,7 +50,14 @@ record LockQueue(List<LeasedKey> keys, @Nullable Blocked blocked) {
     Blocked blocked = null;
     // Keys that held together when the cluster's version rose keep holding, and all others wait.
     Map<Boolean, List<LeasedKey>> byFront =
-        rivals.stream().collect(Collectors.partitioningBy(rival -> notes.of(rival.leaseId(), rival.key().key()).frontOf().equals(rival.role().name())));
+        rivals.stream()
+            .collect(
+                Collectors.partitioningBy(
+                    rival ->
+                        notes
+                            .of(rival.leaseId(), rival.key().key())
+                            .frontOf()
+                            .equals(rival.role().name())));
     long lastOfFront = 0;
     for (LeasedKey rival : byFront.getOrDefault(true, List.of())) {
       LockKey.Kind kind = rival.role().rivalKind();

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Summarises one scan of all leased keys: the totals, and the few names that deserve a closer look. Its size does not depend on the number of keys. Immutable.
+ * Summarises one scan of all leased keys: the totals, and the few names that deserve a closer look.
+ * Its size does not depend on the number of keys. Immutable.
  *
  * @param keys how many leased keys were read
  * @param first the first queues and services in the order by waiters
@@ -72,11 +73,12 @@ record NameCount(
         });
 
     List<Wait> waits = new ArrayList<>();
-    tallies.forEach((id, tally) -> {
-      if (tally.contenders() > 0) {
-        waits.add(new Wait(id, tally.waiterMillis()));
-      }
-    });
+    tallies.forEach(
+        (id, tally) -> {
+          if (tally.contenders() > 0) {
+            waits.add(new Wait(id, tally.waiterMillis()));
+          }
+        });
 
     List<Wait> suspects =
         tallies.entrySet().stream()
@@ -104,7 +106,11 @@ record NameCount(
     return new NameCount(
         keys[0],
         totals(tallies.values()),
-        tallies.entrySet().stream().collect(Comparators.least(KEPT_MAX, NameTally.BY_WAITERS)).stream().map(Map.Entry::getKey).toList(),
+        tallies.entrySet().stream()
+            .collect(Comparators.least(KEPT_MAX, NameTally.BY_WAITERS))
+            .stream()
+            .map(Map.Entry::getKey)
+            .toList(),
         earliest(waits),
         blocked,
         sets.names(),
@@ -113,14 +119,16 @@ record NameCount(
   }
 
   private static List<Wait> earliest(List<Wait> waits) {
-    return waits.stream().collect(Comparators.least(KEPT_MAX, Comparator.comparingLong(Wait::sinceMillis)));
+    return waits.stream()
+        .collect(Comparators.least(KEPT_MAX, Comparator.comparingLong(Wait::sinceMillis)));
   }
 
   private static List<HoldsResponse.Total> totals(Collection<NameTally> tallies) {
     Map<HoldKind, HoldsResponse.Total.Builder> totals = new EnumMap<>(HoldKind.class);
     for (NameTally tally : tallies) {
       HoldsResponse.Total.Builder total =
-          totals.computeIfAbsent(tally.kind(), kind -> HoldsResponse.Total.newBuilder().setKind(kind));
+          totals.computeIfAbsent(
+              tally.kind(), kind -> HoldsResponse.Total.newBuilder().setKind(kind));
       total
           .setNames(total.getNames() + 1)
           .setHolds(total.getHolds() + tally.keys())

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shares a {@link NameCount} between requests, the longer the more keys it has read. Open consoles therefore cost a fixed rate of keys, however many locks and consoles there are.
+ * Shares a {@link NameCount} between requests, the longer the more keys it has read. Open consoles
+ * therefore cost a fixed rate of keys, however many locks and consoles there are.
  *
  * <p>Any thread that may read the disk. A request waits for a count that is running.
  */
@@ -41,7 +42,8 @@ final class NameCountCache {
   }
 
   /** Returns a recent count of what a user may see, or makes one from a view. */
-  synchronized Aged get(KeyReadTransaction view, Visibility visibility, boolean isWithoutPartitions) {
+  synchronized Aged get(
+      KeyReadTransaction view, Visibility visibility, boolean isWithoutPartitions) {
     Scope scope = new Scope(visibility.scope(), isWithoutPartitions);
     long nowNanos = clock.nanoTime();
     Entry known = counts.get(scope);
@@ -53,8 +55,7 @@ final class NameCountCache {
       counts.remove(scope);
     }
     HoldsRequest all = HoldsRequest.newBuilder().setWithoutPartitions(isWithoutPartitions).build();
-    NameCount count =
-        NameCount.of(view, state, new ListingFilter(view, visibility, all));
+    NameCount count = NameCount.of(view, state, new ListingFilter(view, visibility, all));
     if (count.keys() > KEYS_PER_SECOND) {
       counts.put(scope, new Entry(count, nowNanos));
       if (counts.size() > COUNTS_MAX) {

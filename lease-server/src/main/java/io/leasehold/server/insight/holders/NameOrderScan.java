@@ -4,7 +4,6 @@ import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReadTransaction;
-import io.leasehold.core.key.LockKey;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,15 +52,25 @@ final class NameOrderScan {
     this.names = names;
   }
 
-  /** Returns the groups of the first names that a filter accepts, in order; of at most {@code names} names. */
-  static List<NameGroup> groups(KeyReadTransaction view, CurrentKeys present, ListingFilter filter, ByteArray after, int names) {
+  /**
+   * Returns the groups of the first names that a filter accepts, in order; of at most {@code names}
+   * names.
+   */
+  static List<NameGroup> groups(
+      KeyReadTransaction view,
+      CurrentKeys present,
+      ListingFilter filter,
+      ByteArray after,
+      int names) {
     List<NameGroup> found = new ArrayList<>();
     int accepted = 0;
     ByteArray last = after;
     for (int batch = names; ; batch = Math.min(batch * BUDGET_GROWTH, BATCH_MAX)) {
-      SortedMap<ByteArray, Map<GroupId, NameGroup>> page = new NameOrderScan(view, present, filter, last, batch).run();
+      SortedMap<ByteArray, Map<GroupId, NameGroup>> page =
+          new NameOrderScan(view, present, filter, last, batch).run();
       for (Map<GroupId, NameGroup> ofName : page.values()) {
-        List<NameGroup> wanted = ofName.values().stream().filter(group -> filter.accepts(group.tally())).toList();
+        List<NameGroup> wanted =
+            ofName.values().stream().filter(group -> filter.accepts(group.tally())).toList();
         if (found.addAll(wanted) && ++accepted == names) {
           return found;
         }
@@ -108,9 +117,8 @@ final class NameOrderScan {
     if (leaseId == 0) {
       return --budget >= 0;
     }
-    // A reader's or writer's key has the name of its lock, unless it turns out to be an instance's.
-    LockKey lock = LockKey.of(key, leaseId, ByteArray.EMPTY, true);
-    if (isOnPage(KeyRole.parentOf(key)) || (lock != null && isOnPage(lock.name()))) {
+    KeyRole role = KeyRole.ofRecordIfCertain(leaseId, Attachment.of(key));
+    if (role == null || (isOnPage(role.name()) && filter.mayAccept(role))) {
       add(leaseId, view.attachment(leaseId, key));
     }
     return true;
@@ -168,7 +176,9 @@ final class NameOrderScan {
     LeasedKey leased = present.recorded(view, leaseId, attachment);
     KeyRole role = leased.role();
     if (isOnPage(role.name()) && filter.accepts(leased)) {
-      page.computeIfAbsent(role.name(), any -> new TreeMap<>()).computeIfAbsent(role.group(), NameGroup::new).add(leased);
+      page.computeIfAbsent(role.name(), any -> new TreeMap<>())
+          .computeIfAbsent(role.group(), NameGroup::new)
+          .add(leased);
       if (page.size() > names) {
         page.pollLastEntry();
       }

@@ -13,7 +13,9 @@ final class NameTally {
 
   /** Orders by contenders, most first, and then by name. */
   static final Comparator<Map.Entry<GroupId, NameTally>> BY_WAITERS =
-      Comparator.<Map.Entry<GroupId, NameTally>>comparingInt(entry -> -entry.getValue().contenders()).thenComparing(Map.Entry.comparingByKey());
+      Comparator.<Map.Entry<GroupId, NameTally>>comparingInt(
+              entry -> -entry.getValue().contenders())
+          .thenComparing(Map.Entry.comparingByKey());
 
   private static final long NONE = Long.MAX_VALUE;
 
@@ -36,7 +38,9 @@ final class NameTally {
     kinds |= 1 << role.kind().getNumber();
     // An earlier cluster version excludes fewer pairs, so no waiter is missed there.
     boolean conflicts =
-        headMode != null && role.isRival() && WaitRule.ONE_QUEUE.excludes(headMode, role.rivalKind());
+        headMode != null
+            && role.isRival()
+            && WaitRule.ONE_QUEUE.excludes(headMode, role.rivalKind());
     if (leased.token() >= headToken) {
       if (conflicts) {
         addWaiter(role.kind(), leased.token(), leased.key().sinceMillis());

@@ -36,7 +36,9 @@ final class PartitionNames implements Predicate<ByteArray> {
   public boolean test(ByteArray name) {
     String text = new String(name.array(), StandardCharsets.UTF_8) + "/";
     // A count tests every key, and the pattern is slow.
-    if (!text.contains(PartitionMap.LOCKS) && !text.endsWith(PartitionMap.INSTANCES) && !text.endsWith(PartitionMap.LEAVING)) {
+    if (!text.contains(PartitionMap.LOCKS)
+        && !text.endsWith(PartitionMap.INSTANCES)
+        && !text.endsWith(PartitionMap.LEAVING)) {
       return false;
     }
     Matcher part = PART.matcher(text);

@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Collects the names of the partition sets that a user may read, from attachment records. One thread. */
+/**
+ * Collects the names of the partition sets that a user may read, from attachment records. One
+ * thread.
+ */
 final class PartitionSetNames {
   static final int NAMES_MAX = 1000;
 

@@ -51,7 +51,12 @@ final class PartitionsQuery {
     boolean isList = wanted.isEmpty();
     PartitionsResponse.Builder response =
         PartitionsResponse.newBuilder().setIsFiltered(isList && !visibility.seesAllKeys());
-    List<String> names = !isList ? List.of(wanted) : request.getFromCount() ? counts.get(view, visibility, true).count().partitionSets() : PartitionSetNames.of(view, visibility);
+    List<String> names =
+        !isList
+            ? List.of(wanted)
+            : request.getFromCount()
+                ? counts.get(view, visibility, true).count().partitionSets()
+                : PartitionSetNames.of(view, visibility);
     for (String name : names.stream().limit(PartitionSetNames.NAMES_MAX).toList()) {
       PartitionSet.Builder set = describe(name, read(name));
       if (set.getCount() > 0) {

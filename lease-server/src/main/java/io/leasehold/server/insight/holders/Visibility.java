@@ -21,7 +21,9 @@ public record Visibility(AccessChecker access, Caller caller) {
   Scope scope() {
     AuthState auth = access.auth();
     User user = caller.userIn(auth);
-    return seesAllKeys() ? Scope.ALL : new Scope(user == null ? User.NO_ID : user.id(), auth.revision());
+    return seesAllKeys()
+        ? Scope.ALL
+        : new Scope(user == null ? User.NO_ID : user.id(), auth.revision());
   }
 
   public boolean isVisible(LeasedKey leased) {

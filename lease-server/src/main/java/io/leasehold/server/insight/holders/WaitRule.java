@@ -12,7 +12,8 @@ public enum WaitRule {
   ONE_QUEUE,
 
   /**
-   * While members of 0.6 may be present: read-write locks have a queue of their own, and every key directly under a queue's prefix is waited for.
+   * While members of 0.6 may be present: read-write locks have a queue of their own, and every key
+   * directly under a queue's prefix is waited for.
    */
   BY_PREFIX;
 

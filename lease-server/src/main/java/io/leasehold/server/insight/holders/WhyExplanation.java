@@ -62,7 +62,10 @@ record WhyExplanation(
     } else if (found.kind() == HoldKind.SERVICE && found.queue().size() > 1) {
       sentences.add(Words.number(found.queue().size()) + " instances are registered.");
     } else {
-      sentences.addAll(first().isWaiting() ? List.of(absence(), others()) : List.of(holder(), warning(), others()));
+      sentences.addAll(
+          first().isWaiting()
+              ? List.of(absence(), others())
+              : List.of(holder(), warning(), others()));
     }
     sentences.addAll(surroundings());
     sentences.removeIf(String::isEmpty);
@@ -75,20 +78,32 @@ record WhyExplanation(
     WhySubject.Surroundings around = found.surroundings();
     LockQueue.Blocked blocked = around.blocked();
     if (blocked != null) {
-      sentences.add(QueueAdvice.problem(blocked) + ". To fix this, " + QueueAdvice.remedy(blocked) + ".");
+      sentences.add(
+          QueueAdvice.problem(blocked) + ". To fix this, " + QueueAdvice.remedy(blocked) + ".");
     }
-    List<KeyRole> rivals = found.isLease() ? List.of() : found.queue().stream().map(LeasedKey::role).filter(KeyRole::isRival).toList();
+    List<KeyRole> rivals =
+        found.isLease()
+            ? List.of()
+            : found.queue().stream().map(LeasedKey::role).filter(KeyRole::isRival).toList();
     if (!rivals.isEmpty()) {
-      found.queue().stream().filter(key -> key.role().isInDoubt()).findFirst().ifPresent(key -> sentences.add(QueueAdvice.doubt(key)));
+      found.queue().stream()
+          .filter(key -> key.role().isInDoubt())
+          .findFirst()
+          .ifPresent(key -> sentences.add(QueueAdvice.doubt(key)));
     }
     if (around.rule() == WaitRule.BY_PREFIX
-        && rivals.stream().map(role -> WaitRule.isReadOrWrite(role.rivalKind())).distinct().count() > 1) {
-      sentences.add("Until all members run 0.7, a read-write lock and another lock of the same name do not exclude each other.");
+        && rivals.stream().map(role -> WaitRule.isReadOrWrite(role.rivalKind())).distinct().count()
+            > 1) {
+      sentences.add(
+          "Until all members run 0.7, a read-write lock and another lock of the same name do not exclude each other.");
     }
     if (around.instances() > 0) {
       sentences.add(
           "%s under %s/ %s not part of it."
-              .formatted(Words.count(around.instances(), "other leased key"), found.name(), around.instances() == 1 ? "is" : "are"));
+              .formatted(
+                  Words.count(around.instances(), "other leased key"),
+                  found.name(),
+                  around.instances() == 1 ? "is" : "are"));
     }
     return sentences;
   }
@@ -132,16 +147,23 @@ record WhyExplanation(
   }
 
   private String holder() {
-    long since = found.isLease() ? 0 : found.kind() == HoldKind.SERVICE ? first().key().sinceMillis() : first().acquiredMillis();
-    String state = first().state() == Hold.State.HOLDING_OR_WAITING ? " holds or is waiting for a permit" :
-        switch (found.kind()) {
-          case ELECTION -> since > 0 ? " has been the leader" : " is the leader";
-          case SERVICE -> since > 0 ? " has been registered" : " is registered";
-          default ->
-              found.isLease()
-                  ? " holds this lease"
-                  : since > 0 ? " has held " + object() : " holds " + object();
-        };
+    long since =
+        found.isLease()
+            ? 0
+            : found.kind() == HoldKind.SERVICE
+                ? first().key().sinceMillis()
+                : first().acquiredMillis();
+    String state =
+        first().state() == Hold.State.HOLDING_OR_WAITING
+            ? " holds or is waiting for a permit"
+            : switch (found.kind()) {
+              case ELECTION -> since > 0 ? " has been the leader" : " is the leader";
+              case SERVICE -> since > 0 ? " has been registered" : " is registered";
+              default ->
+                  found.isLease()
+                      ? " holds this lease"
+                      : since > 0 ? " has held " + object() : " holds " + object();
+            };
     ClusterLastRenewals.Contact contact = contact(first());
     return first().name()
         + state
@@ -195,13 +217,24 @@ record WhyExplanation(
                       : "Its next renewal is overdue.";
           case RENEWED, HOLDER_STATUS_UNSPECIFIED, UNRECOGNIZED -> "";
         };
-    boolean isUnobserved = last.getConnection() == ConnectionRecord.CONNECTION_UNOBSERVED;
     return problem.isEmpty()
-        ? isUnobserved ? "The cluster cannot observe its connection, so its process may have exited since." : ""
+        ? blindSpot(contact)
         : problem
             + " The lease expires in "
             + Words.duration(remainingMillis)
             + " unless it is renewed.";
+  }
+
+  /** Says so if the cluster would not have noticed that the holder's process has exited. */
+  private String blindSpot(ClusterLastRenewals.@Nullable Contact contact) {
+    if (contact == null) {
+      return found.isLease() || !first().role().isRival()
+          ? ""
+          : "No renewal is on record, so the cluster cannot tell whether its process still runs.";
+    }
+    return contact.record().getConnection() == ConnectionRecord.CONNECTION_UNOBSERVED
+        ? "The cluster cannot observe its connection, so its process may have exited since."
+        : "";
   }
 
   private String others() {
@@ -218,14 +251,25 @@ record WhyExplanation(
     int waiting = found.waiting();
     List<LeasedKey> rest = found.queue().subList(1, size);
     long sharing = rest.stream().filter(key -> key.state() == Hold.State.HOLDING).count();
-    long unknown = rest.stream().filter(key -> key.state() == Hold.State.HOLDING_OR_WAITING).count();
+    long unknown =
+        rest.stream().filter(key -> key.state() == Hold.State.HOLDING_OR_WAITING).count();
     String shared =
-        (sharing == 0 ? "" : Words.count(sharing, "other client shares", "other clients share") + " it. ")
-            + (unknown == 0 ? "" : Words.count(unknown, "other client holds or is waiting for", "other clients hold or are waiting for") + " a permit. ");
+        (sharing == 0
+                ? ""
+                : Words.count(sharing, "other client shares", "other clients share") + " it. ")
+            + (unknown == 0
+                ? ""
+                : Words.count(
+                        unknown,
+                        "other client holds or is waiting for",
+                        "other clients hold or are waiting for")
+                    + " a permit. ");
     String queued =
         waiting == 0
             ? ""
-            : !first().isWaiting() && found.queue().stream().allMatch(key -> key.role().kind() == HoldKind.ELECTION)
+            : !first().isWaiting()
+                    && found.queue().stream()
+                        .allMatch(key -> key.role().kind() == HoldKind.ELECTION)
                 ? Words.count(waiting, "candidate is", "candidates are") + " on standby."
                 : Words.count(waiting, "client is", "clients are") + " waiting.";
     return (shared + queued).strip();
@@ -244,7 +288,10 @@ record WhyExplanation(
       return cause(end) + "." + successor(end);
     }
     boolean isPermit = end.leased().role().mode() == LockKey.Kind.PERMIT;
-    return cause(end) + ". The cluster cannot tell whether it held " + (isPermit ? "a permit" : "the lock") + " or only waited.";
+    return cause(end)
+        + ". The cluster cannot tell whether it held "
+        + (isPermit ? "a permit" : "the lock")
+        + " or only waited.";
   }
 
   private String cause(LeasedKey.End end) {
@@ -260,32 +307,35 @@ record WhyExplanation(
     String released =
         found.isLease() || found.kind() == HoldKind.SERVICE
             ? " deleted its key at "
-            : end.leased().state() == Hold.State.HOLDING_OR_WAITING ? " left the queue at " : end.leased().role().kind() == HoldKind.ELECTION ? " resigned at " : " released it at ";
+            : end.leased().state() == Hold.State.HOLDING_OR_WAITING
+                ? " left the queue at "
+                : end.leased().role().kind() == HoldKind.ELECTION
+                    ? " resigned at "
+                    : " released it at ";
     if (end.wasReleased() && !found.isLease()) {
       return isOwn ? name + released + at : name + "'s key was released at " + at + by;
     }
-    return
-        switch (end.cause()) {
-          case EXPIRED ->
-              end.wasOverdue()
-                  ? name
-                      + " missed the deadline of a hand-over, so the cluster withheld its renewals, and its lease expired at "
-                      + at
-                  : expiry(name, contact, at);
-          case REVOKED ->
-              isOwn && contact != null
-                  ? name + " revoked its lease at " + at
-                  : name + "'s lease was revoked at " + at + by;
-          case DELETED ->
-              isOwn && contact != null
-                  ? name + released + at
-                  : name + "'s key was deleted at " + at + by;
-          case OVERWRITTEN -> name + "'s key was overwritten at " + at + by(end);
-          case RESTORED ->
-              "The cluster was restored from a backup at "
+    return switch (end.cause()) {
+      case EXPIRED ->
+          end.wasOverdue()
+              ? name
+                  + " missed the deadline of a hand-over, so the cluster withheld its renewals, and its lease expired at "
                   + at
-                  + "; leases granted after the backup was taken no longer exist";
-        };
+              : expiry(name, contact, at);
+      case REVOKED ->
+          isOwn && contact != null
+              ? name + " revoked its lease at " + at
+              : name + "'s lease was revoked at " + at + by;
+      case DELETED ->
+          isOwn && contact != null
+              ? name + released + at
+              : name + "'s key was deleted at " + at + by;
+      case OVERWRITTEN -> name + "'s key was overwritten at " + at + by(end);
+      case RESTORED ->
+          "The cluster was restored from a backup at "
+              + at
+              + "; leases granted after the backup was taken no longer exist";
+    };
   }
 
   private String expiry(
@@ -329,7 +379,10 @@ record WhyExplanation(
       return "";
     }
     KeyRole former = end.leased().role();
-    boolean waitedFor = former.isRival() && end.leased().token() < first().token() && found.surroundings().rule().excludes(former.rivalKind(), first().role().rivalKind());
+    boolean waitedFor =
+        former.isRival()
+            && end.leased().token() < first().token()
+            && found.surroundings().rule().excludes(former.rivalKind(), first().role().rivalKind());
     if (!waitedFor && !end.isRestore()) {
       return "";
     }

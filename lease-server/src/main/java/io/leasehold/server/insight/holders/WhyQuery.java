@@ -95,7 +95,8 @@ final class WhyQuery {
           done.accept(response.setSummary(response.getSummary() + lastRun));
         };
     explain(
-        found, page,
+        found,
+        page,
         zone,
         isStale,
         first -> {
@@ -118,7 +119,11 @@ final class WhyQuery {
         matching.stream()
             .skip(offset)
             .limit(LISTED_MAX)
-            .map(leased -> found.isLease() ? present.withValue(view, leased) : CurrentKeys.withTime(view, leased))
+            .map(
+                leased ->
+                    found.isLease()
+                        ? present.withValue(view, leased)
+                        : CurrentKeys.withTime(view, leased))
             .toList();
     return new Page(keys, offset, matching.size());
   }
@@ -136,7 +141,10 @@ final class WhyQuery {
   private void explain(
       WhySubject found, Page page, ZoneId zone, boolean isStale, Consumer<WhyExplanation> done) {
     Set<Long> leaseIds = new LinkedHashSet<>();
-    Stream.of(found.queue().stream().limit(1), page.keys().stream(), found.ends().stream().limit(ENDS_MAX).map(LeasedKey.End::leased))
+    Stream.of(
+            found.queue().stream().limit(1),
+            page.keys().stream(),
+            found.ends().stream().limit(ENDS_MAX).map(LeasedKey.End::leased))
         .flatMap(keys -> keys)
         .forEach(leased -> leaseIds.add(leased.leaseId()));
     Lease first = found.queue().isEmpty() ? null : leases.get(found.queue().get(0).leaseId());
@@ -163,7 +171,9 @@ final class WhyQuery {
             .setIsPartial(found.coverage() != Coverage.COMPLETE)
             .setCount(found.queue().size())
             .setWaiting(found.waiting())
-            .setMatching(page.matching()).setOffset(page.offset()).setInstances(found.surroundings().instances())
+            .setMatching(page.matching())
+            .setOffset(page.offset())
+            .setInstances(found.surroundings().instances())
             .setMoreEnds(found.ends().size() > ENDS_MAX)
             .addAllSilentMembers(seen.silentMembers());
     LockQueue.Blocked blocked = found.surroundings().blocked();
@@ -191,8 +201,7 @@ final class WhyQuery {
         response.setSummary(
             response.getSummary()
                 + " "
-                + explanation.handOver(
-                    holder.getHandOver(), holder.getMissedHandOver()));
+                + explanation.handOver(holder.getHandOver(), holder.getMissedHandOver()));
       }
     }
     return response;
@@ -207,5 +216,4 @@ final class WhyQuery {
         keys.get(0).leaseId(),
         Reply.of(left -> done.accept(left.remainingMillis()), failure -> done.accept(-1L)));
   }
-
 }

@@ -20,7 +20,8 @@ record WhySubject(
     boolean isLease,
     Coverage coverage,
     List<LeasedKey> queue,
-    List<LeasedKey.End> ends, Surroundings surroundings) {
+    List<LeasedKey.End> ends,
+    Surroundings surroundings) {
   /**
    * Describes what affects a lock besides its own keys.
    *

@@ -15,7 +15,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the current and past holders of a name, a key or a lease on this member. Reads the disk; any thread. */
+/**
+ * Reads the current and past holders of a name, a key or a lease on this member. Reads the disk;
+ * any thread.
+ */
 final class WhySubjectFinder {
   /** Maximum past holders reported. */
   static final int ENDS_MAX = 20;
@@ -57,23 +60,44 @@ final class WhySubjectFinder {
     return lease.isUnknown() && subject.length() != LeasedKey.idOf(0).length() ? found : lease;
   }
 
-  private WhySubject findName(KeyReadTransaction view, Visibility visibility, String subject, ByteArray name, HoldKind wanted) {
+  private WhySubject findName(
+      KeyReadTransaction view,
+      Visibility visibility,
+      String subject,
+      ByteArray name,
+      HoldKind wanted) {
     if (name.isEmpty()) {
-      return new WhySubject(subject, subject, HoldKind.HOLD_KIND_UNSPECIFIED, false, Coverage.COMPLETE, List.of(), List.of(), WhySubject.Surroundings.NONE);
+      return new WhySubject(
+          subject,
+          subject,
+          HoldKind.HOLD_KIND_UNSPECIFIED,
+          false,
+          Coverage.COMPLETE,
+          List.of(),
+          List.of(),
+          WhySubject.Surroundings.NONE);
     }
     CurrentKeys.Keys now = present.ofName(view, name, visibility::isVisible, KEYS_MAX);
     List<LeasedKey.End> ends =
         past.find(
-            leased -> (leased.key().key().equals(name) || leased.role().name().equals(name)) && visibility.isVisible(leased),
+            leased ->
+                (leased.key().key().equals(name) || leased.role().name().equals(name))
+                    && visibility.isVisible(leased),
             ENDS_READ_MAX);
-    Predicate<LeasedKey> isRival = leased -> leased.role().isRival() && leased.role().name().equals(name);
-    boolean hasQueue = !now.rivals().isEmpty() || ends.stream().map(LeasedKey.End::leased).anyMatch(isRival);
+    Predicate<LeasedKey> isRival =
+        leased -> leased.role().isRival() && leased.role().name().equals(name);
+    boolean hasQueue =
+        !now.rivals().isEmpty() || ends.stream().map(LeasedKey.End::leased).anyMatch(isRival);
     Coverage coverage =
         !visibility.mayRead(CurrentKeys.below(name))
             ? Coverage.RESTRICTED
             : now.isComplete() ? Coverage.COMPLETE : Coverage.TOO_MANY_KEYS;
     if (wanted == HoldKind.HOLD_KIND_UNSPECIFIED ? hasQueue : wanted != HoldKind.SERVICE) {
-      HoldHistory history = new HoldHistory(WaitRule.of(state.clusterVersion()), only(ends, isRival), ends.size() >= ENDS_READ_MAX);
+      HoldHistory history =
+          new HoldHistory(
+              WaitRule.of(state.clusterVersion()),
+              only(ends, isRival),
+              ends.size() >= ENDS_READ_MAX);
       return findQueue(view, subject, name, coverage, now, history);
     }
 
@@ -89,7 +113,9 @@ final class WhySubjectFinder {
       // Only the whole queue shows whether a key holds the lock or waits for it.
       return findName(view, visibility, subject, role.name(), role.kind());
     }
-    instances.subList(0, Math.min(instances.size(), 1)).replaceAll(leased -> CurrentKeys.withTime(view, leased));
+    instances
+        .subList(0, Math.min(instances.size(), 1))
+        .replaceAll(leased -> CurrentKeys.withTime(view, leased));
     return new WhySubject(
         subject,
         text(name),
@@ -101,17 +127,28 @@ final class WhySubjectFinder {
         WhySubject.Surroundings.NONE);
   }
 
-  private WhySubject findQueue(KeyReadTransaction view, String subject, ByteArray name, Coverage coverage, CurrentKeys.Keys now, HoldHistory history) {
+  private WhySubject findQueue(
+      KeyReadTransaction view,
+      String subject,
+      ByteArray name,
+      Coverage coverage,
+      CurrentKeys.Keys now,
+      HoldHistory history) {
     boolean isComplete = coverage == Coverage.COMPLETE;
-    LockQueue queue = isComplete ? LockQueue.of(view, state, now.rivals(), now.foreign()) : LockQueue.ofSome(now.rivals());
+    LockQueue queue =
+        isComplete
+            ? LockQueue.of(view, state, now.rivals(), now.foreign())
+            : LockQueue.ofSome(now.rivals());
     List<LeasedKey> keys = new ArrayList<>(queue.keys());
     for (int i = 0; i < Math.min(keys.size(), LISTED_MAX); i++) {
       LeasedKey key = CurrentKeys.withTime(view, keys.get(i));
-      boolean isKnown = key.state() == Hold.State.HOLDING && (i > 0 || !wasBlocked(view, key, history.rule()));
+      boolean isKnown =
+          key.state() == Hold.State.HOLDING && (i > 0 || !wasBlocked(view, key, history.rule()));
       keys.set(i, isKnown ? key.in(key.state(), history.acquiredMillis(key)) : key);
     }
     // Restores may be left out below.
-    int most = ENDS_MAX + 1 + (int) history.ends().stream().filter(LeasedKey.End::isRestore).count();
+    int most =
+        ENDS_MAX + 1 + (int) history.ends().stream().filter(LeasedKey.End::isRestore).count();
     List<LeasedKey.End> ends = new ArrayList<>(history.formerHolders(keys, now.foreign(), most));
     if (!isComplete) {
       ends.replaceAll(end -> end.of(end.leased().in(Hold.State.HOLDING_OR_WAITING, 0)));
@@ -135,7 +172,10 @@ final class WhySubjectFinder {
       return false;
     }
     long revision = Math.max(holder.token(), view.compactedRevision());
-    ForeignKeys then = present.ofName(view, revision, holder.role().name(), any -> false, CurrentKeys.VISITED_MAX).foreign();
+    ForeignKeys then =
+        present
+            .ofName(view, revision, holder.role().name(), any -> false, CurrentKeys.VISITED_MAX)
+            .foreign();
     return then.blockerOf(holder, rule, any -> isRecipe) != null;
   }
 
@@ -145,7 +185,8 @@ final class WhySubjectFinder {
   }
 
   private static @Nullable KeyRole firstRole(List<LeasedKey> keys, List<LeasedKey.End> ends) {
-    return Stream.concat(keys.stream(), ends.stream().filter(end -> !end.isRestore()).map(LeasedKey.End::leased))
+    return Stream.concat(
+            keys.stream(), ends.stream().filter(end -> !end.isRestore()).map(LeasedKey.End::leased))
         .findFirst()
         .map(LeasedKey::role)
         .orElse(null);
@@ -196,7 +237,7 @@ final class WhySubjectFinder {
         true,
         coverage,
         keys,
-        mayBeLost ? ends.stream().limit(1).toList() : own, WhySubject.Surroundings.NONE);
+        mayBeLost ? ends.stream().limit(1).toList() : own,
+        WhySubject.Surroundings.NONE);
   }
-
 }

@@ -48,13 +48,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests that why, lists, events and doctor agree with the lock table about who holds and who waits. */
+/**
+ * Tests that why, lists, events and doctor agree with the lock table about who holds and who waits.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 final class LockDiagnosticsTest {
   private static final long MOVED = 0x694d8e2f1a3b5c07L;
 
   @AutoClose private final TestCluster cluster = TestCluster.startWithoutLeader("n1");
-  private final InsightGrpc.InsightBlockingStub insight = InsightGrpc.newBlockingStub(cluster.sharedChannel("n1")).withDeadlineAfter(20, TimeUnit.SECONDS);
+  private final InsightGrpc.InsightBlockingStub insight =
+      InsightGrpc.newBlockingStub(cluster.sharedChannel("n1"))
+          .withDeadlineAfter(20, TimeUnit.SECONDS);
 
   private void start(int clusterVersion) {
     cluster.replicas().setClusterVersion(clusterVersion);
@@ -67,14 +71,20 @@ final class LockDiagnosticsTest {
   }
 
   private void grant(long leaseId, long ttlSeconds) {
-    LeaseCalls.grant(cluster.leases("n1").withInterceptors(ClientStream.header("leasehold-name", "c" + leaseId)), leaseId, ttlSeconds);
+    LeaseCalls.grant(
+        cluster.leases("n1").withInterceptors(ClientStream.header("leasehold-name", "c" + leaseId)),
+        leaseId,
+        ttlSeconds);
   }
 
   private final class LockStream extends ClientStream<LockRequests, LockResponses> {
     LockStream(AcquireRequest.Builder request) {
       super(true);
       LocksGrpc.newStub(cluster.sharedChannel("n1")).exchange(this);
-      write(LockRequests.newBuilder().addRequests(LockRequest.newBuilder().setAcquire(request)).build());
+      write(
+          LockRequests.newBuilder()
+              .addRequests(LockRequest.newBuilder().setAcquire(request))
+              .build());
     }
   }
 
@@ -83,13 +93,26 @@ final class LockDiagnosticsTest {
     if (cluster.replica("n1").leases().get(leaseId) == null) {
       grant(leaseId, 600);
     }
-    AcquireRequest.Builder request = AcquireRequest.newBuilder().setName(bytes(name)).setMode(mode).setLease(leaseId).setAttempt(1).setWaitMillis(-1);
-    request.setPermits(mode == Mode.PERMIT ? 1 : 0).setValue(bytes(mode == Mode.CANDIDATE ? "me" : ""));
+    AcquireRequest.Builder request =
+        AcquireRequest.newBuilder()
+            .setName(bytes(name))
+            .setMode(mode)
+            .setLease(leaseId)
+            .setAttempt(1)
+            .setWaitMillis(-1);
+    request
+        .setPermits(mode == Mode.PERMIT ? 1 : 0)
+        .setValue(bytes(mode == Mode.CANDIDATE ? "me" : ""));
     return new LockStream(request).next().getResponses(0).getStatus();
   }
 
   private void release(LockStatus status) {
-    LocksGrpc.newBlockingStub(cluster.sharedChannel("n1")).release(ReleaseRequest.newBuilder().setKey(status.getKey()).setToken(status.getToken()).build());
+    LocksGrpc.newBlockingStub(cluster.sharedChannel("n1"))
+        .release(
+            ReleaseRequest.newBuilder()
+                .setKey(status.getKey())
+                .setToken(status.getToken())
+                .build());
   }
 
   /** Writes a key as etcd's clients do, without a name. */
@@ -122,7 +145,13 @@ final class LockDiagnosticsTest {
 
   private List<Event> events(Event.Type... types) {
     List<Event> events = new ArrayList<>();
-    insight.events(EventsRequest.newBuilder().setAfter(EventPosition.getDefaultInstance()).addAllTypes(List.of(types)).setUntilNow(true).build())
+    insight
+        .events(
+            EventsRequest.newBuilder()
+                .setAfter(EventPosition.getDefaultInstance())
+                .addAllTypes(List.of(types))
+                .setUntilNow(true)
+                .build())
         .forEachRemaining(part -> events.addAll(part.getEventsList()));
     return events;
   }
@@ -143,14 +172,22 @@ final class LockDiagnosticsTest {
         String name = first + "-" + second;
         acquire(name, first, 1);
         boolean isHeld = acquire(name, second, 2).getState() == LockStatus.State.HELD;
-        String state = isHeld ? "HOLDING" : name.equals("PERMIT-PERMIT") ? "HOLDING_OR_WAITING" : "WAITING";
+        String state =
+            isHeld ? "HOLDING" : name.equals("PERMIT-PERMIT") ? "HOLDING_OR_WAITING" : "WAITING";
         HoldsResponse.Group group = list(HoldsRequest.newBuilder().setContains(name)).getGroups(0);
-        assertThat(states(why(name).getHoldsList())).as(name).containsExactly("1 HOLDING", "2 " + state).isEqualTo(states(group.getHoldsList()));
-        assertThat(why(name).getWaiting()).isEqualTo(group.getWaiting()).isEqualTo(state.equals("WAITING") ? 1 : 0);
+        assertThat(states(why(name).getHoldsList()))
+            .as(name)
+            .containsExactly("1 HOLDING", "2 " + state)
+            .isEqualTo(states(group.getHoldsList()));
+        assertThat(why(name).getWaiting())
+            .isEqualTo(group.getWaiting())
+            .isEqualTo(state.equals("WAITING") ? 1 : 0);
       }
     }
-    assertThat(why("EXCLUSIVE-READ").getSummary()).matches("c1 has held it since .*\\. 1 client is waiting\\.");
-    assertThat(why("PERMIT-PERMIT").getSummary()).endsWith("1 other client holds or is waiting for a permit.");
+    assertThat(why("EXCLUSIVE-READ").getSummary())
+        .matches("c1 has held it since .*\\. 1 client is waiting\\.");
+    assertThat(why("PERMIT-PERMIT").getSummary())
+        .endsWith("1 other client holds or is waiting for a permit.");
   }
 
   @Test
@@ -160,7 +197,9 @@ final class LockDiagnosticsTest {
     acquire("doc", Mode.EXCLUSIVE, 2);
     assertThat(events(Event.Type.ACQUIRED)).isEmpty();
     release(reader);
-    assertThat(events(Event.Type.ACQUIRED)).extracting(event -> event.getHold().getLeaseId()).containsExactly(2L);
+    assertThat(events(Event.Type.ACQUIRED))
+        .extracting(event -> event.getHold().getLeaseId())
+        .containsExactly(2L);
   }
 
   @Test
@@ -172,13 +211,22 @@ final class LockDiagnosticsTest {
     acquire("zoo", Mode.EXCLUSIVE, 1);
 
     assertThat(states(why("workers").getHoldsList())).containsExactly("1 HOLDING", "2 WAITING");
-    assertThat(why("workers").getSummary()).startsWith("c1 has been the leader since").endsWith("1 candidate is on standby. 1 other leased key under workers/ is not part of it.");
-    assertThat(insight.why(about("workers").setKind(HoldKind.SERVICE).build()).getHoldsList()).extracting(Hold::getLeaseId).containsExactly(9L);
+    assertThat(why("workers").getSummary())
+        .startsWith("c1 has been the leader since")
+        .endsWith(
+            "1 candidate is on standby. 1 other leased key under workers/ is not part of it.");
+    assertThat(insight.why(about("workers").setKind(HoldKind.SERVICE).build()).getHoldsList())
+        .extracting(Hold::getLeaseId)
+        .containsExactly(9L);
     assertThat(why("workers/7").getKind()).isEqualTo(HoldKind.SERVICE);
     HoldsResponse page = list(HoldsRequest.newBuilder().setLimit(1));
-    assertThat(page.getGroupsList()).extracting(group -> group.getKind() + " " + group.getCount()).containsExactly("ELECTION 2", "SERVICE 1");
+    assertThat(page.getGroupsList())
+        .extracting(group -> group.getKind() + " " + group.getCount())
+        .containsExactly("ELECTION 2", "SERVICE 1");
     assertThat(page.getMore()).isTrue();
-    assertThat(events(Event.Type.ACQUIRED)).extracting(event -> event.getName().toStringUtf8()).containsExactly("workers", "zoo");
+    assertThat(events(Event.Type.ACQUIRED))
+        .extracting(event -> event.getName().toStringUtf8())
+        .containsExactly("workers", "zoo");
   }
 
   @Test
@@ -195,8 +243,11 @@ final class LockDiagnosticsTest {
     assertThat(list(pool).getGroups(0).getKind()).isEqualTo(HoldKind.SERVICE);
     put("pool/7", "", 1);
     assertThat(acquire("pool", Mode.EXCLUSIVE, 2).getState()).isEqualTo(LockStatus.State.QUEUED);
-    assertThat(list(pool).getGroups(0).getHoldsList()).extracting(Hold::getIsInDoubt).containsExactly(true, false);
-    assertThat(why("pool").getSummary()).contains("The key pool/7 counts as part of pool", "move it out of pool/");
+    assertThat(list(pool).getGroups(0).getHoldsList())
+        .extracting(Hold::getIsInDoubt)
+        .containsExactly(true, false);
+    assertThat(why("pool").getSummary())
+        .contains("The key pool/7 counts as part of pool", "move it out of pool/");
   }
 
   @Test
@@ -210,14 +261,22 @@ final class LockDiagnosticsTest {
 
     WhyResponse blocked = why("sync");
     assertThat(states(blocked.getHoldsList())).containsExactly("2 WAITING");
-    assertThat(blocked.getSummary()).contains("Nobody holds it now.", "waits for the key sync/status", "etcd's lock recipe");
+    assertThat(blocked.getSummary())
+        .contains("Nobody holds it now.", "waits for the key sync/status", "etcd's lock recipe");
     assertThat(why("ours").hasBlocker()).isFalse();
-    assertThat(list(HoldsRequest.newBuilder()).getGroupsList()).extracting(group -> group.getWaiting() + " " + group.getBlocker().getKey().toStringUtf8()).containsExactly("0 ", "1 sync/status");
-    assertThat(events(Event.Type.ACQUIRED)).extracting(event -> event.getHold().getLeaseId()).doesNotContain(2L);
+    assertThat(list(HoldsRequest.newBuilder()).getGroupsList())
+        .extracting(group -> group.getWaiting() + " " + group.getBlocker().getKey().toStringUtf8())
+        .containsExactly("0 ", "1 sync/status");
+    assertThat(events(Event.Type.ACQUIRED))
+        .extracting(event -> event.getHold().getLeaseId())
+        .doesNotContain(2L);
     assertThat(insight.examine(ExamineRequest.getDefaultInstance()).getFindingsList())
         .filteredOn(finding -> finding.getText().contains("/status"))
         .singleElement()
-        .satisfies(finding -> assertThat(finding.getSeverity() + finding.getRemedy()).startsWith("PROBLEMmove that key out of sync/"));
+        .satisfies(
+            finding ->
+                assertThat(finding.getSeverity() + finding.getRemedy())
+                    .startsWith("PROBLEMmove that key out of sync/"));
 
     delete("sync/2");
     assertThat(history(why("sync"))).containsExactly("2 HOLDING_OR_WAITING", "1 HOLDING");
@@ -232,17 +291,20 @@ final class LockDiagnosticsTest {
     start(ClusterVersion.ONE_QUEUE - 1);
     put("sync/status", "done", 0);
     assertThat(acquire("sync", Mode.EXCLUSIVE, 1).getState()).isEqualTo(LockStatus.State.QUEUED);
-    assertThat(why("sync").getSummary()).contains("c1 waits for the key sync/status", "until all members run 0.7");
+    assertThat(why("sync").getSummary())
+        .contains("c1 waits for the key sync/status", "until all members run 0.7");
     acquire("doc", Mode.EXCLUSIVE, 1);
     acquire("doc", Mode.EXCLUSIVE, 2);
     assertThat(acquire("doc", Mode.WRITE, 3).getState()).isEqualTo(LockStatus.State.HELD);
-    assertThat(states(why("doc").getHoldsList())).containsExactly("1 HOLDING", "3 HOLDING", "2 WAITING");
+    assertThat(states(why("doc").getHoldsList()))
+        .containsExactly("1 HOLDING", "3 HOLDING", "2 WAITING");
     assertThat(why("doc").getSummary()).contains("do not exclude each other");
 
     cluster.replicas().setClusterVersion(ClusterVersion.ONE_QUEUE);
     await().until(() -> cluster.replica("n1").clusterVersion() == ClusterVersion.ONE_QUEUE);
     assertThat(states(why("sync").getHoldsList())).containsExactly("1 HOLDING");
-    assertThat(states(why("doc").getHoldsList())).containsExactly("1 HOLDING", "3 HOLDING", "2 WAITING");
+    assertThat(states(why("doc").getHoldsList()))
+        .containsExactly("1 HOLDING", "3 HOLDING", "2 WAITING");
   }
 
   @Test
@@ -256,8 +318,14 @@ final class LockDiagnosticsTest {
     long readerEnded = why("doc").getEnds(0).getMillis();
     assertThat(readerEnded).isGreaterThan(asked);
     assertThat(why("doc").getHolds(0).getAcquiredMillis()).isEqualTo(readerEnded);
-    assertThat(list(HoldsRequest.newBuilder()).getGroups(0).getHolds(0).getAcquiredMillis()).isEqualTo(readerEnded);
-    assertThat(list(HoldsRequest.newBuilder().setAfter(bytes("a"))).getGroups(0).getHolds(0).getAcquiredMillis()).isEqualTo(readerEnded);
+    assertThat(list(HoldsRequest.newBuilder()).getGroups(0).getHolds(0).getAcquiredMillis())
+        .isEqualTo(readerEnded);
+    assertThat(
+            list(HoldsRequest.newBuilder().setAfter(bytes("a")))
+                .getGroups(0)
+                .getHolds(0)
+                .getAcquiredMillis())
+        .isEqualTo(readerEnded);
     release(writer);
     assertThat(why("doc").getEnds(0).getHold().getAcquiredMillis()).isEqualTo(readerEnded);
   }
@@ -268,14 +336,18 @@ final class LockDiagnosticsTest {
     LockStatus holder = acquire("pool", Mode.PERMIT, 1);
     release(acquire("pool", Mode.PERMIT, 2));
     assertThat(history(why("pool"))).containsExactly("2 HOLDING_OR_WAITING");
-    assertThat(why("pool").getSummary()).startsWith("c2 left the queue at").contains("cannot tell whether it held a permit or only waited");
+    assertThat(why("pool").getSummary())
+        .startsWith("c2 left the queue at")
+        .contains("cannot tell whether it held a permit or only waited");
 
     acquire("pool", Mode.PERMIT, 3);
     long asked = why("pool").getHolds(1).getSinceMillis();
     await().until(() -> System.currentTimeMillis() > asked + 1);
     release(holder);
     assertThat(history(why("pool"))).containsExactly("1 HOLDING", "2 HOLDING_OR_WAITING");
-    assertThat(why("pool").getSummary()).as("it may have held a second permit before").contains("c3 holds it.");
+    assertThat(why("pool").getSummary())
+        .as("it may have held a second permit before")
+        .contains("c3 holds it.");
   }
 
   @Test
@@ -291,7 +363,10 @@ final class LockDiagnosticsTest {
     assertThat(search("night").hasExact()).isFalse();
     assertThat(search("held").hasExact()).isFalse();
     for (String text : List.of("GREEN", "10.0.0.9", "0000000000000003")) {
-      assertThat(search(text).getGroupsList()).as(text).extracting(group -> group.getMatch().getKey().toStringUtf8()).containsExactly("web/green");
+      assertThat(search(text).getGroupsList())
+          .as(text)
+          .extracting(group -> group.getMatch().getKey().toStringUtf8())
+          .containsExactly("web/green");
     }
     for (String text : List.of("abc", "0000000000000abc", "2748")) {
       assertThat(search(text).getGroups(0).getName().toStringUtf8()).isEqualTo("held");
@@ -326,7 +401,9 @@ final class LockDiagnosticsTest {
     assertThat(rest.getHoldsList()).hasSize(30).allMatch(hold -> hold.getSinceMillis() > 0);
     assertThat(rest.getHolds(0).getKey()).isEqualTo(bytes("web/host-100"));
     WhyResponse found = insight.why(about("web").setSearch("10.0.0.129").build());
-    assertThat(found.getHoldsList()).extracting(Hold::getKey).containsExactly(bytes("web/host-129"));
+    assertThat(found.getHoldsList())
+        .extracting(Hold::getKey)
+        .containsExactly(bytes("web/host-129"));
     assertThat(List.of(found.getMatching(), found.getCount())).containsExactly(1, 130);
   }
 
@@ -334,10 +411,20 @@ final class LockDiagnosticsTest {
   void aHolderThatRenewsOverHttpIsKnownToBeUnobserved() throws Exception {
     start();
     acquire("nightly", Mode.EXCLUSIVE, 1);
-    URI renew = URI.create("http://127.0.0.1:" + cluster.server("n1").clientPort() + "/v3/lease/keepalive");
-    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()
-        .send(HttpRequest.newBuilder(renew).timeout(Duration.ofSeconds(20)).POST(HttpRequest.BodyPublishers.ofString("{\"ID\":1}")).build(), HttpResponse.BodyHandlers.discarding());
-    assertThat(why("nightly").getHolds(0).getLastRenewal().getConnection()).isEqualTo(ConnectionState.UNOBSERVED);
+    assertThat(why("nightly").getSummary()).contains("cannot tell whether its process still runs");
+    URI renew =
+        URI.create("http://127.0.0.1:" + cluster.server("n1").clientPort() + "/v3/lease/keepalive");
+    HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .build()
+        .send(
+            HttpRequest.newBuilder(renew)
+                .timeout(Duration.ofSeconds(20))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"ID\":1}"))
+                .build(),
+            HttpResponse.BodyHandlers.discarding());
+    assertThat(why("nightly").getHolds(0).getLastRenewal().getConnection())
+        .isEqualTo(ConnectionState.UNOBSERVED);
     assertThat(why("nightly").getSummary()).contains("cannot observe its connection");
 
     KeepAliveClient.open(cluster.channel("n1")).renew(1);
@@ -349,7 +436,9 @@ final class LockDiagnosticsTest {
     start();
     grant(1, 2);
     acquire("nightly", Mode.EXCLUSIVE, 1);
-    LocksGrpc.newBlockingStub(cluster.sharedChannel("n1")).handOver(HandOverRequest.newBuilder().setName(bytes("nightly")).setWithinMillis(1).build());
+    LocksGrpc.newBlockingStub(cluster.sharedChannel("n1"))
+        .handOver(
+            HandOverRequest.newBuilder().setName(bytes("nightly")).setWithinMillis(1).build());
     await().until(() -> why("nightly").getHolds(0).getMissedHandOver());
     await().until(() -> why("nightly").getEndsCount() == 1);
     assertThat(why("nightly").getEnds(0).getHold().getMissedHandOver()).isTrue();

@@ -55,7 +55,9 @@ final class HoldsQueryTest {
   private final ReplicatedState replica = cluster.replica("n1");
   private final NameCountCache counts = new NameCountCache(replica, () -> millis * 1_000_000);
   private final HoldsQuery lister = new HoldsQuery(replica, counts, () -> millis);
-  private final Visibility all = new Visibility(new AccessChecker(() -> AuthState.INITIAL, replica.leases()), Caller.current());
+  private final Visibility all =
+      new Visibility(
+          new AccessChecker(() -> AuthState.INITIAL, replica.leases()), Caller.current());
 
   /** Counts the rows that are read. */
   private final class CountingView extends FakeKeyReadTransaction {
@@ -116,8 +118,16 @@ final class HoldsQueryTest {
 
   /** Sends the requests of the console's first page that read keys. */
   private HoldsResponse firstPage(Visibility visibility) {
-    new PartitionsQuery(replica, new CountingView(), visibility).answer(PartitionsRequest.newBuilder().setFromCount(true).build(), counts);
-    HoldsRequest request = HoldsRequest.newBuilder().setOrder(HoldsRequest.Order.BY_WAITERS).setLimit(50).setWithTotals(true).setWithoutPartitions(true).setWithAcquired(true).build();
+    new PartitionsQuery(replica, new CountingView(), visibility)
+        .answer(PartitionsRequest.newBuilder().setFromCount(true).build(), counts);
+    HoldsRequest request =
+        HoldsRequest.newBuilder()
+            .setOrder(HoldsRequest.Order.BY_WAITERS)
+            .setLimit(50)
+            .setWithTotals(true)
+            .setWithoutPartitions(true)
+            .setWithAcquired(true)
+            .build();
     return lister.list(new CountingView(), visibility, request).build();
   }
 
@@ -203,7 +213,8 @@ final class HoldsQueryTest {
     lock(0, 3000, 0);
     assertThat(firstPage(all).getTotalsList()).hasSize(1);
     new Users(cluster).enable();
-    Visibility stranger = new Visibility(new AccessChecker(replica::auth, replica.leases()), Caller.current());
+    Visibility stranger =
+        new Visibility(new AccessChecker(replica::auth, replica.leases()), Caller.current());
     assertThat(firstPage(stranger).getTotalsList()).isEmpty();
   }
 
@@ -212,7 +223,8 @@ final class HoldsQueryTest {
     lock(0, 100, 0);
     put("pool/a", 0xa);
     put("pool/b-1", 0xb);
-    assertThat(listAll(HoldsRequest.newBuilder().setLimit(1).setKind(HoldKind.SEMAPHORE))).containsExactly(Map.entry("pool", 2));
+    assertThat(listAll(HoldsRequest.newBuilder().setLimit(1).setKind(HoldKind.SEMAPHORE)))
+        .containsExactly(Map.entry("pool", 2));
   }
 
   private void lock(int from, int to, int plainKeysEach) {
@@ -285,8 +297,19 @@ final class HoldsQueryTest {
 
   private static long succession(EndedKeys past, long id, long token) {
     ByteArray name = ByteArray.utf8("lock" + id);
-    LeasedKey holder = new LeasedKey(1, Holder.UNKNOWN, new Attachment(name.plus("/1"), token, 1, ByteArray.EMPTY));
-    return past.olderEnds(Map.of(name, holder), WaitRule.ONE_QUEUE, true).getOrDefault(name, Map.of()).getOrDefault(LockKey.Kind.EXCLUSIVE, 0L);
+    LeasedKey holder =
+        new LeasedKey(
+            1, Holder.UNKNOWN, new Attachment(name.plus("/1"), token, 1, ByteArray.EMPTY));
+    return past.olderEnds(Map.of(name, holder), WaitRule.ONE_QUEUE, true)
+        .getOrDefault(name, Map.of())
+        .getOrDefault(LockKey.Kind.EXCLUSIVE, 0L);
+  }
+
+  @Test
+  void aFilterByNameReadsNoRecordsOfOtherNames() {
+    lock(0, 1000, 0);
+    assertThat(listAll(HoldsRequest.newBuilder().setContains("0777"))).hasSize(1);
+    assertThat(rows).isLessThan(1100);
   }
 
   @Test

@@ -12,7 +12,8 @@ final class KeyRoleTest {
   private static final long LEASE = 0x3f20;
 
   private static String of(String key, String value) {
-    KeyRole role = KeyRole.ofRecord(LEASE, new Attachment(ByteArray.utf8(key), 1, 1, ByteArray.utf8(value)));
+    KeyRole role =
+        KeyRole.ofRecord(LEASE, new Attachment(ByteArray.utf8(key), 1, 1, ByteArray.utf8(value)));
     return role(role.kind(), new String(role.name().array(), StandardCharsets.UTF_8));
   }
 

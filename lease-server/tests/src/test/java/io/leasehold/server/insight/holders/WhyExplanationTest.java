@@ -61,10 +61,21 @@ final class WhyExplanationTest {
     HoldHistory history = new HoldHistory(WaitRule.ONE_QUEUE, ends, false);
     List<LeasedKey> queue = new ArrayList<>();
     for (LeasedKey key : keys) {
-      queue.add(queue.isEmpty() ? key.in(Hold.State.HOLDING, history.acquiredMillis(key)) : key.in(Hold.State.WAITING, 0));
+      queue.add(
+          queue.isEmpty()
+              ? key.in(Hold.State.HOLDING, history.acquiredMillis(key))
+              : key.in(Hold.State.WAITING, 0));
     }
     WhySubject found =
-        new WhySubject("nightly", "nightly", kind, false, WhySubject.Coverage.COMPLETE, queue, ends, WhySubject.Surroundings.NONE);
+        new WhySubject(
+            "nightly",
+            "nightly",
+            kind,
+            false,
+            WhySubject.Coverage.COMPLETE,
+            queue,
+            ends,
+            WhySubject.Surroundings.NONE);
     return new WhyExplanation(found, seen, 90_000, remainingMillis, NIGHT + 60_000, ZoneOffset.UTC);
   }
 
