@@ -196,10 +196,11 @@ final class LockDiagnosticsTest {
     LockStatus reader = acquire("doc", Mode.READ, 1);
     acquire("doc", Mode.EXCLUSIVE, 2);
     assertThat(events(Event.Type.ACQUIRED)).isEmpty();
+    grant(3, 600);
     release(reader);
-    assertThat(events(Event.Type.ACQUIRED))
-        .extracting(event -> event.getHold().getLeaseId())
-        .containsExactly(2L);
+    assertThat(events(Event.Type.LEASE_GRANTED, Event.Type.ACQUIRED))
+        .extracting(event -> event.getType() + " " + event.getHold().getLeaseId())
+        .endsWith("LEASE_GRANTED 3", "ACQUIRED 2");
   }
 
   @Test
