@@ -48,6 +48,12 @@ final class NamespaceTest {
     assertThat(result.err()).contains("LEASE_CLIENT_NAMESPACE", "Write \"staging/job\"");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"del staging/a --from-key", "get staging/a t", "watch staging/a t"})
+  void aRangeThatLeavesTheNamespaceIsRefused(String line) throws Exception {
+    assertThat(run("staging/", line).err()).contains("End it with \"staging0\"");
+  }
+
   @Test
   void aNameInsideTheNamespaceIsSentAsItIs() throws Exception {
     List<String> names = new CopyOnWriteArrayList<>();

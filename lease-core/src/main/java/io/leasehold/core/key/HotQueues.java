@@ -1,5 +1,7 @@
 package io.leasehold.core.key;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -95,21 +97,20 @@ public final class HotQueues implements RangeView {
   }
 
   /**
-   * Returns the oldest rivals that lie directly under a lock's name, in order and possibly without
-   * their values.
+   * Returns the oldest keys for which a request waits, in order and possibly without their values.
    */
   public List<VersionedKeyValue> oldest(QueueRule rule, int most) {
     KeyQueue queue = load(rule.prefix(), false, bytesMax / UNOBSERVED_SHARE);
     if (queue.hasKeys()) {
-      return queue.oldest(most);
+      return queue.oldest(rule, most);
     }
     TreeSet<VersionedKeyValue> found = new TreeSet<>(KeyQueue.BY_AGE);
     scan(
         rule.prefix(),
         false,
         one -> {
-          if (Rivalry.folderOf(rule.name(), one.key()) == LockKey.Kind.EXCLUSIVE
-              && ofLocks.inQueue(rule.name(), one) != null) {
+          LockKey rival = ofLocks.inQueue(rule.name(), one);
+          if (rival != null && ofLocks.permitsTaken(rule, rival.kind()) > 0) {
             found.add(one.withoutValue());
           }
           return found.size() <= most || found.pollLast() != null;
@@ -122,7 +123,8 @@ public final class HotQueues implements RangeView {
    * none, or if the queue is too long to be kept.
    */
   public @Nullable ByteArray olderInDoubt(QueueRule rule, long createRevision) {
-    VersionedKeyValue oldest = toObserve(rule).oldestInDoubt();
+    VersionedKeyValue oldest =
+        load(rule.prefix(), rule.isNested(), bytesMax / UNOBSERVED_SHARE).oldestInDoubt();
     return oldest != null && oldest.createRevision() < createRevision ? oldest.key() : null;
   }
 
@@ -131,9 +133,7 @@ public final class HotQueues implements RangeView {
     Rivalry rivalry = rivalry(rule.isNested());
     long[] taken = {0};
     long[] seenBytes = {0};
-    scan(
-        rule.prefix(),
-        rule.isNested(),
+    KeyView.Visitor<VersionedKeyValue> count =
         one -> {
           LockKey rival = rivalry.inQueue(rule.name(), one);
           if (rival != null) {
@@ -144,7 +144,18 @@ public final class HotQueues implements RangeView {
                     : 0;
           }
           return taken[0] < rule.permits();
-        });
+        };
+    if (rule.mode() == QueueRule.Mode.READ) {
+      // Readers may be many, and none of them is in another's way.
+      KeyBounds all = KeyBounds.prefix(rule.prefix());
+      KeyBounds readers = KeyBounds.prefix(rule.name().plus(LockKey.READERS + "/"));
+      store.pending().forEach(new KeyBounds(all.first(), readers.first()), revision(), count);
+      store
+          .pending()
+          .forEach(new KeyBounds(requireNonNull(readers.end()), all.end()), revision(), count);
+      return taken[0] < rule.permits();
+    }
+    scan(rule.prefix(), rule.isNested(), count);
     boolean isAdmitted = taken[0] < rule.permits();
     boolean isShort = isAdmitted && seenBytes[0] < bytesMax / UNOBSERVED_SHARE / 2;
     // Its observers load it again, which must succeed, or they would do so for ever.

@@ -6,12 +6,10 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,8 +74,9 @@ public final class KeyQueue {
   }
 
   /**
-   * Keeps this queue in memory, and runs the observer when a key leaves it or it is dropped all the
-   * same. That is before the change is committed, so the observer must only take a note.
+   * Keeps this queue in memory, and runs the observer when a key leaves it, a key in doubt joins
+   * it, or it is dropped all the same. That is before the change is committed, so the observer must
+   * only take a note.
    */
   public void observe(Runnable observer) {
     observers.add(observer);
@@ -134,11 +133,11 @@ public final class KeyQueue {
     return byKey.get(key);
   }
 
-  /** Returns the oldest keys that lie directly under the name. */
-  List<VersionedKeyValue> oldest(int most) {
-    return Stream.of(Kind.EXCLUSIVE, Kind.PERMIT)
+  /** Returns the oldest keys for which a request waits. */
+  List<VersionedKeyValue> oldest(QueueRule rule, int most) {
+    return byAge.keySet().stream()
+        .filter(kind -> rivalry.permitsTaken(rule, kind) > 0)
         .map(byAge::get)
-        .filter(Objects::nonNull)
         .flatMap(keys -> keys.stream().limit(most))
         .sorted(BY_AGE)
         .limit(most)
@@ -176,6 +175,7 @@ public final class KeyQueue {
     byAge.computeIfAbsent(rival.kind(), kind -> new TreeSet<>(BY_AGE)).add(kept);
     if (rival.isInDoubt()) {
       inDoubt.add(kept);
+      observers.forEach(Runnable::run);
     }
     keyBytes += AnswerBudget.sizeOf(kept);
   }

@@ -223,6 +223,11 @@ public final class KeySpace {
     store.pending().forEachAttachment(leaseId, visitor);
   }
 
+  /** As {@link KeyStore#forEachLeasedKey}. */
+  public void forEachLeasedKey(BiConsumer<Long, ByteArray> visitor) {
+    store.forEachLeasedKey(visitor);
+  }
+
   /** Records a later attempt for the key of a lock, without a new revision. */
   public void touch(VersionedKeyValue own, long byAttempt, boolean followed) {
     Attachment known = store.attachment(own.leaseId(), own.key());

@@ -1,6 +1,7 @@
 package io.leasehold.core.key;
 
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -88,6 +89,11 @@ public interface KeyStore {
    * once, when the state is opened: there are no uncommitted writes then.
    */
   void forEachLeaseWithKeys(LongConsumer visitor);
+
+  /**
+   * Visits each key that is attached to a lease, and maybe some that were, in no particular order.
+   */
+  void forEachLeasedKey(BiConsumer<Long, ByteArray> visitor);
 
   /** Returns the last stored hash; 0 if there is none. */
   long keysHash();

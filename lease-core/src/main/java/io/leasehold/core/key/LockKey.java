@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +110,15 @@ public record LockKey(ByteArray name, Kind kind, boolean isInDoubt) {
       length -= WRITERS.length();
     }
     return new LockKey(ByteArray.wrap(Arrays.copyOf(key.array(), length)), kind, isInDoubt);
+  }
+
+  /** Returns whether the name is that of another lock's folder of readers or writers. */
+  public boolean hasNameOfFolder() {
+    return Stream.of(READERS, WRITERS)
+        .anyMatch(
+            folder ->
+                name.length() > folder.length()
+                    && name.hasBetween(name.length() - folder.length(), name.length(), folder));
   }
 
   /**

@@ -44,7 +44,8 @@ final class HandOvers {
       return refused(HandOverResult.NOT_HELD);
     }
     VersionedKeyValue holder = queue.get(0);
-    if (waitsForReadWriteLock(ask, holder)) {
+    if (ask.rule().isOfReadWriteLock(holder.key())
+        || !locks.admits(ask.rule(), holder.createRevision())) {
       return refused(HandOverResult.NOT_HELD);
     } else if (ask.token() != 0
         && (ask.token() != holder.createRevision() || ask.leaseId() != holder.leaseId())) {
@@ -73,10 +74,6 @@ final class HandOvers {
         holder,
         ahead,
         () -> record(holder, ask.reason(), by, next.key(), millis, ask.withinMillis()));
-  }
-
-  private boolean waitsForReadWriteLock(Command.HandOver ask, VersionedKeyValue oldest) {
-    return !locks.admits(ask.rule(), oldest.createRevision());
   }
 
   private Outcome byPriority(

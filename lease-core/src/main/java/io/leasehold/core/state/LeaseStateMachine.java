@@ -92,7 +92,7 @@ public final class LeaseStateMachine {
     this.releases = new RecentReleases(store);
     this.notes = new LockNotes(store, leases);
     keys.observeDetachments(notes::remove);
-    EarlierHolders earlierHolders = new EarlierHolders(keys, leases, notes);
+    EarlierHolders earlierHolders = new EarlierHolders(keys, notes);
     this.cluster = new ClusterFacts(store, keys, recorder, earlierHolders);
     this.leaseCommands =
         new LeaseCommands(

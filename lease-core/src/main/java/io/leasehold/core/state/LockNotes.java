@@ -6,8 +6,6 @@ import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -29,7 +27,7 @@ public final class LockNotes {
           Comparator.comparingLong(LockNotes::deadlineOf)
               .thenComparingLong(LockNote::leaseId)
               .thenComparing(LockNote::key));
-  private final Map<ByteArray, Set<ByteArray>> fronts = new HashMap<>();
+  private final EarlierPlaces earlierPlaces = new EarlierPlaces();
   private long hash;
   private Set<LockNote> asked = new LinkedHashSet<>();
 
@@ -48,9 +46,9 @@ public final class LockNotes {
     return of(own.leaseId(), own.key());
   }
 
-  /** Returns the keys at the front of a name's queue, in no order. Apply thread. */
-  Set<ByteArray> frontOf(ByteArray name) {
-    return fronts.getOrDefault(name, Set.of());
+  /** Apply thread. */
+  EarlierPlaces earlierPlaces() {
+    return earlierPlaces;
   }
 
   /**
@@ -78,9 +76,8 @@ public final class LockNotes {
     hash -= RecordHash.of(former);
     asked.remove(former);
     byDeadline.remove(former);
-    Set<ByteArray> front = fronts.get(former.frontOf());
-    if (front != null && front.remove(former.key()) && front.isEmpty()) {
-      fronts.remove(former.frontOf());
+    if (former.earlier() != null) {
+      earlierPlaces.remove(former.earlier());
     }
   }
 
@@ -92,7 +89,7 @@ public final class LockNotes {
   void reload() {
     byLease.clear();
     byDeadline.clear();
-    fronts.clear();
+    earlierPlaces.clear();
     asked.clear();
     hash = 0;
     store.forEachLockNote(this::remember);
@@ -112,8 +109,8 @@ public final class LockNotes {
       forget(former);
     }
     hash += RecordHash.of(note);
-    if (!note.frontOf().isEmpty()) {
-      fronts.computeIfAbsent(note.frontOf(), name -> new HashSet<>()).add(note.key());
+    if (note.earlier() != null) {
+      earlierPlaces.add(note.earlier());
     }
     if (note.request() != null) {
       asked.add(note);

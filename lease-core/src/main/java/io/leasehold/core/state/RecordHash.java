@@ -105,7 +105,10 @@ final class RecordHash {
         spread(
             spread(spread(note.leaseId() ^ 0x6e6f7465L) ^ note.key().hashCode()) ^ note.priority());
     h = spread(h ^ note.firstToken());
-    h = note.frontOf().isEmpty() ? h : spread(h ^ note.frontOf().hashCode());
+    LockNote.EarlierPlace earlier = note.earlier();
+    if (earlier != null) {
+      h = spread(spread(h ^ earlier.name().hashCode()) ^ earlier.permitsTaken());
+    }
     HandOverRecord request = note.request();
     return request == null
         ? h

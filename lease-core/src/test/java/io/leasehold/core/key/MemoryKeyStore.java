@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,11 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
   @Override
   public void detachAll(long leaseId) {
     attached.remove(leaseId);
+  }
+
+  @Override
+  public void forEachLeasedKey(BiConsumer<Long, ByteArray> visitor) {
+    attached.forEach((leaseId, keys) -> keys.keySet().forEach(key -> visitor.accept(leaseId, key)));
   }
 
   @Override

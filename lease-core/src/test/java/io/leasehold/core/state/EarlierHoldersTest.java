@@ -87,6 +87,34 @@ class EarlierHoldersTest {
   }
 
   @Test
+  void aPermitThatWaitsIsNotGrantedBesideAnotherKind() {
+    Claim first = join(Mode.EXCLUSIVE);
+    Claim second = join(Mode.EXCLUSIVE);
+    Claim permit = join(Mode.PERMIT);
+
+    raiseVersionAndRestart();
+
+    assertThat(ask(permit)).isEqualTo(QUEUED);
+    leave(first);
+    assertThat(List.of(ask(second), ask(permit))).containsExactly(HELD, QUEUED);
+  }
+
+  @Test
+  void aWriterThatWaitsAheadOfTheChosenWaiterPreventsAHandOver() {
+    raiseVersionAndRestart();
+    Claim holder = join(Mode.EXCLUSIVE);
+    long token = machine.revision();
+    var unused = List.of(join(Mode.WRITE), join(Mode.EXCLUSIVE));
+
+    Outcome outcome =
+        machine.apply(
+            1, new Command.HandOver(NAME, holder.lease, token, machine.revision(), "", 0));
+
+    assertThat(((Outcome.HandOverDecided) outcome).result())
+        .isEqualTo(Outcome.HandOverResult.WAITER_AHEAD);
+  }
+
+  @Test
   void aKeyOfTheUserBlocksALockUntilTheVersionRises() {
     TxnOp put = new TxnOp.Put(NAME.plus("/status"), ByteArray.EMPTY, 0, false, false, false);
     machine.apply(1, new Command.Transact(Transaction.of(put)));
@@ -125,7 +153,7 @@ class EarlierHoldersTest {
     }
     List<Claim> holders = new ArrayList<>(holders(queue));
     raiseVersionAndRestart();
-    long lastEarlierLease = lastLease;
+    List<Claim> earlier = List.copyOf(holders);
     for (int i = 0; i < 3; i++) {
       queue.add(join(Mode.values()[random.nextInt(4)]));
     }
@@ -135,11 +163,18 @@ class EarlierHoldersTest {
       assertThat(now).isNotEmpty().containsAll(holders.isEmpty() ? now : holders);
       assertThat(now).filteredOn(one -> one.rule.mode() == Mode.PERMIT).hasSizeLessThan(3);
       for (Claim next : now) {
-        boolean isEarlierPermit = next.rule.mode() == Mode.PERMIT && next.lease <= lastEarlierLease;
-        if (!holders.contains(next) && !isEarlierPermit) {
-          boolean isShared = next.rule.mode() == Mode.READ || next.rule.mode() == Mode.PERMIT;
-          assertThat(now)
-              .allMatch(one -> one.equals(next) || (isShared && one.rule.equals(next.rule)));
+        boolean isShared = next.rule.mode() == Mode.READ || next.rule.mode() == Mode.PERMIT;
+        for (Claim other : holders.contains(next) ? List.<Claim>of() : now) {
+          boolean isYoungerEarlierPermit =
+              other.rule.mode() == Mode.PERMIT
+                  && other.lease > next.lease
+                  && earlier.contains(other);
+          assertThat(
+                  other.equals(next)
+                      || (isShared && other.rule.equals(next.rule))
+                      || isYoungerEarlierPermit)
+              .as("%s is granted beside %s", next, other)
+              .isTrue();
         }
       }
       holders = new ArrayList<>(now);

@@ -53,6 +53,7 @@ final class Acquisition {
   private volatile @Nullable Future<?> timeLimit;
   private volatile boolean isAbandoned;
   private volatile boolean hasWarned;
+  private volatile @Nullable ByteArray keyInDoubt;
 
   Acquisition(
       LockContext context,
@@ -123,7 +124,7 @@ final class Acquisition {
     } else if (lock.state() == LockState.HELD) {
       held(lock, lock.revision());
     } else if (lock.state() != LockState.QUEUED) {
-      answer.send(status(lock, lock.state()), lock.revision());
+      answer.send(refusal(lock, lock.state()), lock.revision());
     } else if (waitMillis == 0) {
       leave(lock);
     } else {
@@ -157,20 +158,23 @@ final class Acquisition {
       if (stream != null) {
         stream.track(claim);
       }
-      warnOfKeyInDoubt(claim);
     }
   }
 
-  private void warnOfKeyInDoubt(Waiting claim) {
-    ByteArray ahead = context.locks().queues().olderInDoubt(command.rule(), claim.token);
-    if (ahead != null) {
-      KeyBounds bounds = KeyBounds.single(ahead);
-      boolean isReadable = context.keysOf().apply(caller).readRefusal(bounds) == null;
-      warn(
-          claim,
-          (isReadable ? "the key " + ahead : "a key that you may not read")
-              + " is ahead of it, which may not be a lock's. If it is not, give it another name");
-    }
+  /** Tells a caller that gives up what a waiter would be told. Apply thread. */
+  private LockStatus.Builder refusal(Outcome.LockDecided lock, LockState state) {
+    ByteArray older =
+        state == LockState.NOT_ACQUIRED
+            ? context.locks().queues().olderInDoubt(command.rule(), Long.MAX_VALUE)
+            : null;
+    return status(lock, state).setWarning(older == null ? "" : describeKeyInDoubt(older));
+  }
+
+  private String describeKeyInDoubt(ByteArray older) {
+    boolean isReadable =
+        context.keysOf().apply(caller).readRefusal(KeyBounds.single(older)) == null;
+    return (isReadable ? "the key " + older : "a key that you may not read")
+        + " is ahead of it, which may not be a lock's. If it is not, give it another name";
   }
 
   private void priorityPostponed(String cause) {
@@ -215,7 +219,7 @@ final class Acquisition {
             new Command.Release(key, lock.token(), lock.attempt(), 0),
             left ->
                 answer.send(
-                    status(
+                    refusal(
                         lock,
                         left.state() == LockState.SUPERSEDED
                             ? left.state()
@@ -285,6 +289,14 @@ final class Acquisition {
       }
       long revision = steppedBack.createRevision();
       await(new Outcome.LockDecided(LockState.QUEUED, revision, lock.attempt(), false, revision));
+    }
+
+    @Override
+    void behindKeyInDoubt(ByteArray older) {
+      if (!older.equals(keyInDoubt)) {
+        keyInDoubt = older;
+        warn(this, describeKeyInDoubt(older));
+      }
     }
 
     @Override

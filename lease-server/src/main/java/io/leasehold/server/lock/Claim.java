@@ -59,6 +59,9 @@ abstract class Claim {
    */
   void queueChanged() {}
 
+  /** An older key in the queue may not be a lock's. Possibly repeated; the claim stays. */
+  void behindKeyInDoubt(ByteArray older) {}
+
   /** The holder is asked to hand over, possibly not for the first time. The claim stays. */
   void asked(HandOverRecord request) {}
 

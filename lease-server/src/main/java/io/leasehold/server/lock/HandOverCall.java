@@ -223,7 +223,7 @@ final class HandOverCall {
                   : "token " + response.getToken() + " no longer holds the lock";
           case NO_SUCH_WAITER -> "the waiter has just left its place in the queue";
           case WAITER_AHEAD ->
-              "a client ahead cannot step back: it uses etcd's recipe, or this is a semaphore";
+              "a client ahead cannot step back: it uses etcd's recipe, or waits for a permit or a read-write lock";
           case TOO_MANY_AHEAD -> "too many waiters are ahead, or their values are too large";
           case NOT_TOLD -> "the holder's client cannot be told, so it cannot be given a deadline";
         };

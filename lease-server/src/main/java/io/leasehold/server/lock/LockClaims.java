@@ -8,6 +8,7 @@ import io.leasehold.core.key.HotQueues;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyQueue;
+import io.leasehold.core.key.LockKey;
 import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayList;
@@ -142,7 +143,15 @@ public final class LockClaims implements KeyListener {
       waiters.withPriority.add(claim);
     }
     waiters.observe();
+    tellOfKeyInDoubt(claim, rule);
     return true;
+  }
+
+  private void tellOfKeyInDoubt(Claim claim, QueueRule rule) {
+    ByteArray older = queues.olderInDoubt(rule, claim.token);
+    if (older != null) {
+      claim.behindKeyInDoubt(older);
+    }
   }
 
   /**
@@ -277,10 +286,7 @@ public final class LockClaims implements KeyListener {
     for (int i = 0; i < events.size() && !byKey.isEmpty(); i++) {
       VersionedKeyValue now = events.get(i) instanceof KeyEvent.Put put ? put.keyValue() : null;
       for (Claim claim : claimsOf(events.get(i).key())) {
-        // A key that has lost its lease keeps nobody waiting, so it holds nothing.
-        if (now != null
-            && now.createRevision() == claim.token
-            && (now.leaseId() != 0 || claim.leaseId == 0)) {
+        if (now != null && now.createRevision() == claim.token && !hasLeftItsQueue(claim, now)) {
           claim.leaseId = now.leaseId();
         } else if (revision > claim.token) {
           end(claim);
@@ -288,6 +294,13 @@ public final class LockClaims implements KeyListener {
       }
     }
     decideChanged();
+  }
+
+  /** A key that has become an ordinary one keeps nobody waiting, so it holds nothing. */
+  private static boolean hasLeftItsQueue(Claim claim, VersionedKeyValue now) {
+    return now.leaseId() != claim.leaseId
+        && LockKey.of(claim.key, claim.leaseId, ByteArray.EMPTY, false) != null
+        && LockKey.of(now) == null;
   }
 
   @Override
@@ -368,6 +381,9 @@ public final class LockClaims implements KeyListener {
       } else if (remove(first)) {
         admit(first, own);
       }
+    }
+    if (!waiters.claims.isEmpty() && queues.olderInDoubt(waiters.rule, Long.MAX_VALUE) != null) {
+      List.copyOf(waiters.claims).forEach(claim -> tellOfKeyInDoubt(claim, waiters.rule));
     }
     if (!waiters.withPriority.isEmpty()) {
       Collections.min(waiters.withPriority, BEST_FIRST).queueChanged();

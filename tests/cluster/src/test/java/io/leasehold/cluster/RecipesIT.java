@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.leasehold.client.DistributedLock;
-import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Session;
 import io.leasehold.harness.ChildProcess;
@@ -20,7 +18,6 @@ import io.leasehold.harness.LoopbackCluster;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;

@@ -10,6 +10,7 @@ import io.leasehold.cli.output.Printer;
 import io.leasehold.cli.output.SimplePrinter;
 import io.leasehold.cli.output.TablePrinter;
 import io.leasehold.cli.time.Clocks;
+import io.leasehold.cli.wire.ClientWarnings;
 import io.leasehold.cli.wire.EndpointList;
 import io.leasehold.cli.wire.FailoverClient;
 import io.leasehold.cli.wire.StartingMembers;
@@ -157,7 +158,7 @@ public final class Invocation implements AutoCloseable {
 
   /** Runs a command, and adds to the failure of a request what the user can do about it. */
   public int run(CliCommand command) throws InterruptedException {
-    namespace().check(command.name(), flags.arguments());
+    namespace().check(command.name(), flags);
     try {
       return command.action().run(this);
     } catch (WireException | LeaseholdException e) {
@@ -230,6 +231,7 @@ public final class Invocation implements AutoCloseable {
 
   /** Returns a separate client for operations that depend on a lease. */
   LeaseClient client() {
+    ClientWarnings.sendTo(this::note);
     WireSettings settings = settings();
     LeaseClient.Builder builder =
         LeaseClient.builder(settings.endpoints().toArray(new String[0]))

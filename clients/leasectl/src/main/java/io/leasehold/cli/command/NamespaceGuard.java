@@ -1,6 +1,8 @@
 package io.leasehold.cli.command;
 
 import com.google.protobuf.ByteString;
+import io.leasehold.cli.command.KeyRequests.Range;
+import io.leasehold.cli.flag.Flags;
 import io.leasehold.cli.output.GoText;
 import io.leasehold.cli.process.RawText;
 import java.util.List;
@@ -19,19 +21,35 @@ record NamespaceGuard(String namespace) {
 
   /** The commands whose first argument is a name or a key. */
   private static final Set<String> NAMING =
-      Set.of("lock", "elect", "hand-over", "register", "partitions", "why", "put", "get", "del");
+      Set.of("lock", "elect", "hand-over", "register", "partitions", "why", "put");
 
   static NamespaceGuard of(Map<String, String> environment) {
     return new NamespaceGuard(environment.getOrDefault(VARIABLE, ""));
   }
 
-  void check(String command, List<String> arguments) {
-    if (NAMING.contains(command) && !arguments.isEmpty()) {
+  void check(String command, Flags flags) {
+    List<String> arguments = flags.arguments();
+    if (!namespace.isEmpty() && (command.equals("get") || command.equals("del"))) {
+      check(Range.of(command, flags, arguments));
+    } else if (NAMING.contains(command) && !arguments.isEmpty()) {
       String name = arguments.get(0);
       boolean isLeaseId = command.equals("why") && name.matches("[0-9a-fA-F]{12,16}");
       if (!isLeaseId) {
         check(RawText.bytes(name));
       }
+    }
+  }
+
+  void check(Range range) {
+    check(range.from());
+    ByteString last = Range.prefix(RawText.bytes(namespace)).end();
+    boolean hasEnd = !range.end().equals(Range.prefix(ByteString.EMPTY).end());
+    if (!namespace.isEmpty()
+        && (!hasEnd
+            || ByteString.unsignedLexicographicalComparator().compare(range.end(), last) > 0)) {
+      throw CommandException.badArguments(
+          "the range ends outside the namespace of %s. End it with %s, or unset the variable"
+              .formatted(VARIABLE, GoText.quoted(last)));
     }
   }
 

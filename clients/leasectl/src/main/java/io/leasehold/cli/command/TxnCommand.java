@@ -7,6 +7,7 @@ import io.leasehold.api.etcdserverpb.Compare.CompareTarget;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
+import io.leasehold.cli.command.KeyRequests.Range;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.flag.FlagException;
 import io.leasehold.cli.flag.Flags;
@@ -56,17 +57,20 @@ final class TxnCommand {
     part(in).forEach(line -> request.addFailure(operation(line)));
     request.getCompareList().forEach(compare -> call.namespace().check(compare.getKey()));
     Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
-        .forEach(operation -> call.namespace().check(keyOf(operation)));
+        .forEach(operation -> call.namespace().check(rangeOf(operation)));
     call.print(call.printer().transaction(call.change(KVGrpc.getTxnMethod(), request.build())));
   }
 
-  private static ByteString keyOf(RequestOp operation) {
+  private static Range rangeOf(RequestOp operation) {
     if (operation.hasRequestPut()) {
-      return operation.getRequestPut().getKey();
+      return new Range(operation.getRequestPut().getKey(), ByteString.EMPTY);
+    } else if (operation.hasRequestRange()) {
+      return new Range(
+          operation.getRequestRange().getKey(), operation.getRequestRange().getRangeEnd());
     }
-    return operation.hasRequestRange()
-        ? operation.getRequestRange().getKey()
-        : operation.getRequestDeleteRange().getKey();
+    return new Range(
+        operation.getRequestDeleteRange().getKey(),
+        operation.getRequestDeleteRange().getRangeEnd());
   }
 
   private static void prompt(Invocation call, boolean isAsking, String part) {

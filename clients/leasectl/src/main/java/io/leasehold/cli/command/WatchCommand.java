@@ -99,9 +99,9 @@ final class WatchCommand {
       throw CommandException.badArguments("bad number of arguments");
     }
     ByteString key = RawText.bytes(arguments.get(0));
-    call.namespace().check(key);
     ByteString end = RawText.bytes(arguments.size() == 2 ? arguments.get(1) : "");
     Range range = isPrefix ? Range.prefix(key) : new Range(key, end);
+    call.namespace().check(range);
     WatchCreateRequest request =
         WatchCreateRequest.newBuilder()
             .setKey(range.from())

@@ -69,7 +69,9 @@ public final class ClusterVersionRaiser {
   /** Returns the next command that a leader applies before it serves; null if there is none. */
   public @Nullable Command firstCommand() {
     Applied state = applied.get();
-    if (state.clusterVersion() == ClusterVersion.NONE && state.members().isEmpty()) {
+    if (state.clusterVersion() == ClusterVersion.NONE
+        && state.members().isEmpty()
+        && roster.present().stream().noneMatch(this::runsFormerRelease)) {
       // A cluster formed by this release has no earlier release to downgrade to.
       return new Command.SetClusterVersion(ClusterVersion.NEWEST);
     }
@@ -91,6 +93,10 @@ public final class ClusterVersionRaiser {
       LOG.info("all members support cluster version {}", ClusterVersion.NEWEST);
       log.propose(new Command.SetClusterVersion(ClusterVersion.NEWEST), led.term(), result -> {});
     }
+  }
+
+  private boolean runsFormerRelease(Membership member) {
+    return !understandsNewest(member) && replicators.isConnected(MembershipSteps.peer(member));
   }
 
   private boolean understandsNewest(Membership member) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
@@ -273,6 +274,12 @@ final class KeyChanges {
         keyValue ->
             deletedAt(keyValue.key(), revision) > 0 || merge.below(keyValue.key(), keyValue));
     merge.end();
+  }
+
+  /** Visits the keys that these changes attach to a lease, or detach from one. */
+  void forEachChangedAttachment(BiConsumer<Long, ByteArray> visitor) {
+    attachments.forEach(
+        (leaseId, changes) -> changes.keys.keySet().forEach(key -> visitor.accept(leaseId, key)));
   }
 
   /** Visits the keys attached to a lease: the committed keys with these changes applied. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -314,6 +315,16 @@ public final class RocksKeyStore implements KeyStore {
   @Override
   public void forEachLeaseWithKeys(LongConsumer visitor) {
     stored.forEachLeaseWithKeys(visitor);
+  }
+
+  @Override
+  public void forEachLeasedKey(BiConsumer<Long, ByteArray> visitor) {
+    stored.forEachAttachment(
+        (leaseId, attachment) -> {
+          visitor.accept(leaseId, attachment.key());
+          return true;
+        });
+    changes.forEachChangedAttachment(visitor);
   }
 
   @Override

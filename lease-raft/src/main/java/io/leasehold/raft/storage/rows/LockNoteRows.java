@@ -27,10 +27,7 @@ public final class LockNoteRows {
 
   public static byte[] value(LockNote note) {
     LockNoteRow.Builder row =
-        LockNoteRow.newBuilder()
-            .setPriority(note.priority())
-            .setFirstToken(note.firstToken())
-            .setFrontOf(ByteString.copyFrom(note.frontOf().array()));
+        LockNoteRow.newBuilder().setPriority(note.priority()).setFirstToken(note.firstToken());
     HandOverRecord request = note.request();
     if (request != null) {
       row.setAskedToken(request.token())
@@ -40,6 +37,12 @@ public final class LockNoteRows {
           .setTo(ByteString.copyFrom(request.to().array()))
           .setMillis(request.millis())
           .setWithinMillis(request.withinMillis());
+    }
+    LockNote.EarlierPlace earlier = note.earlier();
+    if (earlier != null) {
+      row.setEarlierName(ByteString.copyFrom(earlier.name().array()))
+          .setEarlierToken(earlier.token())
+          .setEarlierPermitsTaken(earlier.permitsTaken());
     }
     return row.build().toByteArray();
   }
@@ -68,6 +71,11 @@ public final class LockNoteRows {
                 ByteArray.wrap(row.getTo().toByteArray()),
                 row.getMillis(),
                 row.getWithinMillis()),
-        ByteArray.wrap(row.getFrontOf().toByteArray()));
+        row.getEarlierName().isEmpty()
+            ? null
+            : new LockNote.EarlierPlace(
+                ByteArray.wrap(row.getEarlierName().toByteArray()),
+                row.getEarlierToken(),
+                row.getEarlierPermitsTaken()));
   }
 }

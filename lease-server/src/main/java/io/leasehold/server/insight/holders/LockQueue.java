@@ -6,15 +6,14 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.LockKey;
 import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.core.state.LockNote;
 import io.leasehold.core.state.LockNotes;
 import io.leasehold.raft.ReplicatedState;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,25 +48,20 @@ record LockQueue(List<LeasedKey> keys, @Nullable Blocked blocked) {
     Set<LockKey.Kind> older = EnumSet.noneOf(LockKey.Kind.class);
     Blocked blocked = null;
     // Keys that held together when the cluster's version rose keep holding, and all others wait.
-    Map<Boolean, List<LeasedKey>> byFront =
+    long lastEarlierHolder =
         rivals.stream()
-            .collect(
-                Collectors.partitioningBy(
-                    rival ->
-                        notes
-                            .of(rival.leaseId(), rival.key().key())
-                            .frontOf()
-                            .equals(rival.role().name())));
-    long lastOfFront = 0;
-    for (LeasedKey rival : byFront.getOrDefault(true, List.of())) {
+            .filter(rival -> earlierState(notes, rival) == Hold.State.HOLDING)
+            .mapToLong(LeasedKey::token)
+            .max()
+            .orElse(0);
+    for (LeasedKey rival : rivals) {
       LockKey.Kind kind = rival.role().rivalKind();
-      holders.add(rival.in(WaitRule.BY_PREFIX.state(kind, older), 0));
-      older.add(kind);
-      lastOfFront = rival.token();
-    }
-    for (LeasedKey rival : byFront.getOrDefault(false, List.of())) {
-      LockKey.Kind kind = rival.role().rivalKind();
-      Hold.State state = rival.token() < lastOfFront ? Hold.State.WAITING : rule.state(kind, older);
+      Hold.State state =
+          rival.token() < lastEarlierHolder ? Hold.State.WAITING : rule.state(kind, older);
+      Hold.State earlier = earlierState(notes, rival);
+      if (earlier != null && state != Hold.State.HOLDING) {
+        state = earlier;
+      }
       if (state == Hold.State.HOLDING
           && kind == LockKey.Kind.EXCLUSIVE
           && !older.isEmpty()
@@ -87,6 +81,15 @@ record LockQueue(List<LeasedKey> keys, @Nullable Blocked blocked) {
     }
     holders.addAll(waiters);
     return new LockQueue(holders, blocked);
+  }
+
+  /** Returns null unless the key may have held its lock when the cluster's version rose. */
+  private static Hold.@Nullable State earlierState(LockNotes notes, LeasedKey rival) {
+    LockNote.EarlierPlace place = notes.of(rival.leaseId(), rival.key().key()).earlier();
+    if (place == null || !place.name().equals(rival.role().name())) {
+      return null;
+    }
+    return place.permitsTaken() == 0 ? Hold.State.HOLDING : Hold.State.HOLDING_OR_WAITING;
   }
 
   /** Describes keys whose states cannot be known, because older keys may be missing. */

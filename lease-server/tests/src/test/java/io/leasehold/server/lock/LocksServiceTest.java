@@ -437,6 +437,22 @@ class LocksServiceTest {
   }
 
   @Test
+  void aKeyThatComesIntoDoubtLaterIsNamedAlsoToCallersThatDoNotWait() {
+    LeaseGrpc.newBlockingStub(cluster.channel("n1"))
+        .leaseGrant(LeaseGrantRequest.newBuilder().setID(9).setTTL(60).build());
+    put("a/7", 9);
+    Stream stream = new Stream("n1");
+    stream.acquire(own(1), State.HELD);
+    stream.acquire(own(2), State.QUEUED);
+
+    put("a/7", 9);
+
+    assertThat(stream.expect(State.QUEUED).getWarning()).contains("a/7");
+    assertThat(stream.acquire(own(3).setWaitMillis(0), State.NOT_ACQUIRED).getWarning())
+        .contains("a/7");
+  }
+
+  @Test
   void aHolderWhoseKeyLosesItsLeaseIsToldBeforeItsSuccessor() {
     Stream stream = new Stream("n1");
     LockStatus held = stream.acquire(own(1), State.HELD);

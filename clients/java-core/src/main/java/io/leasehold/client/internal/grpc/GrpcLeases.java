@@ -89,7 +89,8 @@ public final class GrpcLeases implements Leases {
   /**
    * Grants a lease that the client will keep alive; a direct future. The TTL counts from the
    * request, which in a new process first waits for classes and a connection. A lease that arrives
-   * after its first renewal was due is therefore left to expire, and asked for once more.
+   * after its first renewal was due is therefore left to expire, and asked for once more; it serves
+   * only if that fails.
    */
   public CompletableFuture<GrantedLease> grantedToKeep(Duration ttl) {
     return granted(ttl)
@@ -97,7 +98,7 @@ public final class GrpcLeases implements Leases {
             first -> {
               long leftNanos = first.validUntilNanos() - calls.platform.clock().nanoTime();
               return leftNanos < DeadlineRule.ttlNanos(first.ttl().toSeconds()) / 3 * 2
-                  ? granted(ttl)
+                  ? granted(ttl).exceptionally(failure -> first)
                   : CompletableFuture.completedFuture(first);
             });
   }

@@ -13,6 +13,7 @@ import io.leasehold.client.HandOverRequest;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.RefusedException;
 import io.leasehold.client.internal.Namespace;
+import io.leasehold.client.internal.WaitWarnings;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.protocol.LockProtocol;
 import io.leasehold.client.internal.protocol.LockProtocol.HoldListener;
@@ -24,15 +25,12 @@ import io.leasehold.client.internal.protocol.WaitQueue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Encodes one acquisition: acquires until the key is held, follows it on each later stream, and
  * releases it. Its state is confined to the network thread.
  */
 final class LockTicket extends LockCall implements LockProtocol.Ticket {
-  private static final Logger LOG = LoggerFactory.getLogger(LockTicket.class);
   private static final String LEASE_EXISTS = "etcdserver: lease already exists";
 
   private final LockExchange exchange;
@@ -154,6 +152,9 @@ final class LockTicket extends LockCall implements LockProtocol.Ticket {
 
   @Override
   void answered(LockStatus status) {
+    if (!status.getWarning().isEmpty()) {
+      WaitWarnings.warn(request.key(), status.getWarning());
+    }
     switch (status.getState()) {
       case FOLLOWED -> listener.toHolder(HoldListener::followed);
       case QUEUED -> {
@@ -186,9 +187,6 @@ final class LockTicket extends LockCall implements LockProtocol.Ticket {
   }
 
   private void join(LockStatus status) {
-    if (!status.getWarning().isEmpty()) {
-      LOG.warn("{} waits, and {}", request.key(), status.getWarning());
-    }
     boolean bringsLease = token == 0 && ttlSeconds != 0;
     token = status.getToken();
     if (bringsLease) {

@@ -58,7 +58,10 @@ record QueueReader(GrpcKeyValue keys, WaitQueue queue, Bytes key, long token) {
         .thenApply(
             found ->
                 found.entries().stream()
-                        .anyMatch(one -> one.createRevision() == token && one.leaseId() != 0)
+                        .anyMatch(
+                            one ->
+                                one.createRevision() == token
+                                    && LockKey.of(queue.name(), one).isPresent())
                     ? OptionalLong.of(found.revision())
                     : OptionalLong.empty());
   }

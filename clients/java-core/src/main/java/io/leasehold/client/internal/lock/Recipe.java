@@ -15,6 +15,7 @@ import io.leasehold.client.TxnResult;
 import io.leasehold.client.UnavailableException;
 import io.leasehold.client.Watcher;
 import io.leasehold.client.internal.CallFutures;
+import io.leasehold.client.internal.WaitWarnings;
 import io.leasehold.client.internal.WatchObserver;
 import io.leasehold.client.internal.cluster.ObservableKeys;
 import io.leasehold.client.internal.cluster.Retry;
@@ -125,6 +126,9 @@ final class Recipe implements LockProtocol.Ticket {
     if (!isBehind && isComplete) {
       held(result.revision());
     } else if (isBehind && !request.waits()) {
+      oldest.stream()
+          .flatMap(one -> LockKey.of(queue.name(), one).filter(LockKey::isInDoubt).stream())
+          .forEach(this::warnOfKeyInDoubt);
       listener.decided(Outcome.TAKEN);
     } else {
       look();
@@ -139,6 +143,7 @@ final class Recipe implements LockProtocol.Ticket {
     whenRead(
         reader.ahead(),
         ahead -> {
+          ahead.keys().stream().filter(LockKey::isInDoubt).forEach(this::warnOfKeyInDoubt);
           if (reader.admits(ahead)) {
             whenRead(
                 reader.existsAt(),
@@ -146,7 +151,6 @@ final class Recipe implements LockProtocol.Ticket {
                     revision.ifPresentOrElse(this::held, () -> listener.decided(Outcome.KEY_LOST)));
           } else if (request.waits()) {
             listener.queued();
-            ahead.keys().stream().filter(LockKey::isInDoubt).forEach(this::warnOfKeyInDoubt);
             // A waiter with a single predecessor must not be notified of all other entries.
             KeyRange range =
                 queue.permits() == 1
@@ -160,11 +164,10 @@ final class Recipe implements LockProtocol.Ticket {
   }
 
   private void warnOfKeyInDoubt(LockKey ahead) {
-    LOG.warn(
-        "{} waits, and the key {} is ahead of it, which may not be a lock's. If it is not, give it"
-            + " another name",
+    WaitWarnings.warn(
         request.key(),
-        ahead.entry().key());
+        "the key %s is ahead of it, which may not be a lock's. If it is not, give it another name"
+            .formatted(ahead.entry().key()));
   }
 
   private <A> void whenRead(CompletableFuture<A> read, Consumer<A> next) {
@@ -290,8 +293,9 @@ final class Recipe implements LockProtocol.Ticket {
 
     @Override
     public void changed(List<KeyChange> changes) {
-      // A key without a lease keeps nobody waiting.
-      if (changes.stream().anyMatch(one -> one.isDeletion() || one.entry().leaseId() == 0)) {
+      // A key that has become an ordinary one keeps nobody waiting.
+      if (changes.stream()
+          .anyMatch(one -> one.isDeletion() || LockKey.of(queue.name(), one.entry()).isEmpty())) {
         listener.toHolder(HoldListener::gone);
       }
     }

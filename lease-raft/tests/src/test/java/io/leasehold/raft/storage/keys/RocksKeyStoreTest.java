@@ -23,7 +23,9 @@ import io.leasehold.raft.storage.rows.StateCodec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -181,6 +183,20 @@ class RocksKeyStoreTest {
       Set<Long> found = new TreeSet<>();
       store.keys().forEachLeaseWithKeys(found::add);
       assertThat(found).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void leasedKeysAreFoundWhetherOrNotTheyAreCommitted() {
+    try (RocksStateStore store = RocksStateStore.open(dir())) {
+      store.keys().attach(1, key(1));
+      store.commit(1, 1);
+      store.keys().attach(2, key(2));
+      Map<Long, ByteArray> found = new TreeMap<>();
+
+      store.keys().forEachLeasedKey(found::put);
+
+      assertThat(found).isEqualTo(Map.of(1L, key(1), 2L, key(2)));
     }
   }
 
