@@ -182,6 +182,8 @@ install_for_cluster() { install_for_verify; }
 install_for_tools() {
   install_for_verify
   need chromium chromium "the tests in a browser"
+  need certutil libnss3-tools "the browser's login by certificate"
+  need openssl openssl "the browser's login by certificate"
   need dig bind9-dnsutils "the test with CoreDNS"
   need_from_conda coredns
   need_daemon haproxy "the tests behind a load balancer"

@@ -4,7 +4,7 @@
 // credentials. A member authenticates a user by the browser's client certificate only for requests from its own page.
 
 const ANSWER_MILLIS = 15_000;
-const RETRY_MILLIS_MAX = 10_000;
+const RETRY_MILLIS_MAX = 3000;
 const TOKEN = "leasehold-token";
 const UNAUTHENTICATED = 16;
 const PERMISSION_DENIED = 7;
@@ -12,7 +12,7 @@ const PERMISSION_DENIED = 7;
 /** A failed request; status is 0 if there was no response. */
 export class Refusal extends Error {
   constructor(status, code, message) {
-    super(message);
+    super(message.replace(/^\w+: /, "")); // without the prefix "etcdserver: " or "leasehold: "
     this.status = status;
     this.code = code;
   }
@@ -37,6 +37,10 @@ function headers() {
   return { "Content-Type": "application/json", ...(token && { Authorization: token }) };
 }
 
+function noResponse(failure) {
+  return new Refusal(0, 0, failure.name === "TimeoutError" ? "no answer in time" : "no connection");
+}
+
 async function send(path, body, options) {
   let response;
   try {
@@ -51,7 +55,7 @@ async function send(path, body, options) {
       ...options,
     });
   } catch (failure) {
-    throw new Refusal(0, 0, failure.name === "TimeoutError" ? "no answer in time" : "no connection");
+    throw noResponse(failure);
   }
   if (!response.ok) {
     const refusal = await response.json().catch(() => ({}));
@@ -80,7 +84,9 @@ async function request(path, body, options) {
 /** Calls a method and returns its response. */
 export async function call(path, body = {}) {
   const response = await request(path, body, () => ({ signal: AbortSignal.timeout(ANSWER_MILLIS) }));
-  return response.json();
+  return response.json().catch((failure) => {
+    throw noResponse(failure);
+  });
 }
 
 async function authenticate({ name, password }) {
@@ -107,7 +113,7 @@ export function logOut() {
 /**
  * Streams events until the returned function is called. After a disconnect, resumes after the last event received.
  *
- * @param query the EventsRequest
+ * @param query the EventsRequest. With progress_notify, a stream that stays silent is replaced
  * @param listener receives each message
  */
 export function follow(query, listener) {
@@ -116,25 +122,35 @@ export function follow(query, listener) {
   return () => ended.abort();
 }
 
+/** Returns the EventsRequest that continues a stream after one of its messages. */
+export function resumed(query, message) {
+  const after = message.events?.at(-1)?.position ?? message.progress;
+  return after ? { ...query, last: 0, after } : query;
+}
+
 async function run(query, listener, signal) {
   let next = query;
   let retryMillis = 500;
   while (!signal.aborted) {
+    const silence = new AbortController();
+    let watchdog;
+    const expectMessage = () => {
+      clearTimeout(watchdog);
+      watchdog = query.progress_notify && setTimeout(() => silence.abort(), ANSWER_MILLIS);
+    };
     try {
+      expectMessage();
       const response = await request("/leasehold/v1/events", next, () => ({
-        signal,
+        signal: AbortSignal.any([signal, silence.signal]),
         headers: { ...headers(), Accept: "text/event-stream" },
       }));
       for await (const message of messages(response.body)) {
         retryMillis = 500;
+        expectMessage();
         if (message.error) {
           break;
         }
-        const events = message.result.events ?? [];
-        if (events.length > 0) {
-          const { last, ...rest } = next;
-          next = { ...rest, after: events.at(-1).position };
-        }
+        next = resumed(next, message.result);
         listener(message.result);
       }
     } catch (failure) {

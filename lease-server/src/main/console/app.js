@@ -1,28 +1,29 @@
 // Shows the page that the URL selects, refreshes it, and prompts for a login when needed.
 
-import { call, follow, hasToken, logOut, Refusal } from "./api.js";
-import { h, show } from "./dom.js";
-import { count, now, runningDuration, setClock, visible } from "./text.js";
+import { call, follow, hasToken, logOut } from "./api.js";
 import * as cluster from "./cluster.js";
+import { leaveActions } from "./confirm.js";
+import { noteOverview } from "./diagnosis.js";
+import { h } from "./dom.js";
+import { advanceDurations } from "./durations.js";
 import * as events from "./events.js";
+import { hideAge, isCurrent, poll, showAge } from "./freshness.js";
+import { showHealth, showUser } from "./header.js";
 import * as leases from "./leases.js";
 import * as locks from "./locks.js";
 import * as login from "./login.js";
 import * as name from "./name.js";
-import { paced } from "./pace.js";
 import * as partitions from "./partitions.js";
+import { setClock } from "./text.js";
 
 const PAGES = { locks, name, partitions, leases, events, cluster };
 const TICK_MILLIS = 1000;
-const OVERVIEW_TICKS = 5;
+const OVERVIEW_TICKS = 3;
 
 const main = document.getElementById("main");
-const notice = document.getElementById("notice");
-const health = document.getElementById("health");
-const user = document.getElementById("user");
 
-/** The latest overview of the cluster and the user; null until the first response. */
-let overview = null;
+/** The poll of the current user's overview. Its field overview is null until the first response. */
+let session = newSession();
 let page = null;
 let stopEvents = () => {};
 let ticks = 0;
@@ -33,8 +34,8 @@ function route() {
   const [which, ...rest] = path.split("/");
   const isKnown = Object.hasOwn(PAGES, which);
   for (const link of document.querySelectorAll("nav a")) {
-    const isCurrent = link.hash === `#/${isKnown && which !== "name" ? which : "locks"}`;
-    isCurrent ? link.setAttribute("aria-current", "page") : link.removeAttribute("aria-current");
+    const isOpen = link.hash === `#/${isKnown && which !== "name" ? which : "locks"}`;
+    isOpen ? link.setAttribute("aria-current", "page") : link.removeAttribute("aria-current");
   }
   open(isKnown ? PAGES[which] : locks, decoded(rest.join("/")), new URLSearchParams(query));
 }
@@ -51,15 +52,16 @@ function decoded(text) {
  * Replaces the current page.
  *
  * A module's open(root, argument, options, app) returns an object with a title and these optional fields: refresh(),
- * which fetches the page's data; everyTicks, the refresh interval; and events, the events that trigger a refresh.
+ * which fetches and shows the page's data, see poll(); everyTicks, the refresh interval; events, the events that
+ * trigger a refresh; and happened(), which receives them.
  */
 function open(module, argument, options) {
   const isFirst = page === null;
   const root = h("div");
-  const problem = h("p", { class: "refusal", role: "alert" });
-  main.replaceChildren(problem, root);
-  const opened = module.open(root, argument, options, { overview: () => overview, refresh: () => opened.ask.now(), route });
-  opened.ask = paced(() => ask(opened, problem));
+  leaveActions();
+  main.replaceChildren(root);
+  const opened = module.open(root, argument, options, { session: () => session, refresh: () => opened.poll.now(), route });
+  opened.poll = poll(() => (opened === page && session.overview !== null ? opened.refresh?.() : { asOf: null }), (failure) => opened === page && settled(failure));
   page = opened;
   document.title = `${page.title} – Leasehold`;
   // Do not focus a field on a phone: the on-screen keyboard would cover the page.
@@ -69,37 +71,69 @@ function open(module, argument, options) {
     (field ?? main).focus({ preventScroll: true });
     scrollTo(0, 0);
   }
-  page.ask.now();
+  if (session.overview !== null) {
+    page.poll.now();
+  } else if (!page.isLogin) {
+    session = newSession();
+    session.now();
+  }
   listen();
+  showState();
+}
+
+function newSession() {
+  const created = poll(() => created === session && fetchOverview(created), (failure) => created === session && settled(failure));
+  return Object.assign(created, { overview: null, ledAt: null });
+}
+
+/** Fetches the overview. The page is refreshed at once if the cluster has changed, or responds again. */
+async function fetchOverview(asked) {
+  const begun = Date.now();
+  const overview = await call("/leasehold/v1/overview");
+  if (asked !== session) {
+    return; // the response is for the previous user
+  }
+  const isBack = asked.overview === null || !isCurrent(asked);
+  asked.overview = overview;
+  asked.ledAt = overview.leader ? begun : asked.ledAt;
+  setClock(Number(overview.millis));
+  if (noteOverview(overview) || isBack) {
+    page.poll.now();
+  }
+  if (isBack) {
+    listen();
+  }
+}
+
+/** Shows the login page if a request has failed because the user is unknown. */
+function settled(failure) {
+  // The name in a client certificate may not be an existing user.
+  if (!page.isLogin && (failure?.needsLogin || (failure?.isNoRight && session.overview === null && !hasToken()))) {
+    askLogin();
+  }
+  showState();
 }
 
 /** Shows the login page. All data is fetched again after the login. */
 function askLogin() {
-  overview = null;
-  user.hidden = true;
+  session = newSession();
   open(login, "", null);
 }
 
-async function ask(asked, problem) {
-  if (asked !== page) {
-    return;
-  }
-  try {
-    if (overview === null && !asked.isLogin) {
-      await look();
-    }
-    await asked.refresh?.();
-    tick();
-    main.classList.remove("stale");
-    problem.textContent = "";
-  } catch (failure) {
-    if (!(failure instanceof Refusal)) {
-      reportError(failure);
-    }
-    if (asked === page && !failed(failure)) {
-      main.classList.add("stale");
-      problem.textContent = failure.message.replace(/^\w+: /, "");
-    }
+function leave() {
+  logOut();
+  session = newSession();
+  route();
+}
+
+/** Updates the header, the page's age and its running durations. */
+function showState() {
+  showUser(session.overview, hasToken() ? ["Log out", leave] : ["Change user", askLogin]);
+  showHealth(session.overview, page.isLogin || isCurrent(session));
+  if (page.isLogin) {
+    hideAge();
+  } else if (showAge(session.overview === null ? session : page.poll, session)) {
+    advanceDurations(main);
   }
 }
 
@@ -108,92 +142,11 @@ function listen() {
   stopEvents();
   stopEvents = () => {};
   const listening = page;
-  if (overview !== null && listening.events && !document.hidden) {
+  if (session.overview !== null && listening.events && !document.hidden) {
     stopEvents = follow(listening.events, (message) => {
       listening.happened?.(message);
-      listening.ask.later();
+      listening.poll.later();
     });
-  }
-}
-
-/** Handles authentication and connection failures; returns whether the failure was one of these. */
-function failed(failure) {
-  // The name in a client certificate may not be an existing user.
-  const isUnknown = failure.needsLogin || (failure.isNoRight && overview === null && !hasToken());
-  if (isUnknown && !page.isLogin) {
-    askLogin();
-  } else if (failure.status === 0) {
-    lost(failure);
-  }
-  return isUnknown || failure.status === 0;
-}
-
-/** Reports that the member is not responding, and links to the same page on the other members. */
-function lost(failure) {
-  const others = (overview?.members ?? [])
-    .filter((member) => member.name !== overview.member && /^https?:\/\//.test(member.client_urls?.[0] ?? ""))
-    .map((member) => h("a", { href: `${member.client_urls[0].replace(/\/$/, "")}/ui/${location.hash}` }, member.name));
-  const text = `${overview?.member ?? "The member"} is not responding (${failure.message}), so this page is out of date. `;
-  show(notice, h("p", {}, text, others.length > 0 && "Continue on ", others.flatMap((link, i) => (i > 0 ? [" or ", link] : [link]))));
-  say("bad", "No response");
-  main.classList.add("stale");
-}
-
-/** Fetches the cluster overview, and subscribes to events after the first response. */
-async function look() {
-  const answer = await call("/leasehold/v1/overview");
-  if (page.isLogin) {
-    return; // the response is for the previous user
-  }
-  const isFirst = overview === null;
-  overview = answer;
-  setClock(Number(overview.millis));
-  show(notice);
-  const members = (overview.members ?? []).filter((member) => member.name);
-  const unstarted = (overview.members ?? []).length - members.length;
-  const answering = members.filter((member) => member.is_answering).length;
-  const alarms = overview.alarms ?? [];
-  if (overview.leader) {
-    const isWell = answering === members.length && alarms.length === 0;
-    const more = unstarted > 0 ? `, ${unstarted} not started yet` : "";
-    const alarm = alarms.length > 0 ? `, alarm ${alarms.join(", ")}` : "";
-    say(isWell ? "good" : "late", `${overview.leader} leads, ${answering} of ${count(members.length, "member")} up${more}${alarm}`);
-  } else {
-    say("bad", "No leader");
-  }
-  user.hidden = false;
-  const [change, changed] = hasToken() ? ["Log out", leave] : ["Change user", askLogin];
-  show(user, overview.checks_rights ? [`${visible(overview.user)} `, h("button", { "data-key": "leave", onclick: changed }, change)] : "Read-only");
-  if (isFirst) {
-    listen();
-  } else if (main.classList.contains("stale")) {
-    page.ask.later();
-  }
-}
-
-/** Updates the health text only if it has changed, because screen readers announce every update. */
-function say(className, text) {
-  if (health.textContent !== text) {
-    health.className = className;
-    health.textContent = text;
-  }
-}
-
-function leave() {
-  logOut();
-  overview = null;
-  user.hidden = true;
-  say("", "");
-  route();
-}
-
-/** Advances the displayed durations between responses. */
-function tick() {
-  for (const element of main.querySelectorAll("[data-since]")) {
-    element.textContent = runningDuration(now() - Number(element.dataset.since));
-  }
-  for (const element of main.querySelectorAll("[data-until]")) {
-    element.textContent = runningDuration(Number(element.dataset.until) - now());
   }
 }
 
@@ -202,26 +155,28 @@ setInterval(() => {
     return;
   }
   ticks++;
-  tick();
-  if (ticks % OVERVIEW_TICKS === 0) {
-    look().catch(failed);
+  showState();
+  if (ticks % OVERVIEW_TICKS === 0 || !isCurrent(session)) {
+    session.later();
   }
-  if (ticks % (page.everyTicks ?? Infinity) === 0) {
-    page.ask.later();
+  if (ticks % page.everyTicks === 0 || !isCurrent(page.poll)) {
+    page.poll.later();
   }
 }, TICK_MILLIS);
 
 document.addEventListener("visibilitychange", () => {
   listen();
-  if (!document.hidden) {
-    page.ask.now();
+  if (!document.hidden && !page.isLogin) {
+    showState();
+    session.now();
+    page.poll.now();
   }
 });
 document.addEventListener("keydown", (event) => {
   const isTyping = event.target.closest("input, select, textarea, dialog") !== null;
   if (event.key === "/" && !isTyping && !event.ctrlKey && !event.metaKey) {
     event.preventDefault();
-    const search = document.getElementById("search");
+    const search = document.querySelector("search:not([hidden]) input");
     search ? search.focus() : (location.hash = "#/locks");
   }
 });

@@ -1,13 +1,27 @@
-// Makes the user confirm an irreversible action by typing a name.
+// Makes the user confirm an irreversible action by typing a name, and reports its result.
 
 import { h, show } from "./dom.js";
+import { now, time, visible } from "./text.js";
+
+const result = document.getElementById("result");
+
+/** Cancels the open dialog and removes the last result, which both belong to the page that the user leaves. */
+export function leaveActions() {
+  document.querySelector("dialog")?.close();
+  show(result);
+}
+
+/** Shows the result of an action above whichever page is open by then. */
+export function report(text) {
+  show(result, h("p", {}, h("time", {}, time(now())), " ", text));
+}
 
 /**
  * Opens a dialog.
  *
  * @param fields further elements of the form
  * @param word the text that the user must type
- * @param run performs the action; if it fails, the dialog stays open and shows the error
+ * @param run performs the action and returns a sentence about its result; if it fails, the dialog stays open and shows the error
  */
 export function confirm({ title, text, fields, word, action, run }) {
   const typed = h("input", { id: "typed", autocomplete: "off", autocapitalize: "none", spellcheck: "false", oninput: check });
@@ -34,10 +48,11 @@ export function confirm({ title, text, fields, word, action, run }) {
     }
     button.disabled = true;
     try {
-      await run();
+      report(await run());
       dialog.close();
     } catch (failure) {
-      show(refusal, failure.message.replace(/^\w+: /, ""));
+      const message = visible(failure.status === 0 ? `${failure.message}, so it is not known whether the action took effect` : failure.message);
+      dialog.open ? show(refusal, message) : report(`${title} Failed: ${message}.`);
       check();
     }
   }

@@ -1,58 +1,60 @@
-// Runs the checks of leasectl doctor in the background, for the first page.
+// Runs the checks of leasectl doctor in the background, and discards their findings when the cluster changes.
 
 import { call } from "./api.js";
-import { problemsOf } from "./cluster.js";
-import { joined, visible } from "./text.js";
+import { problemsOf } from "./members.js";
+import { now } from "./text.js";
 
-/** An examination asks every member twice and reads all leases, so it runs less often than the page refreshes. */
+/** An examination asks every member twice, so it runs less often than the pages refresh. */
 const VALID_MILLIS = 30_000;
+const RETRY_MILLIS = 5000;
 
-/**
- * Returns a function that gives the cluster's problems for an overview, without waiting for an examination.
- *
- * If the problems come from the overview alone, the result also has either isPending or the reason whyUnexamined.
- *
- * @param onExamined called when an examination has ended
- */
-export function diagnosis(onExamined) {
-  let latest = null;
-  let isRunning = false;
+/** The examinations of the cluster in its present situation. */
+let current = { situation: null };
 
-  async function examine(situation) {
-    isRunning = true;
-    const result = await call("/leasehold/v1/examine").then(
-      (answer) => ({ problems: problemsAmong(answer.findings ?? []) }),
-      (failure) => ({ problems: [], whyUnexamined: failure.message }));
-    latest = { ...result, situation, endedAt: performance.now() };
-    isRunning = false;
-    onExamined();
+/** Discards the findings if an overview shows another situation, and returns whether it does. */
+export function noteOverview(overview) {
+  const situation = JSON.stringify([
+    overview.user, overview.is_administrator, overview.leader, overview.term, overview.alarms,
+    overview.members?.map((member) => [member.name, member.is_answering]), problemsOf(overview).length,
+  ]);
+  const isNew = situation !== current.situation;
+  if (isNew) {
+    current = { situation };
   }
-
-  return (overview) => {
-    const problems = problemsOf(overview);
-    if (overview.checks_rights && !overview.is_administrator) {
-      return { problems, whyUnexamined: "they need the role root" };
-    }
-    // Findings are out of date once the overview shows a change.
-    const situation = JSON.stringify([overview.leader, overview.members?.map((member) => member.is_answering), problems.length]);
-    const isCurrent = latest?.situation === situation;
-    if (!isRunning && (!isCurrent || performance.now() - latest.endedAt > VALID_MILLIS)) {
-      examine(situation);
-    }
-    if (!isCurrent) {
-      return { problems, isPending: true };
-    }
-    // An examination also finds what the overview shows.
-    return { problems: latest.problems.length > 0 ? latest.problems : problems, whyUnexamined: latest.whyUnexamined };
-  };
+  return isNew;
 }
 
-/** Omits notes, and merges a finding that several members share. */
-function problemsAmong(findings) {
-  const relevant = findings.filter((finding) => finding.severity === "PROBLEM" || finding.severity === "WARNING");
-  return [...new Set(relevant.map((finding) => finding.text))].map((text) => {
-    const same = relevant.filter((finding) => finding.text === text);
-    const members = joined(same.map((finding) => finding.member).filter(Boolean)).join("");
-    return { isSevere: same[0].severity === "PROBLEM", text: visible(`${members || "Cluster"}: ${text}.`) };
-  });
+/**
+ * Returns the latest examination at once, and starts another if it is due.
+ *
+ * The result has either findings, examined and millis; or the reason whyUnexamined; or isPending.
+ *
+ * @param onExamined called when a running examination has ended
+ */
+export function diagnosis(overview, onExamined) {
+  if (overview.checks_rights && !overview.is_administrator) {
+    return { whyUnexamined: "they need the role root" };
+  }
+  const { latest } = current;
+  const age = latest ? now() - latest.millis : Infinity;
+  current.onExamined = onExamined;
+  if (!current.isRunning && age > (latest?.findings ? VALID_MILLIS : RETRY_MILLIS)) {
+    examine(current);
+  }
+  return age < 2 * VALID_MILLIS ? latest : { isPending: true };
+}
+
+/** Discards the findings, so that the next call of diagnosis() examines the cluster again. */
+export function forgetFindings() {
+  current.latest = undefined;
+}
+
+async function examine(state) {
+  const millis = now();
+  state.isRunning = true;
+  state.latest = await call("/leasehold/v1/examine").then(
+    ({ findings = [], examined = [] }) => ({ findings, examined, millis }),
+    (failure) => ({ whyUnexamined: failure.message, millis: now() }));
+  state.isRunning = false;
+  state.onExamined();
 }

@@ -1,5 +1,6 @@
 // The events page: shows events live.
 
+import { resumed } from "./api.js";
 import { h, show } from "./dom.js";
 import { requestDetails } from "./handover.js";
 import { addressOf } from "./holds.js";
@@ -16,28 +17,39 @@ const TYPES = {
 export function open(root, argument, options, app) {
   const chosen = Object.hasOwn(TYPES, options.get("show")) ? options.get("show") : "locks";
   const list = h("ol", { class: "events", "aria-label": "Events, the newest first" });
-  const pause = h("button", { "aria-pressed": "false", onclick: toggle }, "Pause");
+  const pause = h("button", { onclick: toggle }, "Pause");
   let events = [];
+  let shown = null;
+  let received = 0;
   let isPaused = false;
+
+  /** When the stream last sent a message, and that time for the events on display. */
+  let heardAt = null;
+  let asOf = null;
 
   function toggle() {
     isPaused = !isPaused;
-    pause.setAttribute("aria-pressed", isPaused);
-    refresh();
+    show(pause, isPaused ? "Resume" : "Pause");
+    app.refresh();
   }
 
   function happened(message) {
-    const added = (message.events ?? []).reverse();
+    const added = [...(message.missed ? [{ isGap: true }] : []), ...(message.events ?? [])];
+    page.events = resumed(page.events, message);
+    heardAt = Date.now();
     if (added.length > 0) {
-      page.events = { types: TYPES[chosen], after: added[0].position };
+      events = [...added.map((event) => ({ ...event, key: received++ })).reverse(), ...events].slice(0, SHOWN);
     }
-    events = [...added, ...(message.missed ? [{ isGap: true }] : []), ...events].slice(0, SHOWN);
   }
 
-  async function refresh() {
-    if (!isPaused) {
-      show(list, events.length > 0 ? events.map(line) : h("li", { class: "quiet" }, "No events yet. New ones appear here as they happen."));
+  function refresh() {
+    if (!isPaused && heardAt !== null) {
+      if (shown !== events) {
+        show(list, events.length > 0 ? events.map(line) : h("li", { class: "quiet" }, "No events yet. New ones appear here as they happen."));
+      }
+      [shown, asOf] = [events, heardAt];
     }
+    return { asOf, isPaused };
   }
 
   const link = (key, text) => h("a", { href: `#/events?show=${key}`, "aria-current": key === chosen ? "true" : null }, text);
@@ -45,7 +57,7 @@ export function open(root, argument, options, app) {
     h("h1", {}, "Events"),
     h("p", { class: "tabs" }, link("locks", "Locks and elections"), link("trouble", "Trouble"), link("all", "Everything"), pause),
     list);
-  const page = { title: "Events", refresh, happened, events: { types: TYPES[chosen], last: SHOWN } };
+  const page = { title: "Events", refresh, happened, events: { types: TYPES[chosen], last: SHOWN, progress_notify: true } };
   return page;
 }
 
@@ -54,7 +66,7 @@ function line(event) {
     return h("li", { class: "quiet" }, "Earlier events are no longer available.");
   }
   const [mark, words] = sentence(event);
-  return h("li", {},
+  return h("li", { "data-key": event.key },
     h("time", { datetime: new Date(Number(event.millis)).toISOString() }, time(event.millis)),
     " ",
     h("span", { class: `mark ${mark}`, "aria-hidden": "true" }),
@@ -70,8 +82,8 @@ function sentence(event) {
   const by = [event.by_user, event.by_address].filter(Boolean).join(" from ");
   const isLost = event.cause === "EXPIRED";
   const mark = isLost ? "late" : event.cause === "OVERWRITTEN" ? "taken" : "own";
-  // A lease also expires when the cluster withholds its renewals.
-  const end = isLost ? ["the lease of ", who(event.former), " expired"] : [who(event.former), " no longer holds it"];
+  const expired = (held) => (held?.missed_hand_over ? " expired, because it missed the deadline of a hand-over" : " expired");
+  const end = isLost ? ["the lease of ", who(event.former), expired(event.former)] : [who(event.former), " no longer holds it"];
   switch (event.type) {
     case "ACQUIRED":
       return ["good", [who(hold), " acquired ", name]];
@@ -88,7 +100,7 @@ function sentence(event) {
     case "LEASE_AT_RISK":
       return ["late", [who(hold), " has less than a third of the TTL left on its ", lease]];
     case "LEASE_EXPIRED":
-      return ["late", ["The ", lease, " of ", who(hold), " expired"]];
+      return ["late", ["The ", lease, " of ", who(hold), expired(hold)]];
     case "LEASE_REVOKED":
       return ["own", ["The ", lease, " of ", who(hold), " was revoked", by && ` by ${visible(by)}`]];
     case "LEADER_CHANGED":

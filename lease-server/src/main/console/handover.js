@@ -19,10 +19,10 @@ export function requestDetails(request = {}, waiters = []) {
 /**
  * Opens the dialog. The request names the fencing token, so the next holder is never affected.
  *
- * @param done receives a sentence about the result
+ * @param lease the WhyResponse for the holder's lease
+ * @param done called when the request is recorded
  */
-export async function askToHandOver(name, hold, waiters, done) {
-  const lease = await call("/leasehold/v1/why", { subject: leaseId(hold.lease_id) });
+export function askToHandOver(name, hold, waiters, lease, done) {
   const holder = visible(hold.display_name);
   const keys = lease.holds ?? [];
   const atStake = h("div", { class: "warning", hidden: true },
@@ -50,9 +50,10 @@ export async function askToHandOver(name, hold, waiters, done) {
         to: to.value,
         within_millis: within.value * 1000,
       });
-      done(answer.is_told
-        ? `${holder} was asked to hand over.`
-        : `The request is recorded, but ${holder} cannot be told: it uses etcd’s client, or a call without a stream.`);
+      done();
+      return answer.is_told
+        ? `${holder} was asked to hand over ${visible(name)}.`
+        : `The request for ${visible(name)} is recorded, but ${holder} cannot be told: it uses etcd’s client, or a call without a stream.`;
     },
   });
 }

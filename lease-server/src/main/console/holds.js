@@ -17,40 +17,65 @@ export const KINDS = {
 export const LOCK_KINDS = ["LOCK", "READ_WRITE_LOCK", "SEMAPHORE"];
 
 /** The holder statuses that need attention. */
-export const TROUBLES = {
+const TROUBLES = {
   DISCONNECTED: { label: "disconnected", clause: "has disconnected" },
   UNRESPONSIVE: { label: "unresponsive", clause: "is not responding" },
   OVERDUE: { label: "renewal overdue", clause: "is overdue with its renewal" },
 };
 
+const MISSED_HAND_OVER = { label: "missed hand-over", clause: "has missed the deadline of a hand-over, so its renewals are withheld" };
+
+/** Returns the URL of a subject's page, without the options that are empty. */
+export function pageOf(subject, options = {}) {
+  return withOptions(`#/name/${encodeURIComponent(subject)}`, options);
+}
+
+export function withOptions(address, options) {
+  const query = new URLSearchParams(Object.entries(options).filter(([, value]) => value));
+  return query.size > 0 ? `${address}?${query}` : address;
+}
+
 /** Returns the URL of a name's page. A name that is not UTF-8 is looked up by lease ID. */
-export function addressOf(name, hold) {
-  return `#/name/${encodeURIComponent(textOf(name) ?? leaseId(hold?.lease_id))}`;
+export function addressOf(name, hold, kind, search) {
+  const text = textOf(name);
+  return text === null ? pageOf(leaseId(hold?.lease_id)) : pageOf(text, kind === "SERVICE" ? { kind, search } : {});
 }
 
 export function leaseLink(hold) {
   return h("a", { class: "lease", href: `#/name/${leaseId(hold.lease_id)}` }, h("code", {}, leaseId(hold.lease_id)));
 }
 
-/** Returns whether this kind has one holder, followed by waiters. */
-export function isQueue(kind) {
-  return kind === "LOCK" || kind === "ELECTION";
-}
-
-/** Returns the first waiter of a group, if it is among the holds that were sent. */
-export function firstWaiter(group) {
-  return group.waiting > 0 ? group.holds[group.count - group.waiting] : undefined;
-}
-
 /** The standby candidates of an election are meant to wait. */
 export function isLongWait(group) {
-  const since = Number(firstWaiter(group)?.since_millis ?? 0);
+  const since = Number(group.waiting_since_millis ?? 0);
   return group.kind !== "ELECTION" && since > 0 && now() - since > LONG_WAIT_MILLIS;
 }
 
-/** Returns a label for a holder's status if it needs attention. */
-export function troubleLabel(status, prefix = "") {
-  return status in TROUBLES && h("span", { class: "pill late" }, prefix, TROUBLES[status].label);
+/** Returns the label and the clause for what is wrong with a hold or a lease, if anything. */
+export function troubleOf(hold) {
+  return hold.missed_hand_over ? MISSED_HAND_OVER : TROUBLES[hold.status];
+}
+
+export function troubleLabel(hold, prefix = "") {
+  const trouble = troubleOf(hold);
+  return trouble && h("span", { class: "pill late" }, prefix, trouble.label);
+}
+
+/** Returns whether the member cannot see the holder's connection, as with all clients that use JSON. */
+export function isUnobserved(hold) {
+  return hold.last_renewal?.connection === "UNOBSERVED";
+}
+
+/** Labels a key that is more than a plain lock's, because a queue may mix all kinds. */
+export function modeLabel(hold) {
+  const mode = { READ: "reader", WRITE: "writer", PERMIT: "permit" }[hold.mode];
+  return hold.is_in_doubt ? h("span", { class: "pill late" }, `key ${readable(hold.key)} in doubt`) : mode && h("span", { class: "pill" }, mode);
+}
+
+/** Names a holder's process as display_name does; null if the holder has not described it. */
+export function processOf(holder) {
+  const { host, process } = holder?.labels ?? {};
+  return host && process ? `process ${process} on ${host}` : null;
 }
 
 /** Returns a key's value, with an ellipsis if only its beginning was sent. */
@@ -68,7 +93,7 @@ export function holdings(lease) {
   const links = new Map();
   for (const name of lease.names ?? []) {
     const verb = (verbs[name.kind] ?? ["holds", "is waiting for"])[name.is_waiting ? 1 : 0];
-    links.set(verb, [...(links.get(verb) ?? []), h("a", { href: addressOf(name.name, lease) }, readable(name.name))]);
+    links.set(verb, [...(links.get(verb) ?? []), h("a", { href: addressOf(name.name, lease, name.kind) }, readable(name.name))]);
   }
   const parts = [...links].map(([verb, names]) => [`${verb} `, ...joined(names)]);
   return [...joined(parts), lease.more_names && ", among others"];

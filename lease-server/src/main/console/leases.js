@@ -3,8 +3,9 @@
 import { call } from "./api.js";
 import { chart } from "./chart.js";
 import { h, show } from "./dom.js";
+import { countdown } from "./durations.js";
 import { holdings } from "./holds.js";
-import { count, duration, leaseId, now, time, visible } from "./text.js";
+import { count, duration, leaseId, time, visible } from "./text.js";
 
 const SHOWN = 50;
 const UNAVAILABLE = 503;
@@ -73,9 +74,9 @@ function row(lease, soonest) {
   meter.firstChild.style.width = `${Math.min(100, (100 * left) / ttl)}%`;
   const id = leaseId(lease.lease_id);
   const host = lease.holder?.host;
-  return h("li", {},
+  return h("li", { "data-key": id },
     h("span", {}, h("a", { href: `#/name/${id}`, "data-key": id }, visible(lease.display_name)), host && host !== lease.display_name && h("small", {}, ` ${host}`)),
     h("span", { class: "holdings" }, lease.names ? holdings(lease) : h("small", {}, soonest.is_filtered ? "no keys that you can read" : "no keys")),
     meter,
-    h("span", {}, h("b", { "data-until": now() + left }), ` left of ${duration(ttl)}`));
+    h("span", {}, h("b", {}, countdown(left)), ` left of ${duration(ttl)}`));
 }

@@ -17,7 +17,7 @@ export function open(root, argument, options, app) {
       app.route();
     } catch (failure) {
       button.disabled = false;
-      show(refusal, failure.message.replace(/^\w+: /, ""));
+      show(refusal, failure.message);
       password.select();
     }
   }

@@ -1,8 +1,9 @@
 // Limits how often a page polls the member.
 
 const REST_MILLIS_MIN = 1000;
+const REST_MILLIS_MAX = 5000;
 
-/** The pause as a multiple of the response time, so that a page uses at most a tenth of a member's time. */
+/** The pause as a multiple of the response time, so that a page with costly requests asks less often. */
 const REST_PER_ANSWER = 9;
 
 /**
@@ -13,6 +14,7 @@ export function paced(action) {
   let isRunning = false;
   let isWantedNow = false;
   let isWantedLater = false;
+  let previousMillis = 0;
   let restsUntil = 0;
   let timer;
 
@@ -28,7 +30,10 @@ export function paced(action) {
     const begun = performance.now();
     await action();
     const ended = performance.now();
-    restsUntil = ended + Math.max(REST_MILLIS_MIN, REST_PER_ANSWER * (ended - begun));
+    // A single slow response means that the member stalled, not that the request is costly.
+    const cost = Math.min(previousMillis, ended - begun);
+    previousMillis = ended - begun;
+    restsUntil = ended + Math.min(REST_MILLIS_MAX, Math.max(REST_MILLIS_MIN, REST_PER_ANSWER * cost));
     isRunning = false;
     if (isWantedNow) {
       now();

@@ -21,10 +21,10 @@ export function open(root, name) {
     const found = await call("/leasehold/v1/partitions", { name });
     const sets = found.sets ?? [];
     show(answer,
-      found.is_stale && h("p", { class: "warning" }, "This member could not reach a leader, so this page may be out of date."),
       found.is_partial && h("p", { class: "warning" }, "There are too many names or keys, so this page is incomplete."),
       sets.length === 0 ? h("p", { class: "quiet" }, `No instance shares partitions${name && " of this name"}.`) : name ? details(sets[0]) : list(sets),
       found.is_filtered && h("p", { class: "quiet" }, "Only names that you can read are listed."));
+    return { isStale: found.is_stale };
   }
 
   show(root,

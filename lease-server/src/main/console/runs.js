@@ -29,15 +29,3 @@ export function runsTable(runs) {
     h("h2", {}, count(runs.length, "recorded run")),
     grid(["Run", "Finished", "By"], runs.map((run) => [visible(run.name), time(run.millis), visible(run.by)])));
 }
-
-/** Builds the search result for a job whose lock is free. */
-export function jobRow(lock, last) {
-  return h("li", {},
-    h("span", { class: "name" },
-      h("a", { href: `#/name/${encodeURIComponent(lock)}`, "data-key": `job ${lock}` }, visible(lock)),
-      " ", h("small", {}, "job")),
-    " ",
-    h("span", { class: "holder-name" }, h("small", {}, `last run ${visible(last.name)}, finished ${time(last.millis)}`)),
-    h("span", { class: "since" }),
-    h("span", { class: "waiting" }));
-}

@@ -106,6 +106,6 @@ export function count(value, one, many = `${one}s`) {
 }
 
 /** Joins texts, elements or lists of them: "a, b and c". */
-export function joined(parts) {
-  return parts.flatMap((part, i) => [i === 0 ? "" : i === parts.length - 1 ? " and " : ", ", part].flat());
+export function joined(parts, conjunction = "and") {
+  return parts.flatMap((part, i) => [i === 0 ? "" : i === parts.length - 1 ? ` ${conjunction} ` : ", ", part].flat());
 }

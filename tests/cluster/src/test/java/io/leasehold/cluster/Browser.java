@@ -103,8 +103,11 @@ final class Browser implements AutoCloseable {
     }
     command.add("about:blank");
     Files.createDirectories(directory);
+    ProcessBuilder builder = new ProcessBuilder(command);
+    // Chromium looks for certificates in the home directory.
+    builder.environment().put("HOME", directory.toString());
     Process process =
-        new ProcessBuilder(command)
+        builder
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("browser.log").toFile())
             .start();
@@ -189,6 +192,31 @@ final class Browser implements AutoCloseable {
     call("Page.navigate", Map.of("url", url));
   }
 
+  /** Opens a page of the console that is already loaded, as a link would. */
+  void go(String fragment) {
+    evaluate("location.hash = " + quoted(fragment));
+  }
+
+  void back() {
+    evaluate("history.back()");
+  }
+
+  /** Forgets the page and its login. */
+  void reset() {
+    evaluate("location.protocol.startsWith('http') && sessionStorage.clear()");
+    open("about:blank");
+    await("location.href === 'about:blank'");
+  }
+
+  /** Moves the clocks of the loaded page forward. Its timers are not affected. */
+  void advanceClocks(Duration by) {
+    evaluate(
+        "[Date, performance].forEach(clock => { const now = clock.now.bind(clock);"
+            + " clock.now = () => now() + "
+            + by.toMillis()
+            + "; })");
+  }
+
   /** Gives the page the size of a phone's screen, and its user's taste in colours. */
   void imitatePhoneAtNight() {
     call(
@@ -221,12 +249,26 @@ final class Browser implements AutoCloseable {
 
   /** Waits until the first element that a selector finds has a text in it. */
   void awaitText(String selector, String text) {
-    await(
-        "(document.querySelector("
-            + quoted(selector)
-            + ")?.innerText ?? '').includes("
-            + quoted(text)
-            + ")");
+    await(textOf(selector) + ".includes(" + quoted(text) + ")");
+  }
+
+  /** Waits until a selector finds no element, or the first one lacks a text. */
+  void awaitNoText(String selector, String text) {
+    await("!" + textOf(selector) + ".includes(" + quoted(text) + ")");
+  }
+
+  /** Returns the text of the first element that a selector finds; empty if there is none. */
+  String text(String selector) {
+    return evaluate(textOf(selector)).asText();
+  }
+
+  private static String textOf(String selector) {
+    return "(document.querySelector(" + quoted(selector) + ")?.innerText ?? '')";
+  }
+
+  /** Waits for a link or a button, and activates it. */
+  void click(String selector) {
+    await("[document.querySelector(" + quoted(selector) + ")].some(it => it && !it.click())");
   }
 
   private static String quoted(String text) {
@@ -255,9 +297,11 @@ final class Browser implements AutoCloseable {
     call("Input.dispatchKeyEvent", event);
   }
 
-  /** Returns failed scripts, and what the browser refused to load or to run. */
+  /** Returns failed scripts, and what the browser refused to load or run, since the last call. */
   List<String> errors() {
-    return errors;
+    List<String> taken = List.copyOf(errors);
+    errors.removeAll(taken);
+    return taken;
   }
 
   @Override

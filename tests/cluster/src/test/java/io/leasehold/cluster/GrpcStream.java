@@ -11,6 +11,9 @@ import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
+import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LockResponses;
+import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.api.v1.RenewBatchRequest;
 import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.api.v1.RenewalsGrpc;
@@ -72,6 +75,10 @@ final class GrpcStream<Q, A> implements AutoCloseable {
 
   static GrpcStream<RenewBatchRequest, RenewBatchResponse> batches(MemberProcess member) {
     return new GrpcStream<>(RenewalsGrpc.newStub(member.channel())::renewBatch);
+  }
+
+  static GrpcStream<LockRequests, LockResponses> locks(MemberProcess member) {
+    return new GrpcStream<>(LocksGrpc.newStub(member.channel())::exchange);
   }
 
   static GrpcStream<WatchRequest, WatchResponse> watchers(MemberProcess member) {
