@@ -1,6 +1,6 @@
 package io.leasehold.client.internal.lock;
 
-import io.leasehold.client.internal.cluster.ClientContext;
+import io.leasehold.client.internal.cluster.LockContext;
 import io.leasehold.client.internal.protocol.WaitQueue;
 import java.util.List;
 import java.util.Set;
@@ -53,14 +53,15 @@ public record EnclosingWork(List<GuardedWork> works) {
   }
 
   /** Refuses a wait that could end only after this work has ended. */
-  void requireNotBlocking(ClientContext core, WaitQueue queue) {
-    long ownRivals =
+  void requireNotBlocking(LockContext context, WaitQueue queue) {
+    long permitsTaken =
         works.stream()
             .map(work -> work.held)
-            .filter(held -> held.core().equals(core) && queue.isRival(held.key()) && held.isHeld())
+            .filter(held -> held.context().equals(context) && held.name().equals(queue.name()) && held.isHeld())
             .distinct()
-            .count();
-    if (ownRivals >= queue.permits()) {
+            .mapToLong(held -> queue.permitsTakenBy(held.mode()))
+            .sum();
+    if (permitsTaken >= queue.permits()) {
       throw new IllegalStateException(
           "this thread holds lock "
               + queue.name()
