@@ -8,6 +8,7 @@ import { askToHandOver } from "./handover.js";
 import { timeline } from "./history.js";
 import { holderCard } from "./holder.js";
 import { isUnobserved, KINDS, leaseLink, modeLabel, pageOf, processOf, troubleLabel, valueOf } from "./holds.js";
+import { permissionsOf } from "./permissions.js";
 import { runsOf, runsTable } from "./runs.js";
 import { searchField } from "./search.js";
 import { count, joined, leaseId, number, readable, visible } from "./text.js";
@@ -21,6 +22,7 @@ export function open(root, name, options, app) {
   const search = searchField("Search by instance, address, holder or lease ID", options.get("search"), searched);
   const searchBar = h("search", { hidden: true }, search);
   const service = options.get("kind") === "SERVICE" ? { kind: "SERVICE" } : {};
+  let permissions;
   let offset = Math.max(0, Number.parseInt(options.get("offset"), 10) || 0);
 
   function addressAt(offset) {
@@ -39,6 +41,7 @@ export function open(root, name, options, app) {
     // The summary names the last run if the user may read the record.
     const runs = why.summary?.includes("The last run") ? await runsOf(name) : [];
     const holds = why.holds ?? [];
+    permissions = await permissionsOf(why.is_stale ? null : app.session().overview);
     const isExcerpt = asked.search !== "" || asked.offset > 0;
     const waiters = isExcerpt || why.is_partial ? [] : holds.filter((hold) => hold.state === "WAITING");
     const others = holds.filter((hold) => !waiters.includes(hold));
@@ -51,7 +54,7 @@ export function open(root, name, options, app) {
     show(answer,
       isSummaryFirst && summary,
       why.silent_members && h("p", { class: "warning" }, joined(why.silent_members), " did not respond, so more recent renewals may be missing."),
-      hasCard ? holderCard(others[0], why, !why.is_lease && buttons(others[0], waiters, why)) : others.length > 0 && table(others, why),
+      hasCard ? holderCard(others[0], why, !why.is_lease && buttons(others[0], waiters)) : others.length > 0 && table(others, why),
       why.is_lease && holds[0]?.key && [h("h2", {}, count(why.count, "key")), keys(holds)],
       waiters.length > 0 && h("section", { class: "waiters" },
         h("h2", {}, `${number(why.waiting)} ${why.kind === "ELECTION" ? "on standby" : "waiting"}`),
@@ -97,18 +100,13 @@ export function open(root, name, options, app) {
     return grid(["Key", "Value", ""], holds.map((hold) => [h("code", {}, readable(hold.key)), h("code", {}, valueOf(hold)), releaseButton(hold, null)]), (i) => holds[i].key);
   }
 
-  function buttons(hold, waiters, why) {
+  function buttons(hold, waiters) {
     const isExclusive = hold.mode === "EXCLUSIVE";
-    return [isExclusive && why.may_write && handOverButton(hold, waiters), " ", releaseButton(hold, isExclusive ? waiters[0] : null)];
-  }
-
-  /** Without authentication, the console changes nothing. */
-  function mayAct() {
-    return app.session().overview?.checks_rights;
+    return [isExclusive && permissions.mayHandOver(hold.key) && handOverButton(hold, waiters), " ", releaseButton(hold, isExclusive ? waiters[0] : null)];
   }
 
   function releaseButton(hold, next) {
-    return mayAct() && hold.may_write && hold.key && hold.fencing_token
+    return hold.key && hold.fencing_token && permissions.mayRelease(hold.key)
       && h("button", { class: "danger", "data-key": `release ${hold.key}`, onclick: () => release(hold, next) }, "Release …");
   }
 
@@ -136,7 +134,7 @@ export function open(root, name, options, app) {
     const onclick = () => call("/leasehold/v1/why", { subject: leaseId(hold.lease_id) }).then(
       (lease) => root.isConnected && askToHandOver(name, hold, waiters, lease, app.refresh),
       (failure) => report(`No hand-over of ${visible(name)} was requested: ${visible(failure.message)}.`));
-    return mayAct() && h("button", { "data-key": "hand over", onclick }, "Hand over …");
+    return h("button", { "data-key": "hand over", onclick }, "Hand over …");
   }
 
   root.append(

@@ -77,6 +77,7 @@ public final class Console implements HttpService {
           "name.js",
           "pace.js",
           "partitions.js",
+          "permissions.js",
           "rows.js",
           "runs.js",
           "search.js",

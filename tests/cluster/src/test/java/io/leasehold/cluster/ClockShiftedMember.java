@@ -39,7 +39,7 @@ final class ClockShiftedMember implements AutoCloseable {
         Map.of(
             "LD_PRELOAD", HostPrograms.run("faketime", "-m", "-f", "+0", "printenv", "LD_PRELOAD").strip(),
             "FAKETIME_TIMESTAMP_FILE", offsetFile.toString(),
-            "FAKETIME_CACHE_DURATION", "0",
+            "FAKETIME_CACHE_DURATION", "1",
             "FAKETIME_DONT_FAKE_MONOTONIC", "1",
             "FAKETIME_FORCE_MONOTONIC_FIX", "0");
     Backend backend = Backend.processes(Distribution.command("384m", List.of()), variables);

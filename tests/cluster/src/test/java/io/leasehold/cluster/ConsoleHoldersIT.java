@@ -221,9 +221,14 @@ final class ConsoleHoldersIT {
     browser.click(".instances a");
     browser.awaitText("tbody tr", "running");
 
-    client.put("workers/7", "", client.grant());
+    // An application's key is no rival, but etcd's recipe waits for it.
+    long lease = client.grant();
+    client.put("workers/7", "", lease);
     client.enqueue("workers");
     browser.go("#/name/workers");
+    browser.awaitText("main .warning", "waits for the key workers/7");
+    // Once it is rewritten, it looks like a lock's key that has moved to another lease.
+    client.put("workers/7", "", lease);
     browser.awaitText(".holder", "key workers/7 in doubt");
   }
 }
