@@ -4,7 +4,7 @@ import { call } from "./api.js";
 import { chart } from "./chart.js";
 import { h, show } from "./dom.js";
 import { countdown } from "./durations.js";
-import { holdings } from "./holds.js";
+import { holdings, troubleLabel } from "./holds.js";
 import { count, duration, leaseId, time, visible } from "./text.js";
 
 const SHOWN = 50;
@@ -76,7 +76,7 @@ function row(lease, soonest) {
   const host = lease.holder?.host;
   return h("li", { "data-key": id },
     h("span", {}, h("a", { href: `#/name/${id}`, "data-key": id }, visible(lease.display_name)), host && host !== lease.display_name && h("small", {}, ` ${host}`)),
-    h("span", { class: "holdings" }, lease.names ? holdings(lease) : h("small", {}, soonest.is_filtered ? "no keys that you can read" : "no keys")),
+    h("span", { class: "holdings" }, lease.names ? holdings(lease) : h("small", {}, soonest.is_filtered ? "no keys that you can read" : "no keys"), " ", troubleLabel(lease)),
     meter,
     h("span", {}, h("b", {}, countdown(left)), ` left of ${duration(ttl)}`));
 }

@@ -10,7 +10,8 @@ import io.grpc.ManagedChannelBuilder;
 import io.leasehold.api.authpb.Permission;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthRoleGrantPermissionRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.HandOverRequest;
@@ -128,6 +129,41 @@ final class ConsoleHoldersIT {
     assertThat(browser.text(".holds")).doesNotContain("stuck");
     assertThat(browser.text(".verdict")).doesNotContain("busy-");
     leases.forEach(member.process()::revoke);
+  }
+
+  /** A member reads all locks for a request unless it may use the count that it shares. */
+  @Test
+  void theFirstPageUsesTheSharedCountAndSaysHowOldItIs() {
+    long lease = client.grant();
+    for (int batch = 0; batch < 40; batch++) {
+      TxnRequest.Builder locks = TxnRequest.newBuilder();
+      for (int i = 0; i < 125; i++) {
+        String key = "many-" + batch + "-" + i + "/" + Long.toHexString(lease);
+        locks.addSuccessBuilder().getRequestPutBuilder().setKey(bytes(key)).setLease(lease);
+      }
+      client.call(KVGrpc.getTxnMethod(), locks.build());
+    }
+    try {
+      open("#/events");
+      browser.awaitText("#health", "leads");
+      browser.evaluate(
+          """
+          const send = fetch;
+          window.sent = [];
+          window.fetch = (path, options) => {
+            sent.push({ path, ...JSON.parse(options.body) });
+            return send(path, options);
+          };
+          """);
+      browser.go("#/locks");
+      browser.awaitText(".holds", "many-");
+      assertThat(browser.evaluate("sent.filter(it => /holds|partitions/.test(it.path))"))
+          .isNotEmpty()
+          .allMatch(request -> request.has("with_totals") || request.has("from_count"));
+      browser.awaitText(".verdict", "were counted");
+    } finally {
+      member.process().revoke(lease);
+    }
   }
 
   @Test
