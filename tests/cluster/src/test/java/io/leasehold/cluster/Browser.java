@@ -201,9 +201,10 @@ final class Browser implements AutoCloseable {
     evaluate("history.back()");
   }
 
-  /** Forgets the page and its login. */
+  /** Forgets the page, its login and an imitated phone. */
   void reset() {
     evaluate("location.protocol.startsWith('http') && sessionStorage.clear()");
+    call("Emulation.clearDeviceMetricsOverride", Map.of());
     open("about:blank");
     await("location.href === 'about:blank'");
   }

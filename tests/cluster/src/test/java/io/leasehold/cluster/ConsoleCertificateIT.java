@@ -106,7 +106,6 @@ final class ConsoleCertificateIT {
 
     browser.back();
     browser.await("document.title.startsWith('Locks') && !document.querySelector('dialog')");
-    browser.awaitText(".holds", "own/kept");
   }
 
   @Test

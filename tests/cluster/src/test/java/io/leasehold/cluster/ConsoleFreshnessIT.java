@@ -81,15 +81,14 @@ final class ConsoleFreshnessIT {
     browser.awaitText(".verdict", "no quorum");
     browser.click(".verdict a");
     browser.awaitText(".findings", "run leasectl recover");
-    browser.evaluate("void (window.outdated = document.querySelector('.findings'))");
-    String notice = browser.text("#age");
+    browser.awaitText("#age", serving.name() + " cannot reach a leader, so this page may lack changes since");
+    browser.await("window.outdated = document.querySelector('.findings')");
 
     others.forEach(MemberProcess::start);
     browser.awaitText("#health", "3 of 3 members up");
     browser.await("!window.outdated.isConnected");
     browser.await("document.querySelector('.examined') && !/no quorum/.test(main.innerText)");
     browser.awaitNoText("#age", "leader");
-    assertThat(notice).contains(serving.name() + " cannot reach a leader", "changes since");
   }
 
   @Test
@@ -123,17 +122,18 @@ final class ConsoleFreshnessIT {
     browser.go("#/name/frozen");
     browser.awaitText(".who", "web-1");
 
-    serving.freeze();
     // The page measures how long its request takes, so one must be under way when the clocks jump.
     browser.evaluate(
         """
         const send = fetch;
+        window.waiting = [];
         window.fetch = (path, options) => {
-          window.isWaiting ||= path.endsWith('/why');
-          return send(path, options);
+          waiting.push(path);
+          return send(path, options).finally(() => waiting.splice(waiting.indexOf(path), 1));
         };
         """);
-    browser.await("window.isWaiting");
+    serving.freeze();
+    browser.await("waiting.includes('/leasehold/v1/why')");
     client.delete(key);
     browser.advanceClocks(Duration.ofSeconds(30));
     browser.await("/This page is from .*, ([3-9]|1\\d)\\d s ago/.test(age.innerText)");

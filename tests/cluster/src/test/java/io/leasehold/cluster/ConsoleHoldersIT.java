@@ -15,6 +15,8 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.HandOverRequest;
+import io.leasehold.api.v1.HoldsRequest;
+import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.api.v1.LockRequest;
 import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LockResponses;
@@ -160,7 +162,14 @@ final class ConsoleHoldersIT {
       assertThat(browser.evaluate("sent.filter(it => /holds|partitions/.test(it.path))"))
           .isNotEmpty()
           .allMatch(request -> request.has("with_totals") || request.has("from_count"));
-      browser.awaitText(".verdict", "were counted");
+      HoldsRequest count = HoldsRequest.newBuilder().setWithTotals(true).setLimit(1).build();
+      Conditions.await(
+          "the page shows the age of a count that the member made for another client",
+          Duration.ofSeconds(ConsoleClient.ANSWER_SECONDS_MAX),
+          () -> {
+            client.call(InsightGrpc.getHoldsMethod(), count);
+            return browser.text(".verdict").contains("were counted");
+          });
     } finally {
       member.process().revoke(lease);
     }
