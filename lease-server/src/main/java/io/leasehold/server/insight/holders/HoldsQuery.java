@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -81,9 +83,11 @@ final class HoldsQuery {
       NameCount count = request.getWithTotals() ? addCount() : null;
       boolean isByWaiters = request.getOrder() == HoldsRequest.Order.BY_WAITERS;
       if (!isByWaiters && search.isEmpty()) {
-        addPage(NameOrderScan.groups(view, present, filter, KeyMessages.bytes(request.getAfter()), limit + 1));
+        addPage(
+            NameOrderScan.groups(
+                view, present, filter, KeyMessages.bytes(request.getAfter()), limit + 1));
       } else if (count != null && search.isEmpty() && filter.isOpen()) {
-        addPage(contendedFirst(count));
+        addPage(counted(count));
       } else {
         addPage(chosen());
       }
@@ -93,23 +97,34 @@ final class HoldsQuery {
           response.setExact(exact);
         }
       }
-      return response.setIsFiltered(!visibility.seesAllKeys()).setIsPartial(response.getIsPartial() || choice.isPartial());
+      return response
+          .setIsFiltered(!visibility.seesAllKeys())
+          .setIsPartial(response.getIsPartial() || choice.isPartial());
     }
 
     /** A wait that is long now had begun before the count, so the count knows its lock. */
     private NameCount addCount() {
       NameCountCache.Aged aged = counts.get(view, visibility, request.getWithoutPartitions());
       NameCount count = aged.count();
-      response.addAllTotals(count.totals()).setCountAgeMillis(aged.ageMillis()).setIsPartial(count.isPartial());
+      response
+          .addAllTotals(count.totals())
+          .setCountAgeMillis(aged.ageMillis())
+          .setIsPartial(count.isPartial());
       long before = clock.millis() - LONG_WAIT_MILLIS;
       List<GroupId> candidates =
-          count.waits().stream().takeWhile(wait -> wait.sinceMillis() < before).map(NameCount.Wait::id).distinct().toList();
+          count.waits().stream()
+              .takeWhile(wait -> wait.sinceMillis() < before)
+              .map(NameCount.Wait::id)
+              .distinct()
+              .toList();
       List<HoldsResponse.Group> found = new ArrayList<>();
       for (List<GroupId> some : Lists.partition(candidates, LONG_WAITS_MAX + 1)) {
         if (found.size() <= LONG_WAITS_MAX) {
           read(some).stream()
               .map(group -> messages.describe(group).message().build())
-              .filter(group -> group.getWaitingSinceMillis() > 0 && group.getWaitingSinceMillis() < before)
+              .filter(
+                  group ->
+                      group.getWaitingSinceMillis() > 0 && group.getWaitingSinceMillis() < before)
               .forEach(found::add);
         }
       }
@@ -121,14 +136,39 @@ final class HoldsQuery {
       return count;
     }
 
-    /** Reads the locks that had the most waiters in a count, and the first names in order. */
-    private List<NameGroup> contendedFirst(NameCount count) {
-      Map<GroupId, NameGroup> groups = new HashMap<>();
-      read(count.contended().stream().limit(limit + 1L).toList()).forEach(group -> groups.put(group.id(), group));
-      NameOrderScan.groups(view, present, filter, ByteArray.EMPTY, limit + 1).forEach(group -> groups.putIfAbsent(group.id(), group));
-      return groups.values().stream()
-          .sorted(Comparator.comparing(group -> Map.entry(group.id(), group.tally()), NameTally.BY_WAITERS))
-          .toList();
+    /**
+     * Reads the first names of a count. If too many of them have ended since, adds a few names that
+     * are held now.
+     */
+    private List<NameGroup> counted(NameCount count) {
+      List<NameGroup> groups = new ArrayList<>();
+      readUntilFull(count.first(), groups);
+      if (groups.size() <= limit && response.getCountAgeMillis() > 0) {
+        Set<GroupId> others = new LinkedHashSet<>();
+        int[] left = {NameCount.KEPT_MAX};
+        view.forEachAttachment(
+            (leaseId, attachment) -> {
+              LeasedKey leased = present.recorded(view, leaseId, attachment);
+              if (filter.accepts(leased)) {
+                others.add(leased.role().group());
+              }
+              return --left[0] > 0;
+            });
+        groups.forEach(group -> others.remove(group.id()));
+        readUntilFull(List.copyOf(others), groups);
+      }
+      groups.sort(
+          Comparator.comparing(
+              group -> Map.entry(group.id(), group.tally()), NameTally.BY_WAITERS));
+      return groups;
+    }
+
+    private void readUntilFull(List<GroupId> ids, List<NameGroup> groups) {
+      for (List<GroupId> some : Lists.partition(ids, limit + 2)) {
+        if (groups.size() <= limit) {
+          groups.addAll(read(some));
+        }
+      }
     }
 
     /** Reads all leased keys to choose the names. */
@@ -146,13 +186,15 @@ final class HoldsQuery {
     }
 
     /**
-     * Reads the keys of each group that still has some. Only if too many keys lie below a name are all leased keys read.
+     * Reads the keys of each group that still has some. Only if too many keys lie below a name are
+     * all leased keys read.
      */
     private List<NameGroup> read(List<GroupId> ids) {
       Map<GroupId, NameGroup> groups = new LinkedHashMap<>();
       Map<GroupId, NameGroup> incomplete = new HashMap<>();
       for (GroupId id : ids) {
-        CurrentKeys.Keys keys = present.ofName(view, id.name(), visibility::isVisible, CurrentKeys.VISITED_MAX);
+        CurrentKeys.Keys keys =
+            present.ofName(view, id.name(), visibility::isVisible, CurrentKeys.VISITED_MAX);
         NameGroup group = keys.isComplete() ? NameGroup.of(view, id, keys) : new NameGroup(id);
         groups.put(id, group);
         if (!keys.isComplete()) {
@@ -187,11 +229,13 @@ final class HoldsQuery {
     private void addPage(List<NameGroup> groups) {
       int size = Math.min(limit, groups.size());
       // The next page begins after a name, so this one needs both its groups.
-      if (size < groups.size() && groups.get(size).id().name().equals(groups.get(size - 1).id().name())) {
+      if (size < groups.size()
+          && groups.get(size).id().name().equals(groups.get(size - 1).id().name())) {
         size++;
       }
       response.setMore(size < groups.size());
-      List<GroupMessages.Described> page = groups.stream().limit(size).map(messages::describe).toList();
+      List<GroupMessages.Described> page =
+          groups.stream().limit(size).map(messages::describe).toList();
       if (request.getWithAcquired()) {
         addAcquired(page);
       }
@@ -206,14 +250,18 @@ final class HoldsQuery {
     }
 
     private void addAcquired(List<GroupMessages.Described> page) {
-      List<GroupMessages.Described> held = page.stream().filter(group -> group.first().state() == Hold.State.HOLDING).toList();
+      List<GroupMessages.Described> held =
+          page.stream().filter(group -> group.first().state() == Hold.State.HOLDING).toList();
       Map<ByteArray, Long> times =
           acquisitions.of(
               held.stream().map(GroupMessages.Described::first).toList(),
               WaitRule.of(state.clusterVersion()),
               !request.getAfter().isEmpty());
       for (GroupMessages.Described group : held) {
-        group.message().getHoldsBuilder(0).setAcquiredMillis(times.getOrDefault(group.first().role().name(), 0L));
+        group
+            .message()
+            .getHoldsBuilder(0)
+            .setAcquiredMillis(times.getOrDefault(group.first().role().name(), 0L));
       }
     }
   }

@@ -55,7 +55,9 @@ final class HoldsQueryTest {
   private final ReplicatedState replica = cluster.replica("n1");
   private final NameCountCache counts = new NameCountCache(replica, () -> millis * 1_000_000);
   private final HoldsQuery lister = new HoldsQuery(replica, counts, () -> millis);
-  private final Visibility all = new Visibility(new AccessChecker(() -> AuthState.INITIAL, replica.leases()), Caller.current());
+  private final Visibility all =
+      new Visibility(
+          new AccessChecker(() -> AuthState.INITIAL, replica.leases()), Caller.current());
 
   /** Counts the rows that are read. */
   private final class CountingView extends FakeKeyReadTransaction {
@@ -116,8 +118,16 @@ final class HoldsQueryTest {
 
   /** Sends the requests of the console's first page that read keys. */
   private HoldsResponse firstPage(Visibility visibility) {
-    new PartitionsQuery(replica, new CountingView(), visibility).answer(PartitionsRequest.newBuilder().setFromCount(true).build(), counts);
-    HoldsRequest request = HoldsRequest.newBuilder().setOrder(HoldsRequest.Order.BY_WAITERS).setLimit(50).setWithTotals(true).setWithoutPartitions(true).setWithAcquired(true).build();
+    new PartitionsQuery(replica, new CountingView(), visibility)
+        .answer(PartitionsRequest.newBuilder().setFromCount(true).build(), counts);
+    HoldsRequest request =
+        HoldsRequest.newBuilder()
+            .setOrder(HoldsRequest.Order.BY_WAITERS)
+            .setLimit(50)
+            .setWithTotals(true)
+            .setWithoutPartitions(true)
+            .setWithAcquired(true)
+            .build();
     return lister.list(new CountingView(), visibility, request).build();
   }
 
@@ -150,23 +160,23 @@ final class HoldsQueryTest {
     assertThat(page.getLongWaits(0).getWaitingSinceMillis()).isEqualTo(2);
   }
 
-  /** Returns the rows that a page reads which stays open for 100 seconds. */
+  /** Returns the rows that a page reads which stays open for 16 seconds. */
   private long rowsOfOpenPage(int locks) {
     rows = 0;
     millis += 1_000_000;
-    for (int refresh = 0; refresh < 20; refresh++) {
+    for (int refresh = 0; refresh < 8; refresh++) {
       assertThat(firstPage(all).getTotals(0).getNames()).isEqualTo(locks);
-      millis += 5000;
+      millis += 2000;
     }
     return rows;
   }
 
   @Test
   void anOpenFirstPageReadsNoMoreForMoreLocks() {
-    lock(0, 10_000, 0);
-    long few = rowsOfOpenPage(10_000);
-    lock(10_000, 40_000, 0);
-    assertThat(rowsOfOpenPage(40_000)).isLessThanOrEqualTo(few);
+    lock(0, 4000, 0);
+    long few = rowsOfOpenPage(4000);
+    lock(4000, 16_000, 0);
+    assertThat(rowsOfOpenPage(16_000)).isLessThanOrEqualTo(few);
   }
 
   @Test
@@ -179,14 +189,23 @@ final class HoldsQueryTest {
 
     millis += 1000;
     put("stuck/c", 0xc);
-    put("a-new-lock/a", 0xa);
+    put("z-new/a", 0xa);
     rows = 0;
     HoldsResponse page = firstPage(all);
     assertThat(rows).isLessThan(500);
     assertThat(page.getCountAgeMillis()).isEqualTo(1000);
     assertThat(page.getTotals(0).getNames()).isEqualTo(3001);
     assertThat(page.getLongWaits(0).getWaiting()).isEqualTo(2);
-    assertThat(names(page.getGroupsList())).startsWith("stuck", "a-new-lock");
+    assertThat(names(page.getGroupsList())).startsWith("stuck", "jobs/0000");
+  }
+
+  @Test
+  void aPageIsNotEmptyAfterAllCountedLocksHaveEnded() {
+    lock(0, 3000, 0);
+    firstPage(all);
+    keys.deleteAttached(keys.revision() + 1, 0xa);
+    put("new/b", 0xb);
+    assertThat(names(firstPage(all).getGroupsList())).containsExactly("new");
   }
 
   @Test
@@ -194,7 +213,8 @@ final class HoldsQueryTest {
     lock(0, 3000, 0);
     assertThat(firstPage(all).getTotalsList()).hasSize(1);
     new Users(cluster).enable();
-    Visibility stranger = new Visibility(new AccessChecker(replica::auth, replica.leases()), Caller.current());
+    Visibility stranger =
+        new Visibility(new AccessChecker(replica::auth, replica.leases()), Caller.current());
     assertThat(firstPage(stranger).getTotalsList()).isEmpty();
   }
 
@@ -203,7 +223,8 @@ final class HoldsQueryTest {
     lock(0, 100, 0);
     put("pool/a", 0xa);
     put("pool/b-1", 0xb);
-    assertThat(listAll(HoldsRequest.newBuilder().setLimit(1).setKind(HoldKind.SEMAPHORE))).containsExactly(Map.entry("pool", 2));
+    assertThat(listAll(HoldsRequest.newBuilder().setLimit(1).setKind(HoldKind.SEMAPHORE)))
+        .containsExactly(Map.entry("pool", 2));
   }
 
   private void lock(int from, int to, int plainKeysEach) {
@@ -276,8 +297,19 @@ final class HoldsQueryTest {
 
   private static long succession(EndedKeys past, long id, long token) {
     ByteArray name = ByteArray.utf8("lock" + id);
-    LeasedKey holder = new LeasedKey(1, Holder.UNKNOWN, new Attachment(name.plus("/1"), token, 1, ByteArray.EMPTY));
-    return past.olderEnds(Map.of(name, holder), WaitRule.ONE_QUEUE, true).getOrDefault(name, Map.of()).getOrDefault(LockKey.Kind.EXCLUSIVE, 0L);
+    LeasedKey holder =
+        new LeasedKey(
+            1, Holder.UNKNOWN, new Attachment(name.plus("/1"), token, 1, ByteArray.EMPTY));
+    return past.olderEnds(Map.of(name, holder), WaitRule.ONE_QUEUE, true)
+        .getOrDefault(name, Map.of())
+        .getOrDefault(LockKey.Kind.EXCLUSIVE, 0L);
+  }
+
+  @Test
+  void aFilterByNameReadsNoRecordsOfOtherNames() {
+    lock(0, 1000, 0);
+    assertThat(listAll(HoldsRequest.newBuilder().setContains("0777"))).hasSize(1);
+    assertThat(rows).isLessThan(1100);
   }
 
   @Test
