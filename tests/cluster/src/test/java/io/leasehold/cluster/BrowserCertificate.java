@@ -32,7 +32,17 @@ final class BrowserCertificate {
     String store = "sql:" + Files.createDirectories(browser.resolve(".pki/nssdb"));
     // The command of docs/run/security.md.
     HostPrograms.run(
-        "openssl", "pkcs12", "-export", "-in", certificate, "-inkey", key, "-out", bundle, "-passout", "pass:");
+        "openssl",
+        "pkcs12",
+        "-export",
+        "-in",
+        certificate,
+        "-inkey",
+        key,
+        "-out",
+        bundle,
+        "-passout",
+        "pass:");
     HostPrograms.run("certutil", "-d", store, "-N", "--empty-password");
     HostPrograms.run("certutil", "-d", store, "-A", "-n", "ca", "-t", "C,,", "-i", authority);
     HostPrograms.run("pk12util", "-d", store, "-i", bundle, "-W", "");

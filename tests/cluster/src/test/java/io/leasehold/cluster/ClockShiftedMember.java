@@ -37,14 +37,18 @@ final class ClockShiftedMember implements AutoCloseable {
     writeOffset();
     Map<String, String> variables =
         Map.of(
-            "LD_PRELOAD", HostPrograms.run("faketime", "-m", "-f", "+0", "printenv", "LD_PRELOAD").strip(),
+            "LD_PRELOAD",
+                HostPrograms.run("faketime", "-m", "-f", "+0", "printenv", "LD_PRELOAD").strip(),
             "FAKETIME_TIMESTAMP_FILE", offsetFile.toString(),
             "FAKETIME_CACHE_DURATION", "1",
             "FAKETIME_DONT_FAKE_MONOTONIC", "1",
             "FAKETIME_FORCE_MONOTONIC_FIX", "0");
     Backend backend = Backend.processes(Distribution.command("384m", List.of()), variables);
     cluster = new Cluster<>();
-    cluster.include(new MemberProcess(backend, Machine.onFreePorts("127.0.0.1", 1).get(0), home), null, List.of());
+    cluster.include(
+        new MemberProcess(backend, Machine.onFreePorts("127.0.0.1", 1).get(0), home),
+        null,
+        List.of());
     cluster.nameInitialMembers("test-" + process().clientPort());
     cluster.startAndAwait(cluster.members());
   }
@@ -62,11 +66,14 @@ final class ClockShiftedMember implements AutoCloseable {
   }
 
   private long millis() {
-    return new ConsoleClient(process().channel()).call(InsightGrpc.getOverviewMethod(), OverviewRequest.getDefaultInstance()).getMillis();
+    return new ConsoleClient(process().channel())
+        .call(InsightGrpc.getOverviewMethod(), OverviewRequest.getDefaultInstance())
+        .getMillis();
   }
 
   private void writeOffset() throws IOException {
-    Path draft = Files.writeString(offsetFile.resolveSibling("clock.new"), "+" + offset.toSeconds());
+    Path draft =
+        Files.writeString(offsetFile.resolveSibling("clock.new"), "+" + offset.toSeconds());
     Files.move(draft, offsetFile, StandardCopyOption.ATOMIC_MOVE);
   }
 

@@ -33,12 +33,12 @@ final class ConsoleActionsIT {
   void aStuckLockIsFoundAskedForAndReleased() throws Exception {
     Path audit = home.resolve("audit.log");
     try (Browser browser = Browser.start(home.resolve("browser"));
-LoopbackCluster cluster =
+        LoopbackCluster cluster =
             LoopbackCluster.start(
                 home.resolve("cluster"), "384m", 1, "--audit-log", audit.toString())) {
       MemberProcess member = cluster.member(0);
       ConsoleUsers.enable(member);
-ConsoleClient client = ConsoleUsers.service(member.channel());
+      ConsoleClient client = ConsoleUsers.service(member.channel());
       assertHeld(client.named("web-3").lock("jobs/nightly"));
       assertHeld(client.named("web-2").lock("jobs/other"));
       Future<LockResponse> next = client.named("web-1").lock("jobs/nightly");

@@ -1,26 +1,16 @@
 package io.leasehold.cluster;
 
-import static io.leasehold.cluster.ConsoleUsers.ADMIN;
 import static io.leasehold.cluster.Keys.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.leasehold.api.authpb.Permission;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthRoleGrantPermissionRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
-import io.leasehold.harness.Conditions;
 import io.leasehold.harness.FirstUsers;
 import io.leasehold.harness.LoopbackCluster;
-import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.Server;
 import io.leasehold.harness.TlsFixtures;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,7 +36,14 @@ final class ConsoleCertificateIT {
     TlsFixtures files = new TlsFixtures(home.resolve("tls"));
     BrowserCertificate.install(home.resolve("browser"), files, USER);
     browser = Browser.start(home.resolve("browser"));
-    cluster = LoopbackCluster.startSecured(Server.LEASEHOLD, home.resolve("cluster"), "384m", 1, files.clientOf(FirstUsers.ROOT), files.flags());
+    cluster =
+        LoopbackCluster.startSecured(
+            Server.LEASEHOLD,
+            home.resolve("cluster"),
+            "384m",
+            1,
+            files.clientOf(FirstUsers.ROOT),
+            files.flags());
     root = new ConsoleClient(cluster.member(0).channel());
     FirstUsers.add(root.channel(), USER);
     // This replaces the permission to read and write all keys.
@@ -55,8 +52,11 @@ final class ConsoleCertificateIT {
   }
 
   private static void permit(Permission.Type type, String from, String to) {
-    Permission.Builder permission = Permission.newBuilder().setPermType(type).setKey(bytes(from)).setRangeEnd(bytes(to));
-    root.call(AuthGrpc.getRoleGrantPermissionMethod(), AuthRoleGrantPermissionRequest.newBuilder().setName(USER).setPerm(permission).build());
+    Permission.Builder permission =
+        Permission.newBuilder().setPermType(type).setKey(bytes(from)).setRangeEnd(bytes(to));
+    root.call(
+        AuthGrpc.getRoleGrantPermissionMethod(),
+        AuthRoleGrantPermissionRequest.newBuilder().setName(USER).setPerm(permission).build());
   }
 
   @BeforeEach

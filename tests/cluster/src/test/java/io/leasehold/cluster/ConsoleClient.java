@@ -40,7 +40,9 @@ record ConsoleClient(Channel channel) {
 
   <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
     CallOptions options =
-        CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        CallOptions.DEFAULT
+            .withWaitForReady()
+            .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     return ClientCalls.blockingUnaryCall(channel, method, options, request);
   }
 
@@ -50,15 +52,22 @@ record ConsoleClient(Channel channel) {
   }
 
   long grant(long ttlSeconds) {
-    return call(LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build()).getID();
+    return call(
+            LeaseGrpc.getLeaseGrantMethod(),
+            LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build())
+        .getID();
   }
 
   void renew(long lease) {
-    call(LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+    call(
+        LeaseGrpc.getLeaseKeepAliveMethod(),
+        LeaseKeepAliveRequest.newBuilder().setID(lease).build());
   }
 
   void put(String key, String value, long lease) {
-    call(KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).setLease(lease).build());
+    call(
+        KVGrpc.getPutMethod(),
+        PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).setLease(lease).build());
   }
 
   void delete(String key) {
@@ -79,6 +88,7 @@ record ConsoleClient(Channel channel) {
 
   /** Asks etcd's lock service for a lock, with a new lease. */
   Future<LockResponse> lock(String lock) {
-    return LockGrpc.newFutureStub(channel).lock(LockRequest.newBuilder().setName(bytes(lock)).setLease(grant()).build());
+    return LockGrpc.newFutureStub(channel)
+        .lock(LockRequest.newBuilder().setName(bytes(lock)).setLease(grant()).build());
   }
 }

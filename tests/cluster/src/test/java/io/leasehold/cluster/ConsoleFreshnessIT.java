@@ -1,23 +1,13 @@
 package io.leasehold.cluster;
 
 import static io.leasehold.cluster.ConsoleUsers.ADMIN;
-import static io.leasehold.cluster.Keys.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.leasehold.api.authpb.Permission;
-import io.leasehold.api.etcdserverpb.AuthGrpc;
-import io.leasehold.api.etcdserverpb.AuthRoleGrantPermissionRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.harness.Conditions;
-import io.leasehold.harness.FirstUsers;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.Server;
-import io.leasehold.harness.TlsFixtures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,7 +71,8 @@ final class ConsoleFreshnessIT {
     browser.awaitText(".verdict", "no quorum");
     browser.click(".verdict a");
     browser.awaitText(".findings", "run leasectl recover");
-    browser.awaitText("#age", serving.name() + " cannot reach a leader, so this page may lack changes since");
+    browser.awaitText(
+        "#age", serving.name() + " cannot reach a leader, so this page may lack changes since");
     browser.await("window.outdated = document.querySelector('.findings')");
 
     others.forEach(MemberProcess::start);
@@ -96,7 +87,8 @@ final class ConsoleFreshnessIT {
     ConsoleClient labelled = client.with("leasehold-labels", "host=web-3,process=4711");
     long lease = labelled.grant();
     String key = labelled.enqueue("selected", lease);
-    ManagedChannel connection = ManagedChannelBuilder.forTarget(serving.endpoint()).usePlaintext().build();
+    ManagedChannel connection =
+        ManagedChannelBuilder.forTarget(serving.endpoint()).usePlaintext().build();
     try {
       new ConsoleClient(connection).renew(lease);
       browser.go("#/name/selected");

@@ -1,18 +1,10 @@
 package io.leasehold.cluster;
 
-import static io.leasehold.cluster.ConsoleUsers.ADMIN;
 import static io.leasehold.cluster.Keys.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
-import io.leasehold.api.authpb.Permission;
-import io.leasehold.api.etcdserverpb.AuthGrpc;
-import io.leasehold.api.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.TxnRequest;
-import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.HandOverRequest;
 import io.leasehold.api.v1.HoldsRequest;
@@ -22,21 +14,16 @@ import io.leasehold.api.v1.LockRequests;
 import io.leasehold.api.v1.LockResponses;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.harness.Conditions;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import io.leasehold.harness.Conditions;
-import io.leasehold.harness.FirstUsers;
-import io.leasehold.harness.LoopbackCluster;
-import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.Server;
-import io.leasehold.harness.TlsFixtures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -77,8 +64,13 @@ final class ConsoleHoldersIT {
   }
 
   /** Returns a request of a process that waits without limit, with a new lease. */
-  private static AcquireRequest.Builder request(String process, String name, AcquireRequest.Mode mode) {
-    return AcquireRequest.newBuilder().setName(bytes(name)).setMode(mode).setLease(client.named(process).grant()).setWaitMillis(-1);
+  private static AcquireRequest.Builder request(
+      String process, String name, AcquireRequest.Mode mode) {
+    return AcquireRequest.newBuilder()
+        .setName(bytes(name))
+        .setMode(mode)
+        .setLease(client.named(process).grant())
+        .setWaitMillis(-1);
   }
 
   private static LockStatus acquire(AcquireRequest.Builder request) {
@@ -96,17 +88,22 @@ final class ConsoleHoldersIT {
   @Test
   void theHistoryDoesNotCountWaitingAsHolding() throws Exception {
     LockStatus reader = acquire(request("web-1", "catalog", AcquireRequest.Mode.READ));
-    Future<LockStatus> writer = acquireLater(request("web-2", "catalog", AcquireRequest.Mode.WRITE));
+    Future<LockStatus> writer =
+        acquireLater(request("web-2", "catalog", AcquireRequest.Mode.WRITE));
     open("#/name/catalog");
     browser.awaitText(".queue", "web-2");
     member.advance(Duration.ofMinutes(10));
     release(reader);
     release(writer.get(ConsoleClient.ANSWER_SECONDS_MAX, TimeUnit.SECONDS));
     browser.awaitText(".timeline", "web-2 held it");
-    assertThat(browser.text(".timeline")).containsPattern("web-1 held it for 1\\d min").doesNotContainPattern("web-2 held it for \\d+ min");
+    assertThat(browser.text(".timeline"))
+        .containsPattern("web-1 held it for 1\\d min")
+        .doesNotContainPattern("web-2 held it for \\d+ min");
 
     LockStatus holder = acquire(request("web-3", "pool", AcquireRequest.Mode.PERMIT).setPermits(1));
-    LockStatus gaveUp = acquire(request("web-4", "pool", AcquireRequest.Mode.PERMIT).setPermits(1).setWaitMillis(200));
+    LockStatus gaveUp =
+        acquire(
+            request("web-4", "pool", AcquireRequest.Mode.PERMIT).setPermits(1).setWaitMillis(200));
     assertThat(gaveUp.getState()).isEqualTo(LockStatus.State.NOT_ACQUIRED);
     release(holder);
     browser.go("#/name/pool");
@@ -216,11 +213,14 @@ final class ConsoleHoldersIT {
     client.enqueue("python", lease);
     // The Python and Node clients renew like this.
     HttpRequest renewal =
-        HttpRequest.newBuilder(URI.create("http://" + member.process().endpoint() + "/v3/lease/keepalive"))
+        HttpRequest.newBuilder(
+                URI.create("http://" + member.process().endpoint() + "/v3/lease/keepalive"))
             .version(HttpClient.Version.HTTP_1_1)
             .POST(HttpRequest.BodyPublishers.ofString("{\"ID\":\"" + lease + "\"}"))
             .build();
-    assertThat(HttpClient.newHttpClient().send(renewal, HttpResponse.BodyHandlers.ofString()).body()).contains("TTL");
+    assertThat(
+            HttpClient.newHttpClient().send(renewal, HttpResponse.BodyHandlers.ofString()).body())
+        .contains("TTL");
     open("#/name/python");
     browser.awaitText(".state:not(.good)", "cannot see its connection");
   }
@@ -244,13 +244,22 @@ final class ConsoleHoldersIT {
   }
 
   /** Acquires a lock, and asks for it with a deadline. Returns whether the holder was told. */
-  private static boolean holdBeyondDeadline(GrpcStream<LockRequests, LockResponses> stream, String name, long lease) {
-    AcquireRequest.Builder acquire = AcquireRequest.newBuilder().setName(bytes(name)).setLease(lease).setAttempt(1);
-    stream.send(LockRequests.newBuilder().addRequests(LockRequest.newBuilder().setId(lease).setAcquire(acquire)).build());
+  private static boolean holdBeyondDeadline(
+      GrpcStream<LockRequests, LockResponses> stream, String name, long lease) {
+    AcquireRequest.Builder acquire =
+        AcquireRequest.newBuilder().setName(bytes(name)).setLease(lease).setAttempt(1);
+    stream.send(
+        LockRequests.newBuilder()
+            .addRequests(LockRequest.newBuilder().setId(lease).setAcquire(acquire))
+            .build());
     while (stream.next().getResponsesList().stream().noneMatch(answer -> answer.getId() == lease)) {
       // The stream also reports what happens to the other lock.
     }
-    return client.call(LocksGrpc.getHandOverMethod(), HandOverRequest.newBuilder().setName(bytes(name)).setWithinMillis(1).build()).getIsTold();
+    return client
+        .call(
+            LocksGrpc.getHandOverMethod(),
+            HandOverRequest.newBuilder().setName(bytes(name)).setWithinMillis(1).build())
+        .getIsTold();
   }
 
   @Test

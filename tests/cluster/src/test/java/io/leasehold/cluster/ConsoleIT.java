@@ -3,46 +3,21 @@ package io.leasehold.cluster;
 import static io.leasehold.cluster.Keys.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.Metadata;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
-import io.leasehold.api.etcdserverpb.AuthEnableRequest;
-import io.leasehold.api.etcdserverpb.AuthGrpc;
-import io.leasehold.api.etcdserverpb.AuthUserAddRequest;
-import io.leasehold.api.etcdserverpb.AuthUserGrantRoleRequest;
-import io.leasehold.api.etcdserverpb.AuthenticateRequest;
-import io.leasehold.api.etcdserverpb.KVGrpc;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.v1.HandOverRequest;
 import io.leasehold.api.v1.LocksGrpc;
-import io.leasehold.api.v3lockpb.LockGrpc;
-import io.leasehold.api.v3lockpb.LockRequest;
-import io.leasehold.api.v3lockpb.LockResponse;
-import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the console's pages list, in a real browser. Skipped if Chromium is not installed. */
@@ -70,7 +45,7 @@ final class ConsoleIT {
   void overviewPageReportsProblems() throws Exception {
     try (LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"), "384m", 1)) {
       MemberProcess member = cluster.member(0);
- ConsoleClient client = new ConsoleClient(member.channel());
+      ConsoleClient client = new ConsoleClient(member.channel());
       long leaseId = client.grant();
       long standby = client.grant();
       client.put("scheduler/" + Long.toHexString(leaseId), "first", leaseId);
@@ -101,7 +76,8 @@ final class ConsoleIT {
       browser.go("#/locks");
       browser.awaitText(".verdict", "has disconnected. It leads scheduler");
 
-      client.put("backup.once/runs",
+      client.put(
+          "backup.once/runs",
           "tuesday\t2027-01-05T03:00:00Z\tweb-1\nmonday\t2027-01-04T03:00:00Z\t" + HOSTILE,
           0);
       browser.go("#/locks?search=backup");
@@ -153,7 +129,7 @@ final class ConsoleIT {
   void hostileNamesAreTextAndWithoutUsersThePagesAreReadOnly() throws Exception {
     try (LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"), "384m", 1)) {
       MemberProcess member = cluster.member(0);
- ConsoleClient client = new ConsoleClient(member.channel());
+      ConsoleClient client = new ConsoleClient(member.channel());
       // The last character would turn round what follows it.
       client.named(HOSTILE).enqueue(HOSTILE + "\u202e");
       browser.imitatePhoneAtNight();
@@ -182,10 +158,9 @@ final class ConsoleIT {
   @Test
   void pagesAgreeWithDoctorAndWithEachOther() throws Exception {
     try (LoopbackCluster cluster =
-            LoopbackCluster.start(
-                home.resolve("cluster"), "384m", 1, "--election-timeout", "40000")) {
+        LoopbackCluster.start(home.resolve("cluster"), "384m", 1, "--election-timeout", "40000")) {
       MemberProcess member = cluster.member(0);
- ConsoleClient client = new ConsoleClient(member.channel());
+      ConsoleClient client = new ConsoleClient(member.channel());
       long leaseId = client.with("leasehold-labels", "host=web-3,process=4711").grant();
       // The client libraries propose this value by default.
       String process = "process 4711 on web-3";
@@ -210,8 +185,8 @@ final class ConsoleIT {
       browser.await("window.times?.join() === '500 ms,1.5 s,30 s'");
 
       ConsoleUsers.add(client, "reader");
-ConsoleUsers.enable(member);
-ConsoleUsers.logIn(browser, member, "reader");
+      ConsoleUsers.enable(member);
+      ConsoleUsers.logIn(browser, member, "reader");
       browser.awaitText(".verdict", "doctor did not run: they need the role root");
       browser.await("!document.querySelector('.verdict.good')");
       assertThat(browser.errors()).isEmpty();

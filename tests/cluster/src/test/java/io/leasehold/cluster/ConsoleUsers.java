@@ -22,7 +22,9 @@ final class ConsoleUsers {
 
   /** Adds a user without permissions. */
   static void add(ConsoleClient client, String user) {
-    client.call(AuthGrpc.getUserAddMethod(), AuthUserAddRequest.newBuilder().setName(user).setPassword(PASSWORD).build());
+    client.call(
+        AuthGrpc.getUserAddMethod(),
+        AuthUserAddRequest.newBuilder().setName(user).setPassword(PASSWORD).build());
   }
 
   /** Adds the administrators, and enables authentication. */
@@ -30,7 +32,9 @@ final class ConsoleUsers {
     ConsoleClient client = new ConsoleClient(member.channel());
     for (String user : List.of(ADMIN, SERVICE)) {
       add(client, user);
-      client.call(AuthGrpc.getUserGrantRoleMethod(), AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(ADMIN).build());
+      client.call(
+          AuthGrpc.getUserGrantRoleMethod(),
+          AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(ADMIN).build());
     }
     client.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
   }
@@ -38,7 +42,8 @@ final class ConsoleUsers {
   /** Returns a client that is logged in as the holders' user. */
   static ConsoleClient service(Channel member) {
     ConsoleClient client = new ConsoleClient(member);
-    AuthenticateRequest login = AuthenticateRequest.newBuilder().setName(SERVICE).setPassword(PASSWORD).build();
+    AuthenticateRequest login =
+        AuthenticateRequest.newBuilder().setName(SERVICE).setPassword(PASSWORD).build();
     return client.with("token", client.call(AuthGrpc.getAuthenticateMethod(), login).getToken());
   }
 
