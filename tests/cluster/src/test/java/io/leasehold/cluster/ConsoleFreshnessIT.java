@@ -99,8 +99,8 @@ final class ConsoleFreshnessIT {
       connection.shutdownNow();
     }
 
-    browser.awaitText(".state.late", "its process may have exited");
     client.named("web-4").enqueue("selected");
+    browser.awaitText(".state.late", "its process may have exited");
     browser.awaitText(".queue", "web-4");
     assertThat(browser.evaluate("getSelection().toString()").asText()).isEqualTo("4711");
     client.delete(key);
