@@ -54,6 +54,7 @@ function holderOf(group, holders, troubled) {
   const trouble = holders.map((hold) => troubled.get(hold.lease_id)).find(Boolean);
   return [
     h("i", {}, "held by "), visible(first.display_name),
+    first.state === "HOLDING_OR_WAITING" && h("small", {}, " (holding or waiting)"),
     detail && detail !== first.display_name && h("small", {}, ` ${detail}`),
     isService && group.match && h("small", { class: "match" }, readable(first.key)),
     first.is_in_doubt && [" ", modeLabel(first)],

@@ -124,7 +124,7 @@ final class CloseUnderWorkTest {
     cluster.network.hasLockService = way == SimulatedCluster.Way.SERVICE;
     Session session = session();
     Step quick = new Step();
-    cluster.member.put("busy/other", "");
+    cluster.member.occupy("busy");
     BackgroundCall.start(() -> session.lock("l").runWhileHeld(step::run));
     BackgroundCall.start(() -> session.lock("quick").runWhileHeld(quick::run));
     BackgroundCall.run(session.lock("busy")::lock);

@@ -97,24 +97,24 @@ final class IncarnationChangeTest {
 
   @Test
   void aHolderThatIsNotFirstAnyMoreLosesItsHoldAndItsKey() throws Exception {
-    cluster.member.put("s/other", "");
+    cluster.member.occupy("s");
     BackgroundCall<Hold> waiter = BackgroundCall.start(() -> permit(second));
     awaitQueue("s/", 2);
     MemoryStore backup = cluster.member.backup();
-    cluster.member.delete("s/other");
+    cluster.member.delete("s/beef");
     Hold hold = waiter.get();
     restore(backup);
     assertThat(hold.lost().get()).isEqualTo(LossReason.HISTORY_CHANGED);
-    assertThat(cluster.queue("s/")).extracting(KeyEntry::key).containsExactly(Bytes.of("s/other"));
+    assertThat(cluster.queue("s/")).extracting(KeyEntry::key).containsExactly(Bytes.of("s/beef"));
   }
 
   @Test
   void confirmationFailsForAKeyThatIsNotFirst() throws Exception {
-    cluster.member.put("s/other", "");
+    cluster.member.occupy("s");
     BackgroundCall<Hold> waiter = BackgroundCall.start(() -> permit(first));
     awaitQueue("s/", 2);
     MemoryStore backup = cluster.member.backup();
-    cluster.member.delete("s/other");
+    cluster.member.delete("s/beef");
     Hold hold = waiter.get();
     // As with an etcd that was restored under the same cluster ID.
     cluster.member.restore(backup, BUMPED);

@@ -105,7 +105,7 @@ final class LeadershipTest {
 
   @Test
   void aStandbyWorksAfterARefusalAnOutageAndADay() {
-    cluster.member.put("e/other", "");
+    cluster.member.occupy("e");
     cluster.refuse(Kind.COMMIT);
     Leadership leadership = lead(this::work);
     cluster.passUntil("it waits", () -> cluster.queue("e/").size() == 2);
@@ -114,7 +114,7 @@ final class LeadershipTest {
     cluster.pause(Duration.ofDays(2));
     cluster.speak();
     assertThat(leadership.isLeader()).isFalse();
-    cluster.member.delete("e/other");
+    cluster.member.delete("e/beef");
     assertThat(nextTerm().hold.confirmHeld()).isTrue();
   }
 

@@ -145,7 +145,7 @@ final class LockRequestsTest {
 
   @Test
   void aTryThatFindsTheLockTakenIsOneRequest() throws Exception {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
 
     assertThat(LeasedLocks.take(cluster.context, "l", Duration.ZERO, TTL)).isEmpty();
     assertThat(session().lock("l").tryLock()).isFalse();
@@ -156,7 +156,7 @@ final class LockRequestsTest {
 
   @Test
   void concurrentAcquiresShareABatchAndWaitWithoutThreads() throws Exception {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     CompletableFuture<Void> busy = new CompletableFuture<>();
     cluster.network.execute(busy::join);
     int threads = Thread.activeCount();
@@ -169,7 +169,7 @@ final class LockRequestsTest {
 
     assertThat(network.batches).hasSize(1);
     assertThat(Thread.activeCount()).isLessThan(threads + 50);
-    cluster.member.delete("l/other");
+    cluster.member.delete("l/beef");
     for (CompletableFuture<Optional<Hold>> next : all) {
       held(next).close();
     }
@@ -179,11 +179,11 @@ final class LockRequestsTest {
 
   @Test
   void aWaiterRenewsItsOwnLease() throws Exception {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     CompletableFuture<Optional<Hold>> waiting = begin(LONG, TTL);
 
     cluster.pass(TTL.multipliedBy(3));
-    cluster.member.delete("l/other");
+    cluster.member.delete("l/beef");
 
     assertThat(held(waiting).requireHeld()).isPositive();
     assertThat(acquires()).hasSize(1);
@@ -191,12 +191,12 @@ final class LockRequestsTest {
 
   @Test
   void aWaiterWhoseLeaseIsOverByItsOwnClockStartsOver() throws Exception {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     CompletableFuture<Optional<Hold>> waiting = begin(LONG, TTL);
 
     // The cluster still has the lease; the client's margin for clock drift has begun.
     cluster.pause(TTL.minusMillis(100));
-    cluster.member.delete("l/other");
+    cluster.member.delete("l/beef");
 
     assertThat(held(waiting).remaining()).isGreaterThan(TTL.dividedBy(2));
     assertThat(cluster.queue("l/")).hasSize(1);
@@ -243,14 +243,14 @@ final class LockRequestsTest {
 
   @Test
   void anAttemptThatArrivesAfterItsRepeatWasRejectedTakesNothing() throws Exception {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     delayNext();
     BackgroundCall<Boolean> trying = BackgroundCall.start(session().lock("l")::tryLock);
     awaitRequests(1);
     cluster.pass(SILENCE);
     assertThat(trying.get()).isFalse();
 
-    cluster.member.delete("l/other");
+    cluster.member.delete("l/beef");
     deliverDelayed();
 
     assertThat(cluster.queue("l/")).isEmpty();
@@ -270,10 +270,10 @@ final class LockRequestsTest {
 
   @Test
   void aCancelThatRacesTheGrantPassesTheLockOn() throws Exception {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     CompletableFuture<?> cancelled = beginCall();
     CompletableFuture<Optional<Hold>> next = begin(LONG, TTL);
-    cluster.before(Kind.COMMIT, () -> cluster.member.delete("l/other"));
+    cluster.before(Kind.COMMIT, () -> cluster.member.delete("l/beef"));
 
     assertThat(cancelled.cancel(false)).isTrue();
 
@@ -283,7 +283,7 @@ final class LockRequestsTest {
 
   @Test
   void anAsynchronousWaitEndsOnTimeAndLeavesNothing() {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     CompletableFuture<Optional<Hold>> waiting = begin(Duration.ofSeconds(5), TTL);
 
     cluster.pass(Duration.ofSeconds(5));
@@ -296,13 +296,13 @@ final class LockRequestsTest {
 
   @Test
   void aWaiterKeepsItsPositionWhenTheStreamBreaks() throws Exception {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     CompletableFuture<Optional<Hold>> waiting = begin(LONG, TTL);
     long token = cluster.queue("l/").get(1).createRevision();
 
     network.breakStreams();
     awaitRequests(2);
-    cluster.member.delete("l/other");
+    cluster.member.delete("l/beef");
 
     assertThat(held(waiting).fencingToken()).isEqualTo(token);
     assertThat(acquires().get(1).getToken()).isEqualTo(token);
@@ -328,7 +328,7 @@ final class LockRequestsTest {
 
   @Test
   void aWaiterWhoseKeyIsDeletedFails() throws Exception {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     BackgroundCall<Boolean> waiting = BackgroundCall.run(session().lock("l")::lock);
     awaitRequests(1);
 
@@ -351,7 +351,7 @@ final class LockRequestsTest {
 
   @Test
   void aWaiterKeepsItsPositionWhenItsRepeatExceedsTheUsersRequestLimit() throws Exception {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     CompletableFuture<Optional<Hold>> waiting = begin(LONG, TTL);
     cluster.fail(
         Kind.COMMIT,
@@ -361,7 +361,7 @@ final class LockRequestsTest {
     network.breakStreams();
     awaitRequests(2);
     cluster.pass(Duration.ofMillis(100));
-    cluster.member.delete("l/other");
+    cluster.member.delete("l/beef");
 
     assertThat(held(waiting).fencingToken()).isEqualTo(acquires().get(1).getToken());
   }
@@ -461,11 +461,11 @@ final class LockRequestsTest {
 
   @Test
   void aWaiterWithItsOwnLeaseJoinsAgainAfterARestore() throws Exception {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     CompletableFuture<Optional<Hold>> waiting = begin(LONG, TTL);
 
     cluster.restore(cluster.member.backup(), 1000);
-    cluster.member.delete("l/other");
+    cluster.member.delete("l/beef");
 
     assertThat(held(waiting).fencingToken()).isGreaterThan(1000);
     assertThat(cluster.queue("l/")).hasSize(1);

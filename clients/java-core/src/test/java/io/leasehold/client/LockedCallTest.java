@@ -90,7 +90,7 @@ final class LockedCallTest {
   @CsvSource({"SERVICE,0", "SERVICE,2", "RECIPE,0", "RECIPE,2", "SERVICE,30"})
   void aBusyLockAndASilentClusterAreDifferentErrors(Way way, int seconds) {
     cluster.network.hasLockService = way == Way.SERVICE;
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     for (Class<? extends Throwable> error :
         List.of(NotAcquiredException.class, UnavailableException.class)) {
       var result = call(DEFAULTS.maxWait(Duration.ofSeconds(seconds))).runAsync(this::work);
@@ -121,7 +121,7 @@ final class LockedCallTest {
 
   @Test
   void aCancelledWaiterLeavesTheQueue() {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     var result = call(DEFAULTS).runAsync(this::work);
     assertThat(cluster.queue("l/")).hasSize(2);
     result.cancel(true);

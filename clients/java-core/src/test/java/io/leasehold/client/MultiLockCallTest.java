@@ -83,29 +83,30 @@ final class MultiLockCallTest {
   @Test
   void oneWaitCoversAllLocksAndItsEndReleasesThem() {
     Duration wait = Duration.ofMinutes(2);
-    cluster.member.put("a/other", "");
-    cluster.member.put("b/other", "");
+    cluster.member.occupy("a");
+    cluster.member.occupy("b");
     var calling =
         BackgroundCall.start(() -> call(DEFAULTS.maxWait(wait), "a", "b").run(holds -> true));
     cluster.awaitThat("it waits", () -> cluster.waiterCount() == 1);
     cluster.pass(wait);
-    cluster.member.delete("a/other");
+    cluster.member.delete("a/beef");
     assertThatThrownBy(calling::get).hasStackTraceContaining("lock b was not free");
-    cluster.awaitThat("all are released", () -> cluster.member.leaseCount() == 0);
+    cluster.awaitThat(
+        "only the other client's lease is left", () -> cluster.member.leaseCount() == 1);
   }
 
   @Test
   void aLossBeforeTheWorkReleasesAllAndBeginsAgain() throws Exception {
-    cluster.member.put("c/other", "");
+    cluster.member.occupy("c");
     var calling =
         BackgroundCall.start(() -> call(DEFAULTS, "a", "b", "c").run(holds -> queuedNames()));
     cluster.awaitThat("it waits", () -> cluster.waiterCount() == 1);
-    cluster.member.put("a/other", "");
+    cluster.member.occupy("a");
     breakLock("a");
     cluster.awaitThat(
         "it waits only for the first", () -> queuedNames().equals(List.of("c", "a", "a")));
-    cluster.member.delete("c/other");
-    cluster.member.delete("a/other");
+    cluster.member.delete("c/beef");
+    cluster.member.delete("a/beef");
     assertThat(calling.get()).containsExactly("a", "b", "c");
   }
 
@@ -144,13 +145,13 @@ final class MultiLockCallTest {
   @Test
   void theMaximumHoldCountsFromTheStartOfTheWork() throws Exception {
     Duration most = Duration.ofSeconds(2);
-    cluster.member.put("b/other", "");
+    cluster.member.occupy("b");
     var calling =
         BackgroundCall.start(
             () -> call(DEFAULTS.maxHold(most), "a", "b").run(holds -> holds.get("a").remaining()));
     cluster.awaitThat("it waits", () -> cluster.waiterCount() == 1);
     cluster.pass(Duration.ofSeconds(1));
-    cluster.member.delete("b/other");
+    cluster.member.delete("b/beef");
     assertThat(calling.get()).isEqualTo(most);
   }
 

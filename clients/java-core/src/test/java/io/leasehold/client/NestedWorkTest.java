@@ -202,7 +202,7 @@ final class NestedWorkTest {
   @ParameterizedTest
   @ValueSource(strings = {"withLock", "lock", "permit", "async"})
   void aStopEndsAWaitAndEachLaterOne(String way) throws Exception {
-    var unused = cluster.member.joinByRecipe("busy", "");
+    cluster.member.occupy("busy");
     var outer =
         BackgroundCall.run(
             () ->

@@ -86,7 +86,7 @@ final class ReentrantLocksTest {
 
   @Test
   void anOutageThatBeginsInTheQueueIsNotReportedAsBusy() {
-    cluster.member.put("app-a/other", "");
+    cluster.member.occupy("app-a");
     var queued =
         BackgroundCall.start(
             () -> locks.callWithLock("a", NOW.maxWait(Duration.ofSeconds(2)), Hold::key));

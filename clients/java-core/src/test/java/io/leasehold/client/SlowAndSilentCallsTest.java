@@ -85,7 +85,7 @@ final class SlowAndSilentCallsTest {
   @ValueSource(booleans = {true, false})
   void anIdleClientKeepsItsStreamsAndWritesNothing(boolean reportsProgress) {
     network.reportsProgress = reportsProgress;
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     var waiter = take("l", LONG);
     watch();
     network.streams("Renew").forEach(idle -> idle.end(Status.UNAVAILABLE));
@@ -140,7 +140,7 @@ final class SlowAndSilentCallsTest {
   @ParameterizedTest
   @ValueSource(strings = {"Exchange", "Watch"})
   void silentStreamsStayOpenUntilAnotherResponds(String method) {
-    cluster.member.put("l/other", "");
+    cluster.member.occupy("l");
     var unused = take("l", LONG);
     watch();
     network.latency = LONG;

@@ -59,8 +59,8 @@ final class LockFenced implements Workload {
           "mixer-" + i,
           i,
           client -> {
-            Request.Mode[] modes = Request.Mode.values();
-            turn(client, keeper, store, MIXED, modes[client.random().nextInt(modes.length)]);
+            List<Request.Mode> modes = List.of(Request.Mode.values());
+            turn(client, keeper, store, MIXED, modes.get(client.random().nextInt(modes.size())));
           });
     }
     context.startClient("neighbour", 0, LockFenced::keepPlainKey);

@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -59,7 +60,7 @@ public final class KeyQueue {
     return taken < rule.permits();
   }
 
-  private static int countOlder(TreeSet<VersionedKeyValue> keys, long createRevision, int most) {
+  private static int countOlder(SortedSet<VersionedKeyValue> keys, long createRevision, int most) {
     if (keys.isEmpty() || keys.last().createRevision() < createRevision) {
       return Math.min(keys.size(), most);
     }

@@ -92,7 +92,7 @@ class HotQueuesTest {
   }
 
   private static QueueRule anyRuleOfA(Random random) {
-    QueueRule.Mode mode = QueueRule.Mode.values()[random.nextInt(4)];
+    QueueRule.Mode mode = List.of(QueueRule.Mode.values()).get(random.nextInt(4));
     return new QueueRule(ByteArray.utf8("a"), mode, mode == QueueRule.Mode.PERMIT ? 2 : 1);
   }
 

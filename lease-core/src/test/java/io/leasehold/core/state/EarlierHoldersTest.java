@@ -29,6 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the locks of a cluster whose version rises to the one with one queue for each name. */
 class EarlierHoldersTest {
   private static final ByteArray NAME = ByteArray.utf8("a");
+  private static final List<Mode> KINDS =
+      List.of(Mode.EXCLUSIVE, Mode.READ, Mode.WRITE, Mode.PERMIT);
 
   private final MemoryStore store = new MemoryStore();
   private final LeaseStateMachine machine =
@@ -149,13 +151,13 @@ class EarlierHoldersTest {
     Random random = new Random(seed);
     List<Claim> queue = new ArrayList<>();
     for (int i = 0; i < 7; i++) {
-      queue.add(join(Mode.values()[random.nextInt(4)]));
+      queue.add(join(KINDS.get(random.nextInt(KINDS.size()))));
     }
     List<Claim> holders = new ArrayList<>(holders(queue));
     raiseVersionAndRestart();
     List<Claim> earlier = List.copyOf(holders);
     for (int i = 0; i < 3; i++) {
-      queue.add(join(Mode.values()[random.nextInt(4)]));
+      queue.add(join(KINDS.get(random.nextInt(KINDS.size()))));
     }
 
     while (!queue.isEmpty()) {

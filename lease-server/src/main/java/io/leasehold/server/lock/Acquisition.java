@@ -293,7 +293,7 @@ final class Acquisition {
 
     @Override
     void behindKeyInDoubt(ByteArray older) {
-      if (!older.equals(keyInDoubt)) {
+      if (!Objects.equals(older, keyInDoubt)) {
         keyInDoubt = older;
         warn(this, describeKeyInDoubt(older));
       }

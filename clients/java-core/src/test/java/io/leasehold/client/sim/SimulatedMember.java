@@ -302,6 +302,15 @@ public final class SimulatedMember {
             new TxnOp.Put(ByteArray.utf8(key), ByteArray.utf8(value), lease, false, false, false)));
   }
 
+  /** Lets another client take a lock for good, with the key NAME/beef. */
+  public synchronized void occupy(String name) {
+    if (!hasLease(0xbeef)) {
+      apply(new Command.Grant(0xbeef, Duration.ofDays(365).toMillis()));
+      renew(machine.leases().get(0xbeef));
+    }
+    put(name + "/beef", "", 0xbeef);
+  }
+
   /** Joins the queue of a name as a client of etcd does, and returns the key. */
   public synchronized String joinByRecipe(String name, String value) {
     long lease = grant(600);

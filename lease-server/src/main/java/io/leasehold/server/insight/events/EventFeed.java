@@ -150,10 +150,9 @@ final class EventFeed {
 
   private void addChange(
       TimedEvent timed, QueueEvents.Change change, Visibility visibility, List<Event> events) {
-    LeasedKey former = change.former();
-    LeasedKey now = change.now();
-    LeasedKey any = now == null ? former : now;
-    if (any == null || !visibility.isVisible(any)) {
+    LeasedKey former = ifVisible(change.former(), visibility);
+    LeasedKey now = ifVisible(change.now(), visibility);
+    if (former == null && now == null) {
       return;
     }
     Event.Builder message =
@@ -171,6 +170,10 @@ final class EventFeed {
       ended(message, causeOf(timed.event()), byOf(timed.event()));
     }
     events.add(message.build());
+  }
+
+  private static @Nullable LeasedKey ifVisible(@Nullable LeasedKey key, Visibility visibility) {
+    return key != null && visibility.isVisible(key) ? key : null;
   }
 
   private static Event.Builder begin(TimedEvent timed, Event.Type type) {

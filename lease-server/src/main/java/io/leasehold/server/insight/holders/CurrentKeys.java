@@ -58,6 +58,22 @@ public final class CurrentKeys {
     return LockQueue.of(view, state, keys.rivals(), keys.foreign()).keys();
   }
 
+  /** Returns whether a holder first waited for a key outside the queue, whose end has no record. */
+  boolean wasBlocked(KeyReadTransaction view, LeasedKey holder, WaitRule rule) {
+    return wasBlocked(view, holder, rule, LockQueue.waitsByRecipe(view, holder));
+  }
+
+  /** As above, also for a key that has ended. */
+  boolean wasBlocked(KeyReadTransaction view, LeasedKey rival, WaitRule rule, boolean isRecipe) {
+    if (!isRecipe && rule == WaitRule.ONE_QUEUE) {
+      return false;
+    }
+    long revision = Math.max(rival.token(), view.compactedRevision());
+    ForeignKeys then =
+        ofName(view, revision, rival.role().name(), any -> false, VISITED_MAX).foreign();
+    return then.blockerOf(rival, rule, any -> isRecipe) != null;
+  }
+
   /** Finds the keys of a name among a limited number of keys. */
   Keys ofName(
       KeyReadTransaction view, ByteArray name, Predicate<LeasedKey> isVisible, int keysMax) {

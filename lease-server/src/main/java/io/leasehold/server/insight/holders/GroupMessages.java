@@ -12,7 +12,10 @@ import java.util.List;
 
 /** Converts the groups of one listing to messages, with the state of each key. One thread. */
 final class GroupMessages {
-  /** Maximum keys below a name that are read to find one that its oldest key waits for. */
+  /**
+   * Maximum keys below a name, beyond those of its queue, that are read to find one that its oldest
+   * key waits for.
+   */
   private static final int PEEKED_MAX = 16;
 
   private final ReplicatedState state;
@@ -89,7 +92,13 @@ final class GroupMessages {
     }
     ByteArray name = group.id().name();
     return group.tally().mayBeBlocked(rule)
-        ? present.ofName(view, name, any -> false, PEEKED_MAX).foreign()
+        ? present
+            .ofName(
+                view,
+                name,
+                any -> false,
+                Math.min(group.tally().keys() + PEEKED_MAX, CurrentKeys.VISITED_MAX))
+            .foreign()
         : new ForeignKeys(name);
   }
 }

@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
  * Derives from the ended keys of a lock which of them held it, and when each holder acquired it.
@@ -21,8 +22,11 @@ record HoldHistory(WaitRule rule, List<LeasedKey.End> ends, boolean isCut) {
    * Returns the latest ends with their states, without those of keys that only waited.
    *
    * @param queue the current keys of the lock
+   * @param wasBlocked whether a key waited for one outside the queue, given whether its client may
+   *     follow etcd's recipe
    */
-  List<LeasedKey.End> formerHolders(List<LeasedKey> queue, ForeignKeys foreign, int most) {
+  List<LeasedKey.End> formerHolders(
+      List<LeasedKey> queue, BiPredicate<LeasedKey, Boolean> wasBlocked, int most) {
     // The least token of each kind among the keys that outlived the ends in hand.
     Map<Kind, Long> oldest = new EnumMap<>(Kind.class);
     queue.forEach(key -> oldest.merge(key.role().rivalKind(), key.token(), Math::min));
@@ -38,7 +42,7 @@ record HoldHistory(WaitRule rule, List<LeasedKey.End> ends, boolean isCut) {
         }
       }
       Hold.State state =
-          end.isRestore() ? Hold.State.STATE_UNSPECIFIED : state(end, oldest, foreign);
+          end.isRestore() ? Hold.State.STATE_UNSPECIFIED : state(end, oldest, wasBlocked);
       if (state != Hold.State.WAITING) {
         long acquired = state == Hold.State.HOLDING ? acquiredMillis(end.leased()) : 0;
         holders.add(end.of(end.leased().in(state, acquired)));
@@ -52,7 +56,8 @@ record HoldHistory(WaitRule rule, List<LeasedKey.End> ends, boolean isCut) {
     return one.entry() == other.entry() && one.millis() == other.millis();
   }
 
-  private Hold.State state(LeasedKey.End end, Map<Kind, Long> oldest, ForeignKeys foreign) {
+  private Hold.State state(
+      LeasedKey.End end, Map<Kind, Long> oldest, BiPredicate<LeasedKey, Boolean> wasBlocked) {
     LeasedKey leased = end.leased();
     if (leased.token() == 0) {
       return Hold.State.HOLDING_OR_WAITING;
@@ -70,8 +75,7 @@ record HoldHistory(WaitRule rule, List<LeasedKey.End> ends, boolean isCut) {
         !end.wasReleased()
             && !leased.holder().isForOneLock()
             && leased.holder().description().isEmpty();
-    return state == Hold.State.HOLDING
-            && foreign.blockerOf(leased, rule, any -> mayBeRecipe) != null
+    return state == Hold.State.HOLDING && wasBlocked.test(leased, mayBeRecipe)
         ? Hold.State.HOLDING_OR_WAITING
         : state;
   }

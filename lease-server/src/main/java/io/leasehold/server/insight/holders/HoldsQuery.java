@@ -250,12 +250,16 @@ final class HoldsQuery {
     }
 
     private void addAcquired(List<GroupMessages.Described> page) {
+      WaitRule rule = WaitRule.of(state.clusterVersion());
       List<GroupMessages.Described> held =
-          page.stream().filter(group -> group.first().state() == Hold.State.HOLDING).toList();
+          page.stream()
+              .filter(group -> group.first().state() == Hold.State.HOLDING)
+              .filter(group -> !present.wasBlocked(view, group.first(), rule))
+              .toList();
       Map<ByteArray, Long> times =
           acquisitions.of(
               held.stream().map(GroupMessages.Described::first).toList(),
-              WaitRule.of(state.clusterVersion()),
+              rule,
               !request.getAfter().isEmpty());
       for (GroupMessages.Described group : held) {
         group

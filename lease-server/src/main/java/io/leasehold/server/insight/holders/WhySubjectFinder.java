@@ -143,13 +143,20 @@ final class WhySubjectFinder {
     for (int i = 0; i < Math.min(keys.size(), LISTED_MAX); i++) {
       LeasedKey key = CurrentKeys.withTime(view, keys.get(i));
       boolean isKnown =
-          key.state() == Hold.State.HOLDING && (i > 0 || !wasBlocked(view, key, history.rule()));
+          key.state() == Hold.State.HOLDING
+              && (i > 0 || !present.wasBlocked(view, key, history.rule()));
       keys.set(i, isKnown ? key.in(key.state(), history.acquiredMillis(key)) : key);
     }
     // Restores may be left out below.
     int most =
         ENDS_MAX + 1 + (int) history.ends().stream().filter(LeasedKey.End::isRestore).count();
-    List<LeasedKey.End> ends = new ArrayList<>(history.formerHolders(keys, now.foreign(), most));
+    List<LeasedKey.End> ends =
+        new ArrayList<>(
+            history.formerHolders(
+                keys,
+                (ended, mayBeRecipe) ->
+                    present.wasBlocked(view, ended, history.rule(), mayBeRecipe),
+                most));
     if (!isComplete) {
       ends.replaceAll(end -> end.of(end.leased().in(Hold.State.HOLDING_OR_WAITING, 0)));
     }
@@ -163,20 +170,6 @@ final class WhySubjectFinder {
         keys,
         withoutHarmlessRestores(keys, ends),
         new WhySubject.Surroundings(history.rule(), queue.blocked(), now.instances().size()));
-  }
-
-  /** Returns whether a holder first waited for a key outside the queue, whose end has no record. */
-  private boolean wasBlocked(KeyReadTransaction view, LeasedKey holder, WaitRule rule) {
-    boolean isRecipe = LockQueue.waitsByRecipe(view, holder);
-    if (!isRecipe && rule == WaitRule.ONE_QUEUE) {
-      return false;
-    }
-    long revision = Math.max(holder.token(), view.compactedRevision());
-    ForeignKeys then =
-        present
-            .ofName(view, revision, holder.role().name(), any -> false, CurrentKeys.VISITED_MAX)
-            .foreign();
-    return then.blockerOf(holder, rule, any -> isRecipe) != null;
   }
 
   /** Returns the restores, and the ends of wanted keys. */

@@ -285,6 +285,40 @@ final class LockDiagnosticsTest {
     delete("sync/status");
     assertThat(why("sync").getHolds(0).getState()).isEqualTo(Hold.State.HOLDING);
     assertThat(why("sync").getHolds(0).getAcquiredMillis()).as("not when it asked").isZero();
+    assertThat(search("sync").getGroups(0).getHolds(0).getAcquiredMillis()).isZero();
+    assertThat(history(why("sync"))).containsExactly("2 HOLDING_OR_WAITING", "1 HOLDING");
+  }
+
+  @Test
+  void aBlockingKeyIsFoundBehindManyWaiters() {
+    start();
+    put("many/status", "done", 0);
+    for (long lease = 1; lease <= 17; lease++) {
+      put("many/" + Long.toHexString(lease), "", lease);
+    }
+    assertThat(list(HoldsRequest.newBuilder()).getGroups(0).getWaiting()).isEqualTo(17);
+  }
+
+  @Test
+  void anEventHidesAFormerHolderThatTheUserMayNotRead() {
+    start();
+    LockStatus leader = acquire("cfg", Mode.CANDIDATE, 1);
+    acquire("cfg", Mode.READ, 2);
+    release(leader);
+    Users users = new Users(cluster);
+    users.add("app", Permission.Type.READ, "cfg/read/");
+    users.enable();
+    List<Event> seen = new ArrayList<>();
+    InsightGrpc.newBlockingStub(users.as("app", "n1"))
+        .events(
+            EventsRequest.newBuilder()
+                .setAfter(EventPosition.getDefaultInstance())
+                .setUntilNow(true)
+                .build())
+        .forEachRemaining(part -> seen.addAll(part.getEventsList()));
+    assertThat(seen)
+        .anyMatch(event -> event.getHold().getLeaseId() == 2)
+        .noneMatch(Event::hasFormer);
   }
 
   @Test

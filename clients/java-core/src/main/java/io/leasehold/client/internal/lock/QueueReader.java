@@ -68,8 +68,8 @@ record QueueReader(GrpcKeyValue keys, WaitQueue queue, Bytes key, long token) {
 
   /**
    * As {@link #existsAt}, for a key that was granted; also empty if older keys show that it cannot
-   * hold. A member of the former release grants a lock beside older keys of another kind, and that
-   * holder keeps it, so those keys show nothing.
+   * hold. A member of the former release keeps read-write locks apart from the others, and its
+   * holders keep their locks, so this test is that of the former release.
    */
   CompletableFuture<OptionalLong> heldAt() {
     boolean isReadWrite = isReadWrite(queue.mode());
@@ -83,12 +83,11 @@ record QueueReader(GrpcKeyValue keys, WaitQueue queue, Bytes key, long token) {
                     : new WaitQueue(queue.name(), Mode.READ, 1).own(),
                 writers.prefixEnd())
             : queue.range();
-    Predicate<Mode> isOfOwnKind =
-        older -> isReadWrite ? isReadWrite(older) : older == queue.keyMode();
     return existsAt()
         .thenCombine(
-            ahead(range, isOfOwnKind, queue.permits() == 1 ? 1 : 0),
-            (revision, ahead) -> admits(ahead) ? revision : OptionalLong.empty());
+            ahead(range, older -> isReadWrite(older) == isReadWrite, queue.permits() == 1 ? 1 : 0),
+            (revision, ahead) ->
+                ahead.keys().size() < queue.permits() ? revision : OptionalLong.empty());
   }
 
   private static boolean isReadWrite(Mode mode) {

@@ -54,11 +54,6 @@ public record WaitQueue(Bytes name, Mode mode, int permits) {
     return KeyRange.prefix(name.plus(Bytes.of("/")));
   }
 
-  /** Returns the mode that this queue's own keys show; a candidate's look like a plain lock's. */
-  public Mode keyMode() {
-    return mode == Mode.CANDIDATE ? Mode.EXCLUSIVE : mode;
-  }
-
   /** Returns how many permits an older key of a mode takes. */
   public int permitsTakenBy(Mode older) {
     if (older == mode && mode == Mode.READ) {

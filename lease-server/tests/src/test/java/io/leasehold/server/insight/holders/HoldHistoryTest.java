@@ -27,7 +27,7 @@ final class HoldHistoryTest {
 
   private static List<String> holders(boolean isCut, LeasedKey.End... ends) {
     return new HoldHistory(WaitRule.ONE_QUEUE, List.of(ends), isCut)
-        .formerHolders(List.of(), new ForeignKeys(NAME), 10).stream()
+        .formerHolders(List.of(), (key, mayBeRecipe) -> false, 10).stream()
             .map(end -> end.leased().token() + " from " + end.leased().acquiredMillis())
             .toList();
   }
