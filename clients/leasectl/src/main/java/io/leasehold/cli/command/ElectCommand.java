@@ -13,7 +13,10 @@ import io.leasehold.cli.command.KeyRequests.Range;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.lock.Signals;
 import io.leasehold.cli.output.InsightPrinter;
+import io.leasehold.cli.process.RawText;
+import io.leasehold.cli.wire.LeaderReader;
 import io.leasehold.cli.wire.ResumingWatch;
+import io.leasehold.client.Bytes;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeadOptions;
 import io.leasehold.client.Leadership;
@@ -174,36 +177,31 @@ final class ElectCommand {
             .setRangeEnd(range.end())
             .setSortTarget(SortTarget.CREATE)
             .setSortOrder(SortOrder.ASCEND)
-            .setLimit(1)
             .build();
+    LeaderReader leader =
+        new LeaderReader(call.wire(), Bytes.copyOf(RawText.bytes(name).toByteArray()), oldest);
     KeyValue told = KeyValue.getDefaultInstance();
     while (true) {
-      told = follow(call, oldest, told);
+      told = follow(call, leader, told);
     }
   }
 
   /** Prints each new leader until the watch misses changes; returns the last leader printed. */
-  private static KeyValue follow(Invocation call, RangeRequest oldest, KeyValue before)
+  private static KeyValue follow(Invocation call, LeaderReader leader, KeyValue before)
       throws InterruptedException {
     KeyValue told = before;
-    RangeResponse answer = call.ask(KVGrpc.getRangeMethod(), oldest);
+    RangeResponse answer = leader.read();
     WatchCreateRequest request =
         WatchCreateRequest.newBuilder()
-            .setKey(oldest.getKey())
-            .setRangeEnd(oldest.getRangeEnd())
+            .setKey(leader.oldestFirst().getKey())
+            .setRangeEnd(leader.oldestFirst().getRangeEnd())
             .setStartRevision(answer.getHeader().getRevision() + 1)
             .build();
     try (ResumingWatch changes = new ResumingWatch(call.wire(), request)) {
       while (true) {
         if (answer.getKvsCount() > 0 && !answer.getKvs(0).equals(told)) {
           told = answer.getKvs(0);
-          call.print(
-              call.printer()
-                  .found(
-                      RangeResponse.newBuilder()
-                          .setHeader(answer.getHeader())
-                          .addKvs(told)
-                          .build()));
+          call.print(call.printer().found(answer));
         }
         WatchResponse change = changes.next();
         if (change.getCompactRevision() != 0
@@ -213,7 +211,7 @@ final class ElectCommand {
         if (change.getCanceled()) {
           throw new CommandException(ExitCode.ENDED, "watch is canceled by the server");
         }
-        answer = call.ask(KVGrpc.getRangeMethod(), oldest);
+        answer = leader.read();
       }
     }
   }

@@ -126,6 +126,9 @@ final class IncarnationsIT {
       for (int i = 0; i < 20; i++) {
         client.keys().put(Bytes.of("app/old"), Bytes.of("former"));
       }
+      client
+          .keys()
+          .put("app/4d", "first leader", client.leases().grant(Duration.ofHours(1), 77).id());
       Watcher unused = client.watches().watch(KeyRange.prefix(Bytes.of("app/")), 0, events::add);
       try (KeyCache cache = client.cache("app/", entries -> {});
           LeaderView view = client.observe("app", leader -> {});
@@ -136,7 +139,8 @@ final class IncarnationsIT {
               LeasectlProcess.start(
                   cluster.endpoints(), THROUGH_A_RESTART, "elect", "--listen", "app")) {
         watch.awaitOutput("former");
-        listen.awaitOutput("former");
+        listen.awaitOutput("first leader");
+        assertThat(listen.output()).doesNotContain("former");
         MemberProcess member = cluster.member(0);
         member.kill();
         member.wipe();
@@ -145,7 +149,7 @@ final class IncarnationsIT {
 
         assertThat(events.poll(SOON.toSeconds(), TimeUnit.SECONDS))
             .isInstanceOf(WatchEvent.Compacted.class);
-        client.keys().put(Bytes.of("app/new"), Bytes.of("latter"));
+        client.keys().put("app/4e", "latter", client.leases().grant(Duration.ofHours(1), 78).id());
         assertThat(events.poll(SOON.toSeconds(), TimeUnit.SECONDS))
             .isInstanceOf(WatchEvent.Changed.class);
         Conditions.await(
@@ -155,7 +159,7 @@ final class IncarnationsIT {
                 cache.entries().stream()
                     .map(one -> one.key().text())
                     .toList()
-                    .equals(List.of("app/new")));
+                    .equals(List.of("app/4e")));
         Conditions.await(
             "the observer knows the new leader",
             SOON,
