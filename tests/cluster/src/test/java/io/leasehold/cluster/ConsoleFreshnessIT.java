@@ -64,7 +64,6 @@ final class ConsoleFreshnessIT {
   }
 
   @Test
-  @Tag("long")
   void theDiagnosisIsDiscardedWhenTheQuorumReturns() {
     List<MemberProcess> others = cluster.othersThan(serving);
     others.forEach(MemberProcess::kill);
