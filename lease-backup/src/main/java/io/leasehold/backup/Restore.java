@@ -1,5 +1,9 @@
 package io.leasehold.backup;
 
+import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import io.leasehold.raft.storage.backup.DefaultLockDelay;
+import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.raft.RaftStartException;
@@ -17,45 +21,75 @@ public final class Restore {
   private Restore() {}
 
   /**
-   * Creates a member's data directory. All members of the cluster are restored from the same
-   * backup.
+   * Tells an operator how the new cluster begins.
    *
-   * @param bump the revision increase; 0 to derive it from the backup's age
+   * @param nextRevision where revisions would continue if the cluster started now
+   * @param lockDelay for how long it grants no lock
+   */
+  public record Result(long nextRevision, Duration lockDelay) {}
+
+  /**
+   * Holds the operator's choices.
+   *
+   * @param bump the least increase of the revision; 0 for the default
+   * @param lockDelay null for the default
+   */
+  public record Options(long bump, @Nullable Duration lockDelay) {}
+
+  /**
+   * Creates a member's data directory. All members of the cluster are restored from the same
+   * backup, with the same options.
+   *
+   * @param nowMillis the wall-clock time, in milliseconds since 1970
    * @throws BackupException if the new cluster could be mistaken for the original
    * @throws RaftStartException if the directory cannot be created
    */
-  public static void member(
-      BackupReader backup, RestoredMember member, long bump, RandomSource random)
-      throws BackupException, RaftStartException {
+  public static Result member(
+      BackupReader backup,
+      RestoredMember member,
+      Options options,
+      long nowMillis,
+      RandomSource random)
+      throws IOException, RaftStartException {
     if (member.clusterIdBySettings() == backup.summary().clusterId()) {
       throw new BackupException(
           "the backup comes from a cluster with the same members and the same token (\""
               + member.token()
               + "\"); restore with a different --initial-cluster-token, and start the members with that token");
     }
-    member.create(backup, new RestoreMarker(backup.savedMillis(), bump), random);
+    if (options.bump() > RestoreMarker.REVISION_MAX - backup.summary().revision()) {
+      throw new BackupException(
+          "with --bump-revision %d, fencing tokens would come too close to 2^53, above which JavaScript cannot count; omit it, or give a smaller number"
+              .formatted(options.bump()));
+    }
+    RestoreSettings settings = settings(backup, options);
+    member.create(backup, settings, random);
+    return result(backup, settings, nowMillis);
   }
 
   /**
-   * Estimates the revision at which a cluster that is restored from a backup continues. The real
-   * revision may be higher, because the backup ages until the cluster starts.
-   *
-   * @param bump the revision increase; 0 to derive it from the backup's age
-   * @param nowMillis the wall-clock time, in milliseconds since 1970
+   * Names the state that a restore makes from a backup. Members that differ in it do not connect.
    */
-  public static long nextRevision(BackupReader backup, long bump, long nowMillis) {
-    return new RestoreMarker(backup.savedMillis(), bump)
-        .revisionAfter(backup.summary().revision(), nowMillis);
+  public static String origin(BackupReader backup, Options options) {
+    Duration delay = options.lockDelay();
+    return backup.origin(options.bump())
+        + (delay == null
+            ? " and the default lock delay"
+            : " and --lock-delay " + delay.toMillis() + "ms");
   }
 
   /**
    * Recovers a new cluster from all data of a surviving member. The backup taken for this is kept
    * next to the old data.
    *
+   * @param lockDelay null for the default
    * @param nowMillis the wall-clock time, in milliseconds since 1970
-   * @return the revision at which the new cluster would continue if it started now
    */
-  public static long survivor(QuorumLossRecovery survivor, long nowMillis, RandomSource random)
+  public static Result survivor(
+      QuorumLossRecovery survivor,
+      @Nullable Duration lockDelay,
+      long nowMillis,
+      RandomSource random)
       throws IOException, RaftStartException {
     Path file = survivor.dataDirectory().resolve(SURVIVORS_BACKUP);
     try (StateCopy state = survivor.copyState()) {
@@ -65,11 +99,25 @@ public final class Restore {
     try (BackupReader backup = BackupReader.open(file, true)) {
       // Not the backup's origin: two survivors that each start a new cluster must never connect.
       String origin = "recovery " + Long.toHexString(random.nextLong()) + " of " + survivor.name();
-      survivor.begin(backup, new RestoreMarker(nowMillis, 0), origin, random);
-      return nextRevision(backup, 0, nowMillis);
+      RestoreSettings settings = settings(backup, new Options(0, lockDelay));
+      survivor.begin(backup, settings, origin, random);
+      return result(backup, settings, nowMillis);
     } finally {
       // It has been moved, unless something failed.
       Files.deleteIfExists(file);
     }
+  }
+
+  private static RestoreSettings settings(BackupReader backup, Options options) throws IOException {
+    Duration delay = options.lockDelay();
+    return new RestoreSettings(
+        new RestoreMarker(backup.savedMillis(), options.bump()),
+        delay == null ? DefaultLockDelay.of(backup) : delay);
+  }
+
+  private static Result result(BackupReader backup, RestoreSettings settings, long nowMillis) {
+    return new Result(
+        settings.marker().revisionAfter(backup.summary().revision(), nowMillis),
+        settings.lockDelay());
   }
 }

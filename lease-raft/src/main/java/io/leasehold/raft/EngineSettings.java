@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import io.leasehold.core.lessor.ExpiryMargins;
 /**
  * Holds the settings of Raft and of the lessor.
  *
@@ -9,7 +10,6 @@ package io.leasehold.raft;
  * @param checkpointIntervalMillis the most that a leader change may extend a lease, excluding the
  *     election
  * @param revokeRatePerSecond 0 means no limit
- * @param expiryMarginMillis how long after its TTL a lease expires
  * @param usesLeaderLease whether a leader may respond for a short time without reconfirming its
  *     leadership
  */
@@ -20,7 +20,7 @@ public record EngineSettings(
     long quotaBytes,
     long checkpointIntervalMillis,
     long revokeRatePerSecond,
-    long expiryMarginMillis,
+    ExpiryMargins expiryMargins,
     boolean usesLeaderLease) {
 
   /** A few late heartbeats must not cause an election. */

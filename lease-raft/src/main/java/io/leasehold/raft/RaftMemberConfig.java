@@ -20,8 +20,9 @@ import java.util.TreeMap;
  * @param clientUrls where this member's clients reach it
  * @param replace whether this member's former data is permanently lost and a new identity may
  *     replace it
- * @param autoReplace whether a member without data replaces its former identity unasked, and
- *     bootstraps a cluster only if all listed members are empty
+ * @param autoReplace whether a member without data replaces its former identity unasked
+ * @param bootstrapsWithMajority whether an empty majority of the initial members may form the
+ *     cluster, although they may have lost their disks
  */
 public record RaftMemberConfig(
     String name,
@@ -33,7 +34,8 @@ public record RaftMemberConfig(
     List<String> clientUrls,
     EngineSettings engine,
     boolean replace,
-    boolean autoReplace) {
+    boolean autoReplace,
+    boolean bootstrapsWithMajority) {
 
   /** The token of a member whose settings name none. */
   public static final String DEFAULT_TOKEN = "leasehold";

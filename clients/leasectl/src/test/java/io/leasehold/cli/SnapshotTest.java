@@ -1,5 +1,6 @@
 package io.leasehold.cli;
 
+import io.leasehold.raft.state.RestoreSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -224,7 +225,7 @@ final class SnapshotTest {
               "t",
               "o",
               Set.of("default"))
-          .create(stopping, new RestoreMarker(1, 0), () -> 1);
+          .create(stopping, new RestoreSettings(new RestoreMarker(1, 0), Duration.ZERO), () -> 1);
     }
     assertThatThrownBy(() -> DataDirectory.open(interrupted, "default", 1, () -> 1).close())
         .hasMessageContaining("restore into it was interrupted");
@@ -277,7 +278,7 @@ final class SnapshotTest {
                 """,
                 ""));
     assertThat(run(recover).out())
-        .contains("start n1 with its usual settings", "continue at about 1,000,100,012.");
+        .contains("start n1 with its usual settings", "no lock for its first 60 seconds");
     Path backup = data.resolve("former/recovery.db");
     assertThat(run("snapshot", "status", backup.toString()).code()).isZero();
     assertThat(run(recover).err()).contains("from before an earlier recovery");
@@ -309,20 +310,21 @@ final class SnapshotTest {
   }
 
   @Test
-  void aRestoreSaysWhereRevisionsContinue() throws Exception {
-    Path file = Files.copy(OF_ETCD, temp.resolve("backup.db"));
-    Files.setLastModifiedTime(
-        file, FileTime.from(Files.getLastModifiedTime(file).toInstant().minus(Duration.ofDays(1))));
-    assertThat(run("snapshot", "restore", file.toString(), "--data-dir=" + temp.resolve("a")).out())
-        .contains("continue at about 9,6", "restored or recovered after", "--bump-revision");
-    assertThat(
-            run(
-                    "snapshot",
-                    "restore",
-                    file.toString(),
-                    "--data-dir=" + temp.resolve("b"),
-                    "--bump-revision=3000000000")
-                .out())
-        .contains("continue at about 3,000,000,012.");
+  void aRestoreSaysWhereRevisionsContinueAndForHowLongLocksAreDelayed() throws Exception {
+    assertThat(restore("a").out())
+        .containsPattern("continue at about \\d(,\\d{3}){5}\\.")
+        .contains("no lock for its first 60 seconds", "leasectl lease revoke 726573746f726564");
+    assertThat(restore("b", "--bump-revision=5000000000000000", "--lock-delay=5m").out())
+        .contains("continue at about 5,000,000,000,000,012.", "its first 300 seconds");
+    assertThat(restore("c", "--lock-delay=0s").out()).contains("grant locks at once");
+    assertThat(restore("d", "--bump-revision=9007199254740992").err()).contains("2^53");
+    assertThat(restore("d", "--lock-delay=-1s").err()).contains("--lock-delay");
+    assertThat(temp.resolve("d")).doesNotExist();
+  }
+
+  private CommandResult restore(String directory, String... flags) throws InterruptedException {
+    Stream<String> words =
+        Stream.of("snapshot", "restore", OF_ETCD.toString(), "--data-dir=" + temp.resolve(directory));
+    return run(Stream.concat(words, Stream.of(flags)).toArray(String[]::new));
   }
 }

@@ -77,8 +77,9 @@ final class Lateness implements Checker {
       double late =
           lateNanos(evidence.trace(), parameters, last.op().returnedNanos(), dueNanos, endNanos)
               / 1e6;
+      long marginNanos = life.marginNanos(survived(leaderChanges, last, endNanos));
       double allowed =
-          allowedNanos(evidence.trace(), leaderChanges, parameters, last, endNanos) / 1e6;
+          (allowedNanos(evidence.trace(), leaderChanges, parameters, last, endNanos) + marginNanos) / 1e6;
       ends.add(new LeaseEnd(life.leaseId(), last.op(), dueNanos, endNanos, late, allowed));
       if (late > allowed) {
         findings.violated(
@@ -161,6 +162,12 @@ final class Lateness implements Checker {
         : endNanos - from - trace.stalledNanos(from, endNanos);
   }
 
+  private static long survived(List<Long> leaderChanges, Promise last, long endNanos) {
+    return leaderChanges.stream()
+        .filter(at -> at >= last.op().invokedNanos() && at <= endNanos)
+        .count();
+  }
+
   private static long allowedNanos(
       Trace trace,
       List<Long> leaderChanges,
@@ -168,10 +175,7 @@ final class Lateness implements Checker {
       Promise last,
       long endNanos) {
     // Rule S2: each leader change since the last renewal may add its share.
-    long survived =
-        leaderChanges.stream()
-            .filter(at -> at >= last.op().invokedNanos() && at <= endNanos)
-            .count();
+    long survived = survived(leaderChanges, last, endNanos);
     long allowed = parameters.latenessNanosMax() + survived * parameters.leaderChangeNanosMax();
     for (long change : leaderChanges) {
       // A new leader extends every lease, even without a fault. A lease renewed soon afterwards

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.check;
 
+import java.util.concurrent.TimeUnit;
 import io.leasehold.jepsen.trace.Answer;
 import io.leasehold.jepsen.trace.Entry;
 import io.leasehold.jepsen.trace.Op;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * only read.
  */
 final class LeaseLife {
+  private static final long LOCK_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final long leaseId;
   private final List<Promise> promises = new ArrayList<>();
   private final List<Op> unknownRenewals = new ArrayList<>();
@@ -22,6 +25,7 @@ final class LeaseLife {
   private @Nullable Sighting lastAlive;
   private @Nullable Sighting dead;
   private long ttlSeconds;
+  private boolean mayHaveLock;
 
   LeaseLife(long leaseId) {
     this.leaseId = leaseId;
@@ -54,6 +58,16 @@ final class LeaseLife {
       promises.add(new Promise(op, renewed.ttlSeconds()));
       alive(Sighting.of(op));
     }
+  }
+
+  /** Records a request for a lock under this lease, with etcd's calls. */
+  void lockTried(Op op) {
+    mayHaveLock |= op.mayHaveHappened();
+  }
+
+  /** Returns the expiry margin of rule S2, which each leader adds anew. */
+  long marginNanos(long leaderChanges) {
+    return mayHaveLock ? (1 + leaderChanges) * LOCK_MARGIN_NANOS : 0;
   }
 
   void revokeTried(Op op) {

@@ -88,6 +88,9 @@ final class LeaseLives {
       }
     }
     if (op.request() instanceof Request.OnLease about && about.leaseId() != 0) {
+      if (about instanceof Request.Acquire acquire && acquire.attempt() == null) {
+        life(about.leaseId()).lockTried(op);
+      }
       readAnswerAboutLease(op, life(about.leaseId()));
     }
     if (op.isOk()) {

@@ -24,6 +24,9 @@ import java.util.TreeSet;
 final class Bootstraps {
   static final List<Integer> SIZES = List.of(1, 1, 3, 3, 5);
 
+  /** Each incarnation is checked by itself, so none has to wait for former holders. */
+  private static final String NO_LOCK_DELAY = "--lock-delay=0s";
+
   private final Fleet fleet;
   private final Journal journal;
   private final Expectations expect;
@@ -136,7 +139,8 @@ final class Bootstraps {
         "--name=" + member.name(),
         "--data-dir=" + member.dataDirectory(),
         "--initial-cluster=" + member.initialCluster(),
-        "--initial-cluster-token=" + member.token());
+        "--initial-cluster-token=" + member.token(),
+        NO_LOCK_DELAY);
   }
 
   /** Loses all members but one, recovers from it, and lets the other voters join it. */
@@ -152,7 +156,8 @@ final class Bootstraps {
         () -> !read(survivor.dataDirectory().resolve("cluster.properties")).equals(identity),
         "recover",
         "--data-dir=" + survivor.dataDirectory(),
-        "--dry-run=false");
+        "--dry-run=false",
+        NO_LOCK_DELAY);
     Directories.delete(former);
     survivor.isFormerRelease = false;
     fleet.members().add(survivor);

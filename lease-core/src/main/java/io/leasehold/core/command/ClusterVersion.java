@@ -13,7 +13,7 @@ public final class ClusterVersion {
   /** The version of a cluster that has not recorded one yet. */
   public static final int NONE = 0;
 
-  /** The version that a no-op sets, and that a state restored from etcd begins with. */
+  /** The version that a no-op sets, and that 0.6 gives a state restored from etcd. */
   public static final int FIRST = 1;
 
   /** From this version on, applying an entry records lease holders and events. */

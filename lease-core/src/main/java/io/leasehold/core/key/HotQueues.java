@@ -270,6 +270,11 @@ public final class HotQueues implements RangeView {
   /** Drops all queues, since the store was replaced or the rule has changed. */
   void startOver(Rivalry rivalry) {
     ofLocks = rivalry;
+    dropAll();
+  }
+
+  /** Forgets all queues, and notifies their observers. */
+  void dropAll() {
     List.copyOf(queues.keySet()).forEach(this::drop);
   }
 

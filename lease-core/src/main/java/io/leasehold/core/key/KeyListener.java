@@ -37,7 +37,7 @@ public interface KeyListener {
   default void skippedTo(long revision) {}
 
   /** The rule for locks has changed, so a waiter may hold although no key has changed. */
-  default void queuesUnited() {}
+  default void admissionChanged() {}
 
   /**
    * The key space was replaced by one at {@code revision} without reporting the changes, so the

@@ -33,7 +33,7 @@ public final class KeySpace {
   private final KeyStore store;
   private final HotQueues queues;
   private final LongPredicate leaseExists;
-  private final LongConsumer leaseGotKey;
+  private final BiConsumer<Long, Attachment> leaseGotKey;
   private final KeyListener listener;
   private final int deletedOneByOneMax;
   private final EntryBudget budget = new EntryBudget();
@@ -61,7 +61,7 @@ public final class KeySpace {
    * @param leaseExists returns whether a lease is alive, as of the command being applied
    */
   public KeySpace(KeyStore store, LongPredicate leaseExists, KeyListener listener) {
-    this(store, leaseExists, leaseId -> {}, listener, DELETED_ONE_BY_ONE_MAX);
+    this(store, leaseExists, (leaseId, attachment) -> {}, listener, DELETED_ONE_BY_ONE_MAX);
   }
 
   /**
@@ -73,7 +73,7 @@ public final class KeySpace {
   public KeySpace(
       KeyStore store,
       LongPredicate leaseExists,
-      LongConsumer leaseGotKey,
+      BiConsumer<Long, Attachment> leaseGotKey,
       KeyListener listener,
       int deletedOneByOneMax) {
     this.store = store;
@@ -114,7 +114,13 @@ public final class KeySpace {
   /** Gives each name one queue for all kinds of lock, without the keys that are not a lock's. */
   public void uniteQueues() {
     queues.startOver(Rivalry.ONE_QUEUE);
-    listener.queuesUnited();
+    listener.admissionChanged();
+  }
+
+  /** Has all waiters checked again, after a change of the rule that admits them. */
+  public void reviewWaiters() {
+    queues.dropAll();
+    listener.admissionChanged();
   }
 
   /** Returns the current keys, with the queues of locks. */
@@ -299,7 +305,7 @@ public final class KeySpace {
       if (attempt != 0) {
         attachment = Attachment.of(now, entryMillis).by(attempt, isFollowed);
       }
-      leaseGotKey.accept(now.leaseId());
+      leaseGotKey.accept(now.leaseId(), attachment);
       store.attach(now.leaseId(), attachment);
       attachments.attached(now.leaseId(), attachment);
     }

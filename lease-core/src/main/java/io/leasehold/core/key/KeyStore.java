@@ -85,10 +85,10 @@ public interface KeyStore {
   void detachAll(long leaseId);
 
   /**
-   * Visits the leases to which a key is attached, and maybe others, in no particular order. Used
-   * once, when the state is opened: there are no uncommitted writes then.
+   * Visits each key that is attached to a lease, and maybe some of ended leases. Used once, when
+   * the state is opened: there are no uncommitted writes then.
    */
-  void forEachLeaseWithKeys(LongConsumer visitor);
+  void forEachStoredAttachment(BiConsumer<Long, Attachment> visitor);
 
   /**
    * Visits each key that is attached to a lease, and maybe some that were, in no particular order.

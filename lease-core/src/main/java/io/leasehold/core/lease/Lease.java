@@ -44,7 +44,8 @@ public class Lease {
   /*
    * The packed field, written only by the apply thread. The lowest bits hold the checkpointed
    * expiry, the next hold the TTL bits that do not fit in the TTL field, and one bit each records
-   * whether keys were ever attached, and whether renewals have stopped.
+   * whether keys were ever attached, whether one was a lock's of etcd's clients, and whether
+   * renewals have stopped.
    */
   private static final int MILLIS_BITS = 44;
 
@@ -58,6 +59,7 @@ public class Lease {
   private static final long MAY_HAVE_KEYS = 1L << (2 * MILLIS_BITS - Integer.SIZE);
 
   private static final long RENEWALS_STOPPED = MAY_HAVE_KEYS << 1;
+  private static final long HAD_ETCD_LOCK = MAY_HAVE_KEYS << 2;
 
   private static final VarHandle WORD;
 
@@ -159,6 +161,19 @@ public class Lease {
   /** Records that a key is, or may be, attached to the lease. Apply thread only. */
   public final void markKeysAttached() {
     packed = packed | MAY_HAVE_KEYS;
+  }
+
+  /**
+   * Returns whether one of etcd's clients has held or awaited a lock under this lease. A member
+   * that restarts knows only of the keys that still exist, so no replicated state may depend on it.
+   */
+  public final boolean hadEtcdLock() {
+    return (packed & HAD_ETCD_LOCK) != 0;
+  }
+
+  /** Apply thread only. */
+  public final void markEtcdLock() {
+    packed = packed | HAD_ETCD_LOCK;
   }
 
   /**

@@ -125,8 +125,7 @@ final class LeaseScheduler {
 
   private void expireTop(Lease lease, long word, long nowNanos) {
     long deadline = Lease.deadlineNanos(word);
-    // Clients of our own lock service stop before the deadline, and need no margin.
-    long end = deadline + (lease.holder().isForOneLock() ? 0 : context.config.expiryMarginNanos());
+    long end = deadline + context.config.margins().nanosFor(lease);
     long heldUntil =
         end - nowNanos > 0 ? end : expiry.heldUntil(deadline - lease.ttlNanos(), nowNanos);
     if (heldUntil - nowNanos > 0) {

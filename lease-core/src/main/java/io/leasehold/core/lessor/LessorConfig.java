@@ -17,7 +17,6 @@ package io.leasehold.core.lessor;
  *     stall (rule S8)
  * @param stallHoldMaxNanos expiry is held back after a stall for as long as the stall, but no
  *     longer than this
- * @param expiryMarginNanos a lease expires this long after its deadline, unless it came with a lock
  */
 public record LessorConfig(
     long electionTimeoutNanos,
@@ -30,7 +29,7 @@ public record LessorConfig(
     long tickMaxNanos,
     long stallThresholdNanos,
     long stallHoldMaxNanos,
-    long expiryMarginNanos) {
+    ExpiryMargins margins) {
 
   /**
    * The longest time between two ticks: a machine may have been suspended during any wait, and a
@@ -60,11 +59,11 @@ public record LessorConfig(
         Math.min(electionTimeoutNanos / 10, TICK_MAX_NANOS),
         electionTimeoutNanos / 4,
         electionTimeoutNanos + RECONNECT_NANOS,
-        0);
+        ExpiryMargins.DEFAULT);
   }
 
-  /** Returns the same settings with a limit on the rate of expiry and a margin; 0 means none. */
-  public LessorConfig withExpiry(long perSecond, long marginNanos) {
+  /** Returns the same settings with other margins, and a limit on the rate of expiry; 0 for none. */
+  public LessorConfig withExpiry(long perSecond, ExpiryMargins newMargins) {
     return new LessorConfig(
         electionTimeoutNanos,
         checkpointIntervalNanos,
@@ -76,6 +75,6 @@ public record LessorConfig(
         tickMaxNanos,
         stallThresholdNanos,
         stallHoldMaxNanos,
-        marginNanos);
+        newMargins);
   }
 }

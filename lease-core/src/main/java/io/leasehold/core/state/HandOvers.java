@@ -45,7 +45,7 @@ final class HandOvers {
     }
     VersionedKeyValue holder = queue.get(0);
     if (ask.rule().isOfReadWriteLock(holder.key())
-        || !locks.admits(ask.rule(), holder.createRevision())) {
+        || !locks.holds(ask.rule(), holder.createRevision())) {
       return refused(HandOverResult.NOT_HELD);
     } else if (ask.token() != 0
         && (ask.token() != holder.createRevision() || ask.leaseId() != holder.leaseId())) {

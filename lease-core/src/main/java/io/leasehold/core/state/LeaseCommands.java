@@ -150,6 +150,9 @@ final class LeaseCommands {
         if (lease.mayHaveKeys()) {
           keys.leaseEnded(lease.id()); // a disk look-up, which most leases can skip
         }
+        if (lease.id() == LockDelay.LEASE_ID) {
+          keys.reviewWaiters();
+        }
         lease.markGone();
         ended.add(lease);
         recorder.endComplete();

@@ -1,5 +1,7 @@
 package io.leasehold.core.state;
 
+import io.leasehold.core.key.LockKey;
+import io.leasehold.core.key.Attachment;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.Alarm;
@@ -114,26 +116,35 @@ public final class LeaseStateMachine {
     lastIndex = eventLog.lastIndex();
     events = null;
     leaseCommands.reload();
-    keyStore.forEachLeaseWithKeys(this::markKeysAttached);
+    keyStore.forEachStoredAttachment(this::noteKey);
     notes.reload();
     members.reload();
     alarms.reload();
     hash = access.hash() + eventLog.hash() + members.hash();
   }
 
-  private void willAttach(long leaseId) {
+  private void willAttach(long leaseId, Attachment attachment) {
     Lease lease = leases.get(leaseId);
     if (lease != null && !lease.mayHaveKeys()) {
       keyStore.willAttachFirst(leaseId);
-      lease.markKeysAttached();
     }
+    noteKey(leaseId, attachment);
   }
 
-  private void markKeysAttached(long leaseId) {
+  private void noteKey(long leaseId, Attachment attachment) {
     Lease lease = leases.get(leaseId);
     if (lease != null) {
       lease.markKeysAttached();
+      if (!lease.hadEtcdLock() && isEtcdLock(leaseId, attachment)) {
+        lease.markEtcdLock();
+      }
     }
+  }
+
+  /** Our own lock service gives its keys an attempt. etcd's recipes and calls do not. */
+  private static boolean isEtcdLock(long leaseId, Attachment attachment) {
+    return attachment.attempt() == 0
+        && LockKey.of(attachment.key(), leaseId, attachment.value(), false) != null;
   }
 
   /**

@@ -41,6 +41,7 @@ public final class LockTable {
   private final RecentReleases releases;
   private final LockNotes notes;
   private final EarlierHolders earlierHolders;
+  private final LockDelay delay;
 
   LockTable(
       KeySpace keys,
@@ -50,6 +51,7 @@ public final class LockTable {
       LockNotes notes,
       EarlierHolders earlierHolders) {
     this.earlierHolders = earlierHolders;
+    this.delay = new LockDelay(leases);
     this.notes = notes;
     this.keys = keys;
     this.leases = leases;
@@ -61,9 +63,19 @@ public final class LockTable {
     return keys.queues();
   }
 
-  /** Returns whether the key with a token holds its lock. */
+  /** Returns whether a request whose key has a token gets its lock now. */
   public boolean admits(QueueRule rule, long token) {
-    return earlierHolders.admits(rule, token);
+    return earlierHolders.admits(rule, token) && !delay.isActive();
+  }
+
+  /** As {@link #admits}, but a holder from before a restore keeps its lock during the delay. */
+  boolean holds(QueueRule rule, long token) {
+    return earlierHolders.admits(rule, token) && !delay.delays(token);
+  }
+
+  /** Returns whether a {@link LockDelay} keeps all requests waiting. Any thread. */
+  public boolean isDelayed() {
+    return delay.isActive();
   }
 
   /** Any thread. */
@@ -182,7 +194,11 @@ public final class LockTable {
     }
     keys.touch(own, attempt, acquire.options().isFollowed());
     notePriority(acquire, own.key());
-    boolean isHeld = admits(acquire.rule(), own.createRevision());
+    // A request without a token may find a key that was released after a restore's backup.
+    boolean isHeld =
+        acquire.token() != 0
+            ? holds(acquire.rule(), own.createRevision())
+            : admits(acquire.rule(), own.createRevision());
     return decided(isHeld ? LockState.HELD : LockState.QUEUED, own.createRevision(), attempt);
   }
 

@@ -8,7 +8,7 @@ package io.leasehold.core.state;
  * restored one begins above all that it can have reached.
  *
  * @param savedMillis when the backup was made, in milliseconds since 1970
- * @param bump by how much the revision rises; 0 to have it computed from the age of the backup
+ * @param bump by how much the revision rises at least; 0 to have it computed
  */
 public record RestoreMarker(long savedMillis, long bump) {
   /** More revisions than a cluster creates during clock skew and the writing of a backup. */
@@ -16,6 +16,12 @@ public record RestoreMarker(long savedMillis, long bump) {
 
   /** More revisions than a cluster makes in a second. */
   private static final long BUMP_PER_SECOND = 100_000;
+
+  /** The highest revision to continue from. Tokens stay below 2^53, which JavaScript can count. */
+  public static final long REVISION_MAX = 8_000_000_000_000_000L;
+
+  /** A clock that shows a year after 2112 is wrong. */
+  private static final long CLOCK_MILLIS_MAX = (1L << 52) / 1000;
 
   public RestoreMarker {
     if (savedMillis < 0 || bump < 0) {
@@ -27,11 +33,20 @@ public record RestoreMarker(long savedMillis, long bump) {
   /**
    * Returns the revision from which the restored cluster continues.
    *
+   * <p>No cluster creates a million revisions a second, so the clock's microseconds exceed every
+   * token, also those that followed an earlier restore. That holds only as long as no restore
+   * overtakes the clock, so the large increase is left to a clock that is behind the backup.
+   *
    * @param savedRevision the one in the backup
    * @param nowMillis the wall-clock time
    */
   public long revisionAfter(long savedRevision, long nowMillis) {
-    long ageSeconds = Math.max(0, nowMillis - savedMillis) / 1000 + 1;
-    return savedRevision + (bump > 0 ? bump : BUMP_MIN + BUMP_PER_SECOND * ageSeconds);
+    long clock = Math.min(nowMillis, CLOCK_MILLIS_MAX) * 1000;
+    if (bump > 0) {
+      return Math.max(clock, savedRevision + bump);
+    }
+    long ageSeconds = Math.max(0, Math.min(nowMillis, CLOCK_MILLIS_MAX) - savedMillis) / 1000 + 1;
+    long reached = savedRevision + BUMP_PER_SECOND * ageSeconds;
+    return nowMillis >= savedMillis && clock > reached ? clock : Math.max(clock, reached + BUMP_MIN);
   }
 }

@@ -20,7 +20,7 @@ class HotQueuesTest {
   @ValueSource(longs = {4, 300, 1500, 8000, HotQueues.BYTES})
   void queuesOfAnyLengthAdmitAsTheStoreAndTellTheirObservers(long bytesMax) {
     HotQueues queues = new HotQueues(store, bytesMax);
-    KeySpace keys = new KeySpace(store, lease -> true, lease -> {}, following(queues), 2);
+    KeySpace keys = new KeySpace(store, lease -> true, (lease, key) -> {}, following(queues), 2);
     Random random = new Random(bytesMax);
     QueueRule observed = rule("a");
     AtomicBoolean isTold = new AtomicBoolean();
@@ -56,7 +56,7 @@ class HotQueuesTest {
   void oneQueueOfAnyLengthCountsOnlyTheKeysOfLocks(long bytesMax) {
     HotQueues queues = new HotQueues(store, bytesMax);
     queues.startOver(Rivalry.ONE_QUEUE);
-    KeySpace keys = new KeySpace(store, lease -> true, lease -> {}, following(queues), 2);
+    KeySpace keys = new KeySpace(store, lease -> true, (lease, key) -> {}, following(queues), 2);
     Random random = new Random(bytesMax);
     Map<ByteArray, QueueRule.Mode> locks = new HashMap<>();
     for (int step = 0; step < 3000; step++) {
@@ -137,7 +137,7 @@ class HotQueuesTest {
   @ValueSource(longs = {4, HotQueues.BYTES})
   void queueIsReadInOrderWhetherOrNotItFitsInMemory(long bytesMax) {
     HotQueues queues = new HotQueues(store, bytesMax);
-    KeySpace keys = new KeySpace(store, lease -> true, lease -> {}, following(queues), 2);
+    KeySpace keys = new KeySpace(store, lease -> true, (lease, key) -> {}, following(queues), 2);
     List<ByteArray> byAge =
         List.of(ByteArray.utf8("a/3"), ByteArray.utf8("a/1"), ByteArray.utf8("a/2"));
     ByteArray prefix = ByteArray.utf8("a/");

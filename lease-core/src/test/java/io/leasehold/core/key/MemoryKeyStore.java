@@ -104,13 +104,8 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
   }
 
   @Override
-  public void forEachLeaseWithKeys(LongConsumer visitor) {
-    attached.forEach(
-        (leaseId, keys) -> {
-          if (!keys.isEmpty()) {
-            visitor.accept(leaseId);
-          }
-        });
+  public void forEachStoredAttachment(BiConsumer<Long, Attachment> visitor) {
+    attached.forEach((leaseId, keys) -> keys.values().forEach(one -> visitor.accept(leaseId, one)));
   }
 
   @Override

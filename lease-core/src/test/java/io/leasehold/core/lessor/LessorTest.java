@@ -1,5 +1,12 @@
 package io.leasehold.core.lessor;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.leasehold.core.key.TxnOp;
+import io.leasehold.core.key.Transaction;
+import java.util.stream.LongStream;
+import java.util.TreeMap;
+import io.leasehold.core.command.Description;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.AcquireOptions;
@@ -132,7 +139,7 @@ class LessorTest {
             LessorConfig.of(
                     LessorFixture.ELECTION_TIMEOUT.toNanos(),
                     LessorFixture.CHECKPOINT_INTERVAL.toNanos())
-                .withExpiry(100, 0));
+                .withExpiry(100, ExpiryMargins.DEFAULT));
     for (int id = 1; id <= 1000; id++) {
       limited.apply(new Command.Grant(id, TTL.toMillis()));
     }
@@ -213,6 +220,34 @@ class LessorTest {
     assertThat(bench.lessor.watched()).isLessThan(10_000);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void byDefaultOnlyLeasesWithALockOfEtcdsClientsGetAMargin(boolean isRestarted) {
+    LessorFixture locks = new LessorFixture();
+    LongStream.rangeClosed(1, 3).forEach(leaseId -> locks.grant(leaseId, TTL));
+    locks.apply(put("recipe/1", 1));
+    locks.apply(put("services/web", 2));
+    var rule = new QueueRule(ByteArray.utf8("ours"), QueueRule.Mode.EXCLUSIVE, 1);
+    var options = new AcquireOptions(true, false, 0);
+    locks.apply(new Command.Acquire(rule, 0, ByteArray.EMPTY, 3, null, 1, 0, options));
+    if (isRestarted) {
+      locks.changeLeader(locks.machine::reload);
+      locks.pass(LessorFixture.ELECTION_TIMEOUT);
+    }
+
+    locks.pass(TTL.plusMillis(1_999));
+    locks.commitAll();
+    assertThat(LongStream.rangeClosed(1, 3).filter(locks::isAlive)).containsExactly(1L);
+    locks.pass(TICK);
+    locks.commitAll();
+    assertThat(LongStream.rangeClosed(1, 3).filter(locks::isAlive)).isEmpty();
+  }
+
+  private static Command put(String key, long leaseId) {
+    return new Command.Transact(
+        Transaction.of(new TxnOp.Put(ByteArray.utf8(key), ByteArray.EMPTY, leaseId, false, false, false)));
+  }
+
   @Test
   void theMarginDelaysOnlyTheExpiryAndOnlyOfPlainLeases() {
     Duration margin = Duration.ofSeconds(2);
@@ -221,7 +256,7 @@ class LessorTest {
             LessorConfig.of(
                     LessorFixture.ELECTION_TIMEOUT.toNanos(),
                     LessorFixture.CHECKPOINT_INTERVAL.toNanos())
-                .withExpiry(0, margin.toNanos()));
+                .withExpiry(0, ExpiryMargins.of(margin)));
     late.grant(1, TTL);
     late.grant(2, TTL);
     late.apply(

@@ -62,7 +62,7 @@ final class Simulation {
         c.tickMaxNanos(),
         c.stallThresholdNanos(),
         c.stallHoldMaxNanos(),
-        c.expiryMarginNanos());
+        c.margins());
   }
 
   private static LessorConfig config(LessorConfig c, Variant variant) {
@@ -77,7 +77,7 @@ final class Simulation {
         c.tickMaxNanos(),
         variant == Variant.STALL_NOT_COMPENSATED ? NEVER : c.stallThresholdNanos(),
         c.stallHoldMaxNanos(),
-        c.expiryMarginNanos());
+        c.margins());
   }
 
   /** Runs to the end and returns the number of events. */

@@ -85,6 +85,38 @@ class LockTableTest {
   }
 
   @Test
+  void aRestoreGrantsNoLockDuringItsDelayButFormerHoldersKeepTheirs() {
+    long held = acquire(LOCK, 1, 1).token();
+    store.putLease(LockDelay.LEASE_ID, 60_000, 0, LockDelay.holder(machine.revision()));
+    machine.reload();
+    QueueRule other = rule("b", Mode.EXCLUSIVE, 1);
+
+    assertThat(repeatWithToken(LOCK, 1, held)).isEqualTo(HELD);
+    // Its client may have released it after the backup.
+    assertThat(acquire(LOCK, 1, 3).state()).isEqualTo(QUEUED);
+    assertThat(((LockDecided) machine.apply(1, request(other, 10, 1, false))).state())
+        .isEqualTo(NOT_ACQUIRED);
+    LockDecided waiter = acquire(other, 2, 1);
+    assertThat(waiter.state()).isEqualTo(QUEUED);
+    assertThat(repeatWithToken(other, 2, waiter.token())).isEqualTo(QUEUED);
+
+    revoke(LockDelay.LEASE_ID);
+    assertThat(machine.locks().admits(other, waiter.token())).isTrue();
+  }
+
+  @Test
+  void aClientCannotDelayLocksByChoosingTheIdOfTheDelay() {
+    machine.apply(1, new Command.Grant(LockDelay.LEASE_ID, 60_000));
+    assertThat(acquire(LOCK, 1, 1).state()).isEqualTo(HELD);
+  }
+
+  private Outcome.LockState repeatWithToken(QueueRule rule, long lease, long token) {
+    var options = new AcquireOptions(true, true, 0);
+    var repeated = new Command.Acquire(rule, 0, ByteArray.EMPTY, lease, null, 2, token, options);
+    return ((LockDecided) machine.apply(1, repeated)).state();
+  }
+
+  @Test
   void leaseThatComesWithALockEndsWithItsReleaseAndASessionDoesNot() {
     long own = acquire(LOCK, 10, 1).token();
     long shared = acquire(LOCK, 1, 1).token();

@@ -9,23 +9,42 @@ class RestoreMarkerTest {
   private static final long SAVED_MILLIS = 1_700_000_000_000L;
 
   @Test
-  void revisionRisesWithTheAgeOfTheBackup() {
-    RestoreMarker restoration = new RestoreMarker(SAVED_MILLIS, 0);
-    assertThat(restoration.revisionAfter(500, SAVED_MILLIS)).isEqualTo(500 + 1_000_100_000L);
-    assertThat(restoration.revisionAfter(500, SAVED_MILLIS + 9_500))
-        .isEqualTo(500 + 1_001_000_000L);
+  void revisionsContinueAtTheClocksMicroseconds() {
+    assertThat(new RestoreMarker(SAVED_MILLIS, 0).revisionAfter(500, SAVED_MILLIS + 9_500))
+        .isEqualTo(1_700_000_009_500_000L);
+  }
+
+  @Test
+  void tokensDoNotFallWhenAnOlderBackupFollowsARestoreAndARecovery() {
+    RestoreMarker older = new RestoreMarker(SAVED_MILLIS, 0);
+    long restored = older.revisionAfter(500, SAVED_MILLIS + 10_000);
+    long recovered =
+        new RestoreMarker(SAVED_MILLIS + 20_000, 0)
+            .revisionAfter(restored + 1_000, SAVED_MILLIS + 25_000);
+
+    assertThat(recovered).isGreaterThan(restored + 1_000_000);
+    assertThat(older.revisionAfter(500, SAVED_MILLIS + 30_000)).isGreaterThan(recovered + 1_000_000);
   }
 
   @Test
   void revisionIsBumpedEvenIfTheClockIsBehind() {
-    assertThat(new RestoreMarker(SAVED_MILLIS, 0).revisionAfter(500, 0))
-        .isGreaterThan(1_000_000_500);
+    assertThat(new RestoreMarker(SAVED_MILLIS, 0).revisionAfter(500, 0)).isEqualTo(1_000_100_500);
+    long ahead = 2_000_000_000_000_000L;
+    assertThat(new RestoreMarker(SAVED_MILLIS, 0).revisionAfter(ahead, SAVED_MILLIS + 9_500))
+        .isEqualTo(ahead + 1_001_000_000L);
   }
 
   @Test
-  void explicitRevisionBumpOverridesTheDefault() {
-    assertThat(new RestoreMarker(SAVED_MILLIS, 7).revisionAfter(500, SAVED_MILLIS * 2))
-        .isEqualTo(507);
+  void aWrongClockKeepsTokensWithinWhatJavaScriptCounts() {
+    assertThat(new RestoreMarker(SAVED_MILLIS, 0).revisionAfter(500, Long.MAX_VALUE))
+        .isLessThan(1L << 53);
+  }
+
+  @Test
+  void anExplicitBumpCountsOnlyAboveTheClock() {
+    assertThat(new RestoreMarker(SAVED_MILLIS, 7).revisionAfter(500, SAVED_MILLIS))
+        .isEqualTo(SAVED_MILLIS * 1000);
+    assertThat(new RestoreMarker(SAVED_MILLIS, 7).revisionAfter(500, 0)).isEqualTo(507);
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.leasehold.raft.join;
 
+import io.leasehold.raft.proto.v1.HelloReply;
+import java.util.TreeMap;
+import java.util.Map;
 import io.leasehold.core.member.Membership;
 import io.leasehold.raft.FatalError;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
@@ -44,8 +47,12 @@ record Adoption(JoinContext join) {
       join.report(
           "member {} is waiting for {}'s cluster to elect a leader", join.config.name(), peer);
     } else if (reply.getIsMember() || formed.hasMembersOf(join.cluster)) {
-      adopt(new MemberIdentity(formed, join.config.name(), reply.getMemberId(), members(reply)));
-      throw refusal(reply);
+      var identity =
+          new MemberIdentity(formed, join.config.name(), reply.getMemberId(), members(reply));
+      if (isUndisputed(identity)) {
+        adopt(identity);
+        throw refusal(reply);
+      }
     } else if (!mayBeAdded && isOfAnother) {
       others.add(peer, reply, formed);
     } else if (!mayBeAdded || join.elapsedNanos() > ADDED_NANOS) {
@@ -65,6 +72,27 @@ record Adoption(JoinContext join) {
    */
   boolean joinsUnasked(ClusterIdentity formed) {
     return join.config.autoReplace() && formed.token().equals(join.cluster.token());
+  }
+
+  /** Asks all peers whether a cluster is this member's. If it is in doubt, reports why. Blocks. */
+  boolean isUndisputed(MemberIdentity identity) {
+    if (identity.cluster().id() == join.cluster.id()) {
+      return true;
+    }
+    Map<String, ClusterIdentity> answers = new TreeMap<>();
+    for (String peer : join.peers()) {
+      HelloReply hello = join.calls.hello(peer, refusing -> {});
+      ClusterIdentity its = hello == null ? null : ClusterIdentity.of(hello.getCluster());
+      if (hello != null && its != null && hello.getName().equals(peer)) {
+        answers.put(peer, its);
+      }
+    }
+    String doubt = new ClusterPoll(join.config.name(), join.cluster, answers).doubtAbout(identity, join.config.ownAddress());
+    if (doubt != null) {
+      join.peers().forEach(join.calls::reconnect);
+      join.warn("member " + join.config.name() + " is waiting, because " + doubt);
+    }
+    return doubt == null;
   }
 
   /**

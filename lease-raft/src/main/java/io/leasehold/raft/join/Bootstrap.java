@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * Blocks.
  */
 record Bootstrap(JoinContext join, Adoption adoption) {
+  private static final String MAJORITY_HINT =
+      ". If this cluster has never run, --bootstrap-with-majority lets a majority suffice";
 
   /**
    * Waits until enough members answer, and returns whether all that did are new, so that this one
    * may bootstrap the cluster with them.
    */
   boolean bootstrapsCluster() throws RaftStartException {
-    // Where volumes get lost, an empty majority must not be taken for a first start.
-    int needed =
-        join.config.autoReplace()
-            ? join.peers().size() + 1
-            : join.cluster.raftAddresses().size() / 2 + 1;
+    // An empty majority may have lost its disks, while an absent member still has the data.
+    int members = join.peers().size() + 1;
+    int needed = join.config.bootstrapsWithMajority() ? members / 2 + 1 : members;
     while (true) {
       List<String> silent = new ArrayList<>();
       int reached = 1;
@@ -43,9 +43,10 @@ record Bootstrap(JoinContext join, Adoption adoption) {
       }
       join.stopIfOdd(others);
       join.report(
-          "{} members must be up to bootstrap the cluster; waiting for {}",
+          "{} members must be up to bootstrap the cluster; waiting for {}{}",
           needed,
-          String.join(", ", silent));
+          String.join(", ", silent),
+          reached > members / 2 ? MAJORITY_HINT : "");
       join.pause();
     }
   }
@@ -65,7 +66,11 @@ record Bootstrap(JoinContext join, Adoption adoption) {
       return reply;
     }
     if (formed != null && formed.hasMembersOf(join.cluster)) {
-      adoption.adopt(MemberIdentity.ofInitialMember(formed, join.config.name()));
+      MemberIdentity identity = MemberIdentity.ofInitialMember(formed, join.config.name());
+      if (!adoption.isUndisputed(identity)) {
+        return null;
+      }
+      adoption.adopt(identity);
     }
     if (reply.getClusterId() != join.cluster.id()) {
       others.add(

@@ -135,7 +135,7 @@ public final class ClusterJoin implements MembershipService.Self {
       throws RaftStartException, DataDirectoryException {
     while (!(mayBootstrap && bootstrap.bootstrapsCluster()) && !registered()) {
       // The member with data may fall silent, so only a bootstrap that needs all can be retried.
-      mayBootstrap &= config.autoReplace();
+      mayBootstrap &= !config.bootstrapsWithMajority();
       join.report("member {} is waiting for a leader to register it", config.name());
       join.pause();
     }

@@ -1,5 +1,7 @@
 package io.leasehold.raft.join;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.RaftMemberConfig;
@@ -36,8 +38,8 @@ final class JoinContext {
   private final NanoClock clock;
   private final Consumer<String> waits;
   private final long begunNanos;
+  private final Set<String> warnings = new HashSet<>();
   private long reportedNanos;
-  private String reportedFinding = "";
 
   JoinContext(
       RaftMemberConfig config,
@@ -96,9 +98,15 @@ final class JoinContext {
       throw new RaftStartException(verdict);
     }
     String finding = others.warning();
-    if (finding != null && !finding.equals(reportedFinding)) {
-      reportedFinding = finding;
-      LOG.warn("{}", finding);
+    if (finding != null) {
+      warn(finding);
+    }
+  }
+
+  /** Logs a warning once, since each round of calls repeats it. */
+  void warn(String warning) {
+    if (warnings.add(warning)) {
+      LOG.warn("{}", warning);
     }
   }
 

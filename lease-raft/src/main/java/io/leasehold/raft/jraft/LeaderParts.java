@@ -85,7 +85,7 @@ final class LeaderParts {
     return LessorConfig.of(context.electionNanos(), checkpointEveryNanos(config))
         .withExpiry(
             config.engine().revokeRatePerSecond(),
-            TimeUnit.MILLISECONDS.toNanos(config.engine().expiryMarginMillis()));
+            config.engine().expiryMargins());
   }
 
   /**

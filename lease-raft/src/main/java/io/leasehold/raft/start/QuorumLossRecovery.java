@@ -1,5 +1,6 @@
 package io.leasehold.raft.start;
 
+import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStoreException;
@@ -258,7 +259,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
    * @param origin see {@link RestoredMember#origin}
    */
   public void begin(
-      StateSource source, RestoreMarker restoration, String origin, RandomSource random)
+      StateSource source, RestoreSettings settings, String origin, RandomSource random)
       throws RaftStartException {
     Path root = directory.root();
     try {
@@ -270,7 +271,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
               cluster.token(),
               origin,
               Set.of(name()))
-          .create(source, restoration, random);
+          .create(source, settings, random);
 
       RestoredFolder.move(root);
     } catch (IOException e) {

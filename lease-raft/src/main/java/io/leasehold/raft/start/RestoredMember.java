@@ -1,5 +1,6 @@
 package io.leasehold.raft.start;
 
+import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStoreException;
@@ -70,7 +71,7 @@ public record RestoredMember(
    *
    * @throws RaftStartException if it fails; the message is one line that says why
    */
-  public void create(StateSource source, RestoreMarker restoration, RandomSource random)
+  public void create(StateSource source, RestoreSettings settings, RandomSource random)
       throws RaftStartException {
     Path root = dataDirectory.toAbsolutePath().normalize();
     requireEmpty(root);
@@ -97,15 +98,14 @@ public record RestoredMember(
                     directory.state(),
                     snapshot,
                     source,
-                    restoration,
+                    settings,
                     RestoredRaftFiles.INDEX,
                     RestoredRaftFiles.TERM));
         ClusterFile.write(root, MemberIdentity.ofInitialMember(cluster, name));
         directory.markStarted();
         // Written last: without an identity, the data belongs to no member.
         directory.establish();
-        directory.requireClusterVersion(
-            Math.max(source.summary().clusterVersion(), ClusterVersion.FIRST));
+        directory.requireClusterVersion(ClusterVersion.NEWEST);
         UnfinishedRestore.end(root);
       }
     } catch (IOException | DataDirectoryException | StateStoreException e) {

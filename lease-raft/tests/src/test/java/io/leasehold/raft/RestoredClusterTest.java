@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import io.leasehold.raft.state.RestoreSettings;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -65,8 +66,8 @@ class RestoredClusterTest {
     }
   }
 
-  private static RestoreMarker now() {
-    return new RestoreMarker(Environment.ofProcess().wallClock().millis(), 0);
+  private static RestoreSettings now() {
+    return new RestoreSettings(new RestoreMarker(Environment.ofProcess().wallClock().millis(), 0), Duration.ZERO);
   }
 
   @Test
@@ -261,6 +262,7 @@ class RestoredClusterTest {
       List<String> emptied = List.of("n1", "n2");
       cluster.stopAll();
       emptied.forEach(cluster::wipe);
+      cluster.bootstrapWithMajority();
       emptied.stream()
           .map(name -> cluster.startInBackground(name, ClusterState.NEW, false))
           .toList()

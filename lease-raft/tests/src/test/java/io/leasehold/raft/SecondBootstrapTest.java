@@ -123,6 +123,7 @@ class SecondBootstrapTest {
       cluster.copy("crashed", "n3");
       cluster.wipe("n1");
       cluster.wipe("n2");
+      cluster.bootstrapWithMajority();
       List.of("n1", "n2").stream()
           .map(name -> cluster.startInBackground(name, ClusterState.NEW, false))
           .toList()
@@ -191,6 +192,7 @@ class SecondBootstrapTest {
   @Test
   void initialMemberWithAnotherListStopsAlone() {
     try (LocalCluster cluster = new LocalCluster(root, 3, 100_000)) {
+      cluster.bootstrapWithMajority();
       cluster.tell("n1", "n1", new PeerAddress("127.0.0.1", cluster.link("n1").port()));
       CompletableFuture<Void> odd = cluster.startInBackground("n1", ClusterState.NEW, false);
       CompletableFuture<Void> second = cluster.startInBackground("n2", ClusterState.NEW, false);

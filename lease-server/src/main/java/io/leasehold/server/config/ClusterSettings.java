@@ -15,7 +15,8 @@ public record ClusterSettings(
     boolean isExisting,
     String token,
     boolean isReplacement,
-    boolean autoReplaces) {
+    boolean autoReplaces,
+    boolean bootstrapsWithMajority) {
   public ClusterSettings {
     initialMembers = new TreeMap<>(initialMembers);
   }

@@ -1,5 +1,7 @@
 package io.leasehold.server.config;
 
+import java.time.Duration;
+import io.leasehold.core.lessor.ExpiryMargins;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.lease.TtlBounds;
 import io.leasehold.raft.EngineSettings;
@@ -95,7 +97,8 @@ final class ConfigurationReader {
         values.oneOf(Option.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing"),
         token(),
         values.isSet(Option.REPLACE_MEMBER),
-        values.isSet(Option.AUTO_REPLACE_MEMBER));
+        values.isSet(Option.AUTO_REPLACE_MEMBER),
+        values.isSet(Option.BOOTSTRAP_WITH_MAJORITY));
   }
 
   private EngineSettings engine(SpaceSettings space) {
@@ -107,7 +110,7 @@ final class ConfigurationReader {
         space.quotaBytes(),
         checkpointInterval(),
         values.number(Option.LEASE_REVOKE_RATE, 0, COUNT_MAX),
-        expiryMargin(),
+        expiryMargins(),
         values.isSet(Option.LEADER_LEASE));
   }
 
@@ -246,13 +249,16 @@ final class ConfigurationReader {
     return millis;
   }
 
-  private long expiryMargin() {
+  private ExpiryMargins expiryMargins() {
+    if (settings.given(Option.LEASE_EXPIRY_MARGIN).value().isEmpty()) {
+      return ExpiryMargins.DEFAULT;
+    }
     long millis = values.duration(Option.LEASE_EXPIRY_MARGIN);
     if (millis < 0 || millis > EXPIRY_MARGIN_MAX_MILLIS) {
       report.error(
           settings.given(Option.LEASE_EXPIRY_MARGIN).wrong("out of range", "specify 0s to 1m"));
     }
-    return millis;
+    return ExpiryMargins.of(Duration.ofMillis(millis));
   }
 
   private long progressInterval() {

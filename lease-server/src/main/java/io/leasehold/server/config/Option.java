@@ -62,8 +62,13 @@ public enum Option {
       "auto-replace-member",
       "true|false",
       "false",
-      "If the data directory is empty, replaces the lost member of the same name. A"
-          + " new cluster is created only if none of the listed members has data."),
+      "If the data directory is empty, replaces the lost member of the same name."),
+  BOOTSTRAP_WITH_MAJORITY(
+      "bootstrap-with-majority",
+      "true|false",
+      "false",
+      "Lets a majority of the initial members form a new cluster, without waiting for the others."
+          + " Set it for the first start only: members that have lost their disks look the same."),
   HEARTBEAT_INTERVAL(
       "heartbeat-interval",
       "MS",
@@ -113,9 +118,9 @@ public enum Option {
   LEASE_EXPIRY_MARGIN(
       "lease-expiry-margin",
       "DURATION",
-      "0s",
-      "Extra time after the TTL before an unrenewed lease expires. It protects etcd"
-          + " clients, which can be late to notice that a lease has expired."),
+      "",
+      "Extra time after the TTL before an unrenewed lease expires. By default, it is 2s for leases"
+          + " that hold a lock of etcd's clients, which notice an expiry late, and 0s for others."),
   LEADER_LEASE(
       "leader-lease",
       "true|false",
@@ -361,6 +366,7 @@ public enum Option {
     return switch (this) {
       case REPLACE_MEMBER,
           AUTO_REPLACE_MEMBER,
+          BOOTSTRAP_WITH_MAJORITY,
           LEASE_CHECKPOINT_INTERVAL,
           LEASE_REVOKE_RATE,
           OPEN_CONSOLE,

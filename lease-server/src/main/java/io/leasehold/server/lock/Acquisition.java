@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 final class Acquisition {
   private static final Logger LOG = LoggerFactory.getLogger(Acquisition.class);
 
+  private static final String DELAYED =
+      "the cluster was restored, and grants no lock until former holders have had time to stop";
+
   private final LockContext context;
   private final Caller caller;
 
@@ -145,7 +148,8 @@ final class Acquisition {
     Waiting claim = new Waiting(lock);
     waiting = claim;
     if (stream != null) {
-      answer.send(status(lock, LockState.QUEUED), lock.revision());
+      String warning = context.locks().isDelayed() ? DELAYED : "";
+      answer.send(status(lock, LockState.QUEUED).setWarning(warning), lock.revision());
       answer = stream;
     }
     if (context.claims().await(claim, command.rule())) {
@@ -163,10 +167,12 @@ final class Acquisition {
 
   /** Tells a caller that gives up what a waiter would be told. Apply thread. */
   private LockStatus.Builder refusal(Outcome.LockDecided lock, LockState state) {
-    ByteArray older =
-        state == LockState.NOT_ACQUIRED
-            ? context.locks().queues().olderInDoubt(command.rule(), Long.MAX_VALUE)
-            : null;
+    if (state != LockState.NOT_ACQUIRED) {
+      return status(lock, state);
+    } else if (context.locks().isDelayed()) {
+      return status(lock, state).setWarning(DELAYED);
+    }
+    ByteArray older = context.locks().queues().olderInDoubt(command.rule(), Long.MAX_VALUE);
     return status(lock, state).setWarning(older == null ? "" : describeKeyInDoubt(older));
   }
 

@@ -314,7 +314,7 @@ public final class LockClaims implements KeyListener {
   }
 
   @Override
-  public synchronized void queuesUnited() {
+  public synchronized void admissionChanged() {
     decideChanged();
   }
 

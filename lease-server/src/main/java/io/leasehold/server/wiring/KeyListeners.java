@@ -36,8 +36,8 @@ record KeyListeners(List<KeyListener> listeners, Runnable afterReset) implements
   }
 
   @Override
-  public void queuesUnited() {
-    listeners.forEach(KeyListener::queuesUnited);
+  public void admissionChanged() {
+    listeners.forEach(KeyListener::admissionChanged);
   }
 
   @Override

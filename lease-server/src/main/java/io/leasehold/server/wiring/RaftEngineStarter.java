@@ -112,7 +112,8 @@ public final class RaftEngineStarter implements MemberEngine.Starter {
         config.clientPort().advertisedUrls().stream().map(HttpUrl::toString).toList(),
         config.engine(),
         config.cluster().isReplacement(),
-        config.cluster().autoReplaces());
+        config.cluster().autoReplaces(),
+        config.cluster().bootstrapsWithMajority());
   }
 
   private static PeerAddress address(HttpUrl url) {

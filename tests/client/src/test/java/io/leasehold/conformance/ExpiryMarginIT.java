@@ -26,21 +26,21 @@ final class ExpiryMarginIT {
   @TempDir Path home;
 
   @Test
-  void withAMarginItAlwaysDoes() {
-    assertThat(overlaps("2s")).isZero();
+  void byDefaultItAlwaysDoes() {
+    assertThat(overlaps()).isZero();
   }
 
   @Test
   @Tag("long")
-  void withoutOneItDoesNot() {
-    assertThat(overlaps("0")).isPositive();
+  void withoutAMarginItDoesNot() {
+    assertThat(overlaps("--lease-expiry-margin=0")).isPositive();
   }
 
-  private long overlaps(String margin) {
+  private long overlaps(String... flags) {
     Etcdctl.assumeInstalled();
     List<ChildProcess> holders = new ArrayList<>();
     try (LoopbackCluster cluster =
-            LoopbackCluster.start(home, "256m", 1, "--lease-expiry-margin=" + margin);
+            LoopbackCluster.start(home, "256m", 1, flags);
         Network network = new Network(List.of(cluster.members()));
         LeaseClient successor = LeaseClient.connect(cluster.endpoints())) {
       List<CompletableFuture<Boolean>> overlaps = new ArrayList<>();
@@ -57,7 +57,7 @@ final class ExpiryMarginIT {
       assertThat(holders).allMatch(ChildProcess::isRunning);
       network.setDown(true);
       long count = overlaps.stream().filter(CompletableFuture::join).count();
-      System.out.printf("margin %s: two holders in %d of %d trials%n", margin, count, TRIALS);
+      System.out.printf("two holders in %d of %d trials%n", count, TRIALS);
       return count;
     } finally {
       holders.forEach(ChildProcess::close);

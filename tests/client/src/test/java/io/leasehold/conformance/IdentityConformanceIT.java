@@ -88,7 +88,7 @@ final class IdentityConformanceIT {
       own.member(0).kill();
       MemberProcess successor = other.member(0);
       successor.wipe();
-      Operator.output("", Operator.restore(successor, backup));
+      Operator.output("", Operator.restore(successor, backup, Operator.NO_LOCK_DELAY));
       successor.start();
       Parallel.each(
           clients,
@@ -134,7 +134,7 @@ final class IdentityConformanceIT {
       MemberProcess member = cluster.member(0);
       member.kill();
       member.wipe();
-      Operator.output("", Operator.restore(member, backup));
+      Operator.output("", Operator.restore(member, backup, Operator.NO_LOCK_DELAY));
       member.start();
 
       for (Adapter client : clients) {

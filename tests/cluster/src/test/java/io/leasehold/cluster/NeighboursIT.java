@@ -101,7 +101,7 @@ final class NeighboursIT {
     List<MemberProcess> theirs = found("theirs", 20);
     theirs.forEach(MemberProcess::kill);
     try (QuorumLossRecovery survivor = QuorumLossRecovery.open(theirs.get(2).dataDirectory())) {
-      Restore.survivor(survivor, 0, new SecureRandomSource());
+      assertThat(Restore.survivor(survivor, null, 0, new SecureRandomSource()).nextRevision()).isPositive();
     }
     List<MemberProcess> ours = found("ours", 10);
     ours.remove(2).kill();

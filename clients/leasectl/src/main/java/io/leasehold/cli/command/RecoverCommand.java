@@ -1,5 +1,6 @@
 package io.leasehold.cli.command;
 
+import java.time.Duration;
 import static io.leasehold.cli.command.CommandException.failed;
 
 import io.leasehold.api.v1.LogRequest;
@@ -52,6 +53,7 @@ final class RecoverCommand {
                 "lost",
                 "",
                 "comma-separated members to treat as lost even if their addresses accept connections"),
+            NewClusterStart.lockDelayFlag(),
             new Flag(
                 "dry-run",
                 ' ',
@@ -114,6 +116,7 @@ final class RecoverCommand {
 
   private void recover(boolean isDryRun)
       throws InterruptedException, IOException, RaftStartException {
+    Duration lockDelay = NewClusterStart.lockDelay(call.flags());
     if (Files.exists(survivor.former())) {
       throw failed(
           survivor.former()
@@ -143,20 +146,18 @@ final class RecoverCommand {
       call.print("Nothing was changed. To recover, run this again with --dry-run=false.\n");
       return;
     }
-    long nextRevision =
-        Restore.survivor(survivor, call.clocks().wallMillis(), new SecureRandomSource());
+    Restore.Result result =
+        Restore.survivor(survivor, lockDelay, call.clocks().wallMillis(), new SecureRandomSource());
     call.print(
         """
 
-        Done. Make sure that the other members are stopped, then start %s with its usual settings; it will serve clients
-        immediately. Start the other members one at a time, each with an empty data directory and --replace-member true.
+        Done. Make sure that the other members are stopped, then start %s with its usual settings; it serves without
+        them. Start the other members one at a time, each with an empty data directory and --replace-member true.
         Move their old directories aside, and keep them until the cluster is healthy.
         Every member needs --initial-cluster-token %s, as before.
         The old data is in %s; delete it once the cluster is healthy.
-        Revisions and fencing tokens will continue at about %s.
-        Save a new backup once the cluster runs: restoring an older backup may need --bump-revision.
-        """
-            .formatted(name, survivor.token(), survivor.former(), Words.number(nextRevision)));
+        %s"""
+            .formatted(name, survivor.token(), survivor.former(), NewClusterStart.describe(result)));
   }
 
   /** Returns what would be kept, and what lost. */

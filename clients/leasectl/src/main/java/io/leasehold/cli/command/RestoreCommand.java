@@ -46,7 +46,8 @@ final class RestoreCommand {
             Flag.number(
                 "bump-revision",
                 "0",
-                "number to add to the revision; 0 computes it from the backup's age"),
+                "least number to add to the revision, which by default continues at the clock's microseconds"),
+            NewClusterStart.lockDelayFlag(),
             Flag.toggle("mark-compacted", "no effect: older revisions are always compacted"),
             Flag.toggle(
                 "skip-hash-check",
@@ -71,13 +72,14 @@ final class RestoreCommand {
       throw CommandException.badArguments(
           "invalid --bump-revision " + bump + ": it must not be negative");
     }
+    Restore.Options options = new Restore.Options(bump, NewClusterStart.lockDelay(flags));
     String name = flags.text("name");
     String token = flags.text("initial-cluster-token");
     String directory = flags.text("data-dir");
     Path target = Path.of(directory.isEmpty() ? name + ".leasehold" : directory);
     SortedMap<String, PeerAddress> members = members(name, flags);
     long revision;
-    long nextRevision;
+    Restore.Result result;
     Path log = etcdLog(file, flags);
     try (ProgressReport progress = ProgressReport.start(call);
         BackupInput input = BackupInput.open(file, progress)) {
@@ -89,13 +91,15 @@ final class RestoreCommand {
         }
         long changes = backup.countChanges();
         progress.stage(() -> stage(backup.changesRead(), changes));
-        Restore.member(
-            backup,
-            new RestoredMember(target, name, members, token, backup.origin(bump), members.keySet()),
-            bump,
-            new SecureRandomSource());
+        String origin = Restore.origin(backup, options);
+        result =
+            Restore.member(
+                backup,
+                new RestoredMember(target, name, members, token, origin, members.keySet()),
+                options,
+                call.clocks().wallMillis(),
+                new SecureRandomSource());
         revision = backup.summary().revision();
-        nextRevision = Restore.nextRevision(backup, bump, call.clocks().wallMillis());
       }
     } catch (IOException e) {
       throw FileErrors.failure(file, e);
@@ -106,11 +110,8 @@ final class RestoreCommand {
         """
         Restored revision %d into %s
         Start member %s with --initial-cluster-token %s
-        Revisions and fencing tokens will continue at about %s.
-        If the cluster was restored or recovered after this backup was saved, it may have issued higher tokens, and fences
-        would reject every holder. In that case, restore all members again with a --bump-revision above the highest token.
-        """
-            .formatted(revision, target, name, token, Words.number(nextRevision)));
+        %s"""
+            .formatted(revision, target, name, token, NewClusterStart.describe(result)));
   }
 
   private static @Nullable Path etcdLog(Path file, Flags flags) {

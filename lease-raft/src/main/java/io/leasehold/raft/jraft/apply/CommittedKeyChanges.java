@@ -40,8 +40,8 @@ public final class CommittedKeyChanges implements KeyListener {
   }
 
   @Override
-  public void queuesUnited() {
-    held.add(() -> listener.queuesUnited());
+  public void admissionChanged() {
+    held.add(() -> listener.admissionChanged());
   }
 
   /** Delivers the postponed notifications, since their changes are now committed. */

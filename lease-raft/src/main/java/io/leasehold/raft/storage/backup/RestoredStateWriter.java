@@ -1,5 +1,8 @@
 package io.leasehold.raft.storage.backup;
 
+import java.time.Duration;
+import io.leasehold.raft.state.RestoreSettings;
+import io.leasehold.core.state.LockDelay;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
@@ -61,19 +64,19 @@ public final class RestoredStateWriter {
    *
    * @param dir is empty or does not exist
    * @param copy a directory that does not exist, and gets the same files
-   * @param restoration the restore parameters for the first leader
    * @param index of the last entry that counts as applied
    * @param term of that entry
    */
   public static void write(
-      Path dir, Path copy, StateSource source, RestoreMarker restoration, long index, long term)
+      Path dir, Path copy, StateSource source, RestoreSettings settings, long index, long term)
       throws IOException {
     try (Database database = Database.open(dir)) {
-      RestoredStateWriter state = new RestoredStateWriter(database, restoration);
+      RestoredStateWriter state = new RestoredStateWriter(database, settings.marker());
       source.forEachRecord(state::putRecord);
       source.forEachChange(state::putNewest);
       state.commit();
       state.completeKeys();
+      state.delayLocks(settings.lockDelay(), source.summary().revision());
       state.end(source.summary(), index, term);
       database.checkpoint(copy);
     } catch (DamagedValueException e) {
@@ -106,7 +109,11 @@ public final class RestoredStateWriter {
           StateCodec.KIND_CLUSTER_VERSION -> {
         // Of the former cluster.
       }
-      case StateCodec.KIND_LEASE -> put(key, StateCodec.leaseWithoutEnd(value));
+      case StateCodec.KIND_LEASE -> {
+        if (StateCodec.leaseId(key) != LockDelay.LEASE_ID) {
+          put(key, StateCodec.leaseWithoutEnd(value));
+        }
+      }
       case StateCodec.KIND_AUTH -> put(key, AuthRows.restoredSettings(value));
       case StateCodec.KIND_EVENTS -> put(StateCodec.eventsKey(nextEvents++), value);
       case StateCodec.KIND_INCARNATION_ID ->
@@ -165,7 +172,18 @@ public final class RestoredStateWriter {
     }
   }
 
-  /** There is no history: everything before the revision counts as compacted. */
+  private void delayLocks(Duration delay, long backupRevision) {
+    if (!delay.isZero()) {
+      put(
+          StateCodec.leaseKey(LockDelay.LEASE_ID),
+          StateCodec.lease(delay.toMillis(), 0, LockDelay.holder(backupRevision)));
+    }
+  }
+
+  /**
+   * There is no history: everything before the revision counts as compacted. The cluster version is
+   * the newest, since an earlier release would grant locks during the delay.
+   */
   private void end(StateSource.Summary summary, long index, long term) {
     long revision = summary.revision();
     put(
@@ -174,7 +192,7 @@ public final class RestoredStateWriter {
     put(KeyCodec.purgedKey(), KeyCodec.purged(new Purged(revision, revision + 1, 0)));
     put(
         StateCodec.clusterVersionKey(),
-        StateCodec.clusterVersion(Math.max(summary.clusterVersion(), ClusterVersion.FIRST)));
+        StateCodec.clusterVersion(ClusterVersion.NEWEST));
     put(StateCodec.restorationKey(), StateCodec.restoration(restoration));
     put(StateCodec.appliedKey(), StateCodec.applied(index, term));
     commit();

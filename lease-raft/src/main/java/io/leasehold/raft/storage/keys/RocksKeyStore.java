@@ -313,17 +313,17 @@ public final class RocksKeyStore implements KeyStore {
   }
 
   @Override
-  public void forEachLeaseWithKeys(LongConsumer visitor) {
-    stored.forEachLeaseWithKeys(visitor);
+  public void forEachStoredAttachment(BiConsumer<Long, Attachment> visitor) {
+    stored.forEachAttachment(
+        (leaseId, attachment) -> {
+          visitor.accept(leaseId, attachment);
+          return true;
+        });
   }
 
   @Override
   public void forEachLeasedKey(BiConsumer<Long, ByteArray> visitor) {
-    stored.forEachAttachment(
-        (leaseId, attachment) -> {
-          visitor.accept(leaseId, attachment.key());
-          return true;
-        });
+    forEachStoredAttachment((leaseId, attachment) -> visitor.accept(leaseId, attachment.key()));
     changes.forEachChangedAttachment(visitor);
   }
 

@@ -489,38 +489,6 @@ public final class StoredKeys {
         });
   }
 
-  /**
-   * Visits each lease that has an attachment row, at least once. Reads only a few rows of a lease
-   * with many keys.
-   */
-  void forEachLeaseWithKeys(LongConsumer visitor) {
-    visit(
-        KeyCodec.attachedStart(Long.MIN_VALUE),
-        KeyCodec.afterKind(StateCodec.KIND_ATTACHED),
-        (source, rowsMax) -> {
-          RowIterator rows = source.rows();
-          List<Long> items = new ArrayList<>();
-          while (rows.isAtRow()) {
-            byte[] row = rows.key();
-            if (items.size() >= rowsMax) {
-              return new Chunk<>(items, row);
-            }
-            long leaseId = KeyCodec.leaseIdOfAttached(row);
-            items.add(leaseId);
-            // Most have one key, and stepping is cheaper than seeking.
-            rows.next();
-            if (rows.isAtRow() && KeyCodec.leaseIdOfAttached(rows.key()) == leaseId) {
-              rows.seek(KeyCodec.attachedEnd(leaseId));
-            }
-          }
-          return new Chunk<>(items, null);
-        },
-        leaseId -> {
-          visitor.accept(leaseId);
-          return true;
-        });
-  }
-
   private <T> void visit(byte[] from, byte[] before, ChunkReader<T> reader, Visitor<T> visitor) {
     byte[] at = from;
     int rowsMax = FIRST_CHUNK_ROWS;

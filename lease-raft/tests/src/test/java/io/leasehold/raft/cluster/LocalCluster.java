@@ -1,5 +1,6 @@
 package io.leasehold.raft.cluster;
 
+import io.leasehold.core.lessor.ExpiryMargins;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -85,6 +86,7 @@ public final class LocalCluster implements AutoCloseable {
   private final Map<String, FatalError.Kind> fatalKinds = new ConcurrentHashMap<>();
   private final Map<String, AtomicLong> skippedNanos = new ConcurrentHashMap<>();
   private volatile boolean autoReplaces;
+  private volatile boolean bootstrapsWithMajority;
 
   public LocalCluster(Path root, int members, int snapshotEntries) {
     this.root = root;
@@ -292,10 +294,16 @@ public final class LocalCluster implements AutoCloseable {
             quotaBytes,
             CHECKPOINT_INTERVAL_MILLIS,
             0,
-            0,
+            ExpiryMargins.DEFAULT,
             true),
         replace,
-        autoReplaces);
+        autoReplaces,
+        bootstrapsWithMajority);
+  }
+
+  /** Sets bootstrap-with-majority on every member from its next start on. */
+  public void bootstrapWithMajority() {
+    bootstrapsWithMajority = true;
   }
 
   /** Sets auto-replace-member on every member from its next start on. */

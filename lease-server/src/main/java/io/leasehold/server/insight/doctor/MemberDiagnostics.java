@@ -46,7 +46,7 @@ public record MemberDiagnostics(
         .setQuotaBytes(config.space().quotaBytes())
         .setDiskFreeBytes(maintenance.metric(EngineMetric.DISK_FREE_BYTES))
         .setElectionTimeoutMillis(config.engine().electionTimeoutMillis())
-        .setExpiryMarginMillis(config.engine().expiryMarginMillis())
+        .setExpiryMarginMillis(config.engine().expiryMargins().ofOthers().toMillis())
         .setHeartbeatMillis(config.engine().heartbeatMillis())
         .setStall(Objects.requireNonNullElse(maintenance.stall(), ""))
         .setWithheldVote(Objects.requireNonNullElse(maintenance.withheldVote(), ""))

@@ -31,17 +31,8 @@ public class FakeKeyReadTransaction extends ForwardingKeyView implements KeyRead
   @Override
   public void forEachAttachment(AttachmentVisitor visitor) {
     boolean[] isOver = {false};
-    keys.forEachLeaseWithKeys(
-        leaseId -> {
-          if (!isOver[0]) {
-            forEachAttachment(
-                leaseId,
-                attachment -> {
-                  isOver[0] = !visitor.visit(leaseId, attachment);
-                  return !isOver[0];
-                });
-          }
-        });
+    keys.forEachStoredAttachment(
+        (leaseId, attachment) -> isOver[0] = isOver[0] || !visitor.visit(leaseId, attachment));
   }
 
   @Override

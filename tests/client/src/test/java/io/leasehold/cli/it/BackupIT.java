@@ -1,5 +1,8 @@
 package io.leasehold.cli.it;
 
+import io.leasehold.harness.Background;
+import static io.leasehold.cli.it.Operator.NO_LOCK_DELAY;
+import java.util.concurrent.CompletableFuture;
 import static io.leasehold.cli.it.Operator.output;
 import static io.leasehold.cli.it.Operator.refusal;
 import static io.leasehold.cli.it.Operator.restore;
@@ -47,7 +50,7 @@ final class BackupIT {
   }
 
   @Test
-  void holderThatLivesThroughARestoreKeepsItsLock() throws Exception {
+  void holderThatLivesThroughARestoreKeepsItsLockAndOthersWaitForTheDelay() throws Exception {
     Path file = home.resolve("backup.db");
     try (LoopbackCluster cluster =
             LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"));
@@ -65,7 +68,7 @@ final class BackupIT {
       cluster.members().forEach(MemberProcess::kill);
       for (MemberProcess member : cluster.members()) {
         member.wipe();
-        output("", restore(member, file));
+        assertThat(output("", restore(member, file))).contains("no lock for its first 180 seconds");
         member.start();
       }
       cluster.awaitReady();
@@ -76,9 +79,15 @@ final class BackupIT {
           .startsWith("The cluster was restored from a backup at ")
           .contains("Nobody holds it now.");
       try (Session next = client.openSession(Duration.ofMinutes(3))) {
+        assertThat(next.lock("other").tryLock()).isFalse();
+        CompletableFuture<Long> waiter =
+            Background.call(() -> client.tryHold("other", SOON, SOON).orElseThrow().fencingToken());
+        Conditions.await("it waits", SOON, () -> count(client, "other/") == 1);
+        assertThat(waiter).isNotDone();
+
+        output(cluster.endpoints(), "lease", "revoke", "726573746f726564");
+        assertThat(waiter.join()).isGreaterThan(lostToken + BUMP_MIN);
         assertThat(next.lock("nightly").tryLock()).isFalse();
-        assertThat(next.lock("other").tryLock()).isTrue();
-        assertThat(next.lock("other").fencingToken()).isGreaterThan(lostToken + BUMP_MIN / 2);
       }
     }
   }
@@ -95,7 +104,7 @@ final class BackupIT {
       MemberProcess member = cluster.member(0);
       member.kill();
       member.wipe();
-      output("", restore(member, file));
+      output("", restore(member, file, NO_LOCK_DELAY));
       member.start();
 
       Conditions.await("its keys are there", SOON, () -> count(web, "attached/") == 2);
@@ -111,7 +120,7 @@ final class BackupIT {
   }
 
   @Test
-  void survivorOfALostMajorityStartsANewClusterAndTheOthersJoinIt() {
+  void survivorOfALostMajorityStartsANewClusterAndTheOthersJoinIt() throws InterruptedException {
     try (LoopbackCluster cluster =
             LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"));
         LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
@@ -131,10 +140,17 @@ final class BackupIT {
                   "recover",
                   "--data-dir",
                   survivor.dataDirectory().toString(),
-                  "--dry-run=false"))
-          .contains("start " + survivor.name() + " with its usual settings");
+                  "--dry-run=false",
+                  "--lock-delay=4s"))
+          .contains("start " + survivor.name() + " with its usual settings", "first 4 seconds");
       survivor.start();
       Conditions.await("the survivor serves", SOON, () -> count(client, "kept") == 1);
+      survivor.kill();
+      long restartedNanos = System.nanoTime();
+      survivor.start();
+      client.tryHold("first", SOON, SOON).orElseThrow().close();
+      assertThat(Duration.ofNanos(System.nanoTime() - restartedNanos))
+          .isGreaterThan(Duration.ofSeconds(4));
       assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isLessThan(SOON);
 
       // The data of the former cluster are refused, wherever they come from.
@@ -224,7 +240,7 @@ final class BackupIT {
       MemberProcess member = ours.member(0);
       member.kill();
       member.wipe();
-      output("", restore(member, fromEtcd));
+      output("", restore(member, fromEtcd, NO_LOCK_DELAY));
       member.start();
       try (LeaseClient client =
           LeaseClient.builder(member.endpoint()).user("root", "secret").build()) {

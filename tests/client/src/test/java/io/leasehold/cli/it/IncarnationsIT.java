@@ -1,5 +1,6 @@
 package io.leasehold.cli.it;
 
+import static io.leasehold.cli.it.Operator.NO_LOCK_DELAY;
 import static io.leasehold.cli.it.Operator.failure;
 import static io.leasehold.cli.it.Operator.output;
 import static io.leasehold.cli.it.Operator.restore;
@@ -79,7 +80,7 @@ final class IncarnationsIT {
     MemberProcess member = cluster.member(0);
     member.kill();
     member.wipe();
-    output("", restore(member, file));
+    output("", restore(member, file, NO_LOCK_DELAY));
     member.start();
     cluster.awaitReady();
   }

@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 
 /** Runs leasectl to its end, as an operator does to save and restore a cluster. */
 public final class Operator {
+  /** Lets a restored cluster grant locks at once. */
+  public static final String NO_LOCK_DELAY = "--lock-delay=0s";
+
   private static final Duration SOON = Duration.ofSeconds(60);
 
   private Operator() {}

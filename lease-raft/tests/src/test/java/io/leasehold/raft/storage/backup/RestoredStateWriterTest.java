@@ -1,5 +1,7 @@
 package io.leasehold.raft.storage.backup;
 
+import java.time.Duration;
+import io.leasehold.raft.state.RestoreSettings;
 import static io.leasehold.raft.storage.Stores.ALL;
 import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -96,9 +98,51 @@ class RestoredStateWriterTest {
   }
 
   private Path restored(String name, StateSource source) throws IOException {
+    return restored(name, source, new RestoreSettings(RESTORATION, Duration.ZERO));
+  }
+
+  private Path restored(String name, StateSource source, RestoreSettings settings) throws IOException {
     Path dir = temp.resolve(name);
-    RestoredStateWriter.write(dir, temp.resolve(name + "-snapshot"), source, RESTORATION, 1, 1);
+    RestoredStateWriter.write(dir, temp.resolve(name + "-snapshot"), source, settings, 1, 1);
     return dir;
+  }
+
+  private static Duration defaultDelay(RocksStateStore store) throws IOException {
+    commit(store);
+    try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
+      return DefaultLockDelay.of(copy);
+    }
+  }
+
+  private static void putLeased(LeaseStateMachine machine, String key, long lease, long ttlMillis) {
+    machine.apply(1, new Command.Grant(lease, ttlMillis));
+    var put = new TxnOp.Put(ByteArray.utf8(key), ByteArray.EMPTY, lease, false, false, false);
+    machine.apply(1, new Command.Transact(Transaction.of(put)));
+  }
+
+  @Test
+  void theLockDelayIsTheLongestTtlOfALockAndSurvivesAnotherRestore() throws IOException {
+    try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
+      LeaseStateMachine machine = machine(store);
+      putLeased(machine, "short/1", 1, 10_000);
+      putLeased(machine, "not-a-lock", 2, 900_000);
+      assertThat(defaultDelay(store)).hasSeconds(60);
+      putLeased(machine, "long/3", 3, 300_000);
+      assertThat(defaultDelay(store)).hasSeconds(300);
+
+      Path dir;
+      try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
+        dir = restored("delayed", copy, new RestoreSettings(RESTORATION, Duration.ofMinutes(7)));
+      }
+      try (RocksStateStore delayed = RocksStateStore.open(dir)) {
+        assertThat(machine(delayed).locks().isDelayed()).isTrue();
+        assertThat(defaultDelay(delayed)).hasMinutes(7);
+        try (StateCopy copy = delayed.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);
+            RocksStateStore without = RocksStateStore.open(restored("without", copy))) {
+          assertThat(machine(without).locks().isDelayed()).isFalse();
+        }
+      }
+    }
   }
 
   @Test
@@ -178,7 +222,7 @@ class RestoredStateWriterTest {
         assertThat(next.members()).isEmpty();
         assertThat(next.memberships()).isEmpty();
         assertThat(next.alarms()).isEmpty();
-        assertThat(next.clusterVersion()).isEqualTo(ClusterVersion.FIRST);
+        assertThat(next.clusterVersion()).isEqualTo(ClusterVersion.NEWEST);
         assertThat(next.leases().timeMillis()).isZero();
         assertThat(next.leases().get(7).ttlMillis()).isEqualTo(60_000);
         assertThat(next.leases().get(7).endMillis()).isZero();
@@ -318,9 +362,8 @@ class RestoredStateWriterTest {
       }
       try (RocksStateStore again = RocksStateStore.open(first);
           StateCopy copy = again.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
-        Path dir = temp.resolve("second");
-        RestoredStateWriter.write(
-            dir, temp.resolve("second-snapshot"), copy, new RestoreMarker(Long.MAX_VALUE, 5), 1, 1);
+        var settings = new RestoreSettings(new RestoreMarker(Long.MAX_VALUE, 5), Duration.ZERO);
+        Path dir = restored("second", copy, settings);
         try (RocksStateStore second = RocksStateStore.open(dir)) {
           assertThat(second.records().restoration())
               .isEqualTo(new RestoreMarker(1_700_000_000_000L, 5));

@@ -181,7 +181,7 @@ class RocksKeyStoreTest {
     }
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       Set<Long> found = new TreeSet<>();
-      store.keys().forEachLeaseWithKeys(found::add);
+      store.keys().forEachStoredAttachment((lease, attachment) -> found.add(lease));
       assertThat(found).isEqualTo(expected);
     }
   }

@@ -1,0 +1,88 @@
+package io.leasehold.raft.join;
+
+import java.util.Objects;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.directory.MemberIdentity;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides from its peers' answers whether an empty member may take a cluster for its own. One wrong
+ * address can lead into a neighbour that has the same token and member names.
+ *
+ * @param name of this member
+ * @param configured the cluster that its settings describe
+ * @param answers the cluster of each peer that has data, by the peer's name
+ */
+record ClusterPoll(String name, ClusterIdentity configured, Map<String, ClusterIdentity> answers) {
+
+  /** Returns why the member must wait, for its log; null if it may take the identity. */
+  @Nullable String doubtAbout(MemberIdentity identity, PeerAddress ownAddress) {
+    ClusterIdentity cluster = identity.cluster();
+    boolean hasOwnToken = hasOwnToken(cluster);
+    boolean isDisputed =
+        answers.values().stream()
+            .anyMatch(other -> !other.equals(cluster) && (!hasOwnToken || hasOwnToken(other)));
+    if (isDisputed) {
+      return disagreement();
+    }
+    boolean isProven =
+        beganWithOwnAddress(cluster)
+            || identity.members().stream().anyMatch(one -> one.peerUrl().equals(ownAddress.url()))
+            || (hasOwnToken && !cluster.token().equals(RaftMemberConfig.DEFAULT_TOKEN))
+            || 2 * votesFor(cluster) > peers().size();
+    if (isProven) {
+      return null;
+    }
+    List<String> others =
+        peers().stream().filter(peer -> !cluster.equals(answers.get(peer))).toList();
+    return String.format(
+        "cluster %016x has no member at %s, and %s did not answer for that cluster; check the addresses in --initial-cluster, and remove members that are gone for good",
+        cluster.id(), ownAddress, String.join(", ", others));
+  }
+
+  private String disagreement() {
+    Comparator<ClusterIdentity> likelihood =
+        Comparator.comparing(this::hasOwnToken)
+            .thenComparing(this::beganWithOwnAddress)
+            .thenComparingInt(this::votesFor);
+    ClusterIdentity likeliest = Collections.max(answers.values(), likelihood);
+    // In a tie, any of them may be the wrong one.
+    boolean isTie =
+        answers.values().stream()
+            .anyMatch(other -> !other.equals(likeliest) && likelihood.compare(other, likeliest) == 0);
+    List<String> differing =
+        answers.keySet().stream()
+            .filter(peer -> isTie || !likeliest.equals(answers.get(peer)))
+            .toList();
+    return String.format(
+        "its peers answer for different clusters (%s); check the address of %s in --initial-cluster and in DNS",
+        answers.entrySet().stream()
+            .map(answer -> "%s: %016x".formatted(answer.getKey(), answer.getValue().id()))
+            .collect(Collectors.joining(", ")),
+        String.join(" and ", differing));
+  }
+
+  private List<String> peers() {
+    return configured.raftAddresses().keySet().stream().filter(peer -> !peer.equals(name))
+        .toList();
+  }
+
+  private int votesFor(ClusterIdentity cluster) {
+    return Collections.frequency(answers.values(), cluster);
+  }
+
+  private boolean hasOwnToken(ClusterIdentity cluster) {
+    return cluster.token().equals(configured.token());
+  }
+
+  private boolean beganWithOwnAddress(ClusterIdentity cluster) {
+    return Objects.equals(cluster.raftAddresses().get(name), configured.raftAddresses().get(name));
+  }
+}
