@@ -15,7 +15,10 @@ export interface Options {
   /** A prefix for all keys and names, such as "team-a/". It must not contain control characters. */
   namespace?: string | undefined;
   user?: string | undefined;
-  password?: string | undefined;
+  /** A function is called for each login, so the password can change while the client runs. */
+  password?: string | (() => string | Promise<string>) | undefined;
+  /** The path of a UTF-8 file with the password, which is read for each login. One line break at its end is removed. */
+  passwordFile?: string | undefined;
   /** The path of the CA's PEM file. `cert` and `key` are paths too, and setting any of the three enables TLS. */
   cacert?: string | undefined;
   cert?: string | undefined;

@@ -1,8 +1,9 @@
 // Sends calls and opens streams, as the client's user and within its incarnation.
 "use strict";
 const { Attempts } = require("./attempts.js");
-const { LeaseholdError, Refused, textOf, Unavailable } = require("./errors.js");
+const { LeaseholdError, OverLimit, Refused, textOf, Unavailable } = require("./errors.js");
 const { Pool } = require("./http.js");
+const { Login } = require("./login.js");
 const { Members } = require("./members.js");
 const { os } = require("./node.js");
 const { INCARNATION } = require("./probes.js");
@@ -31,8 +32,11 @@ const [LIST_SECONDS, RETURN_SECONDS] = [60, 5];
 
 // The gRPC codes of failures that another attempt may overcome.
 const TRANSIENT = [1, 4, 10, 13, 14];
+const RESOURCE_EXHAUSTED = 8;
 // After these, the same member gets the request again.
 const TRY_AGAIN = /too many requests|user-requests allows/;
+// As the refusal of a watch, this means that the member has too many watchers, which lasts.
+const NO_ROOM = "too many requests";
 const LOG_IN = /invalid auth token|user name is empty|rights are checked from now on/;
 
 /**
@@ -52,16 +56,12 @@ class Cluster {
   #streams;
   /** @type {Headers} */
   #headers;
-  #token = "";
-  /** When to log in again; 0 if requests must wait for that. */
-  #loginDue = 0;
-  /** @type {Promise<unknown> | null} */
-  #login = null;
 
   /** @param {import("./settings.js").Settings} settings */
   constructor(settings) {
     this.settings = settings;
     this.members = new Members(settings);
+    this.login = new Login(settings, this.members, (target, password) => this.#authenticate(target, password));
     const { connector } = this.members;
     this.calls = new Pool(connector, CALLS_MAX);
     this.renewals = new Pool(connector, 2);
@@ -259,7 +259,8 @@ class Cluster {
       this.members.answered();
       const result = message.result ?? message;
       // A watch reports its refusal in an ordinary message.
-      if (result.cancel_reason && !result.compact_revision) throw this.#failure(headers, 0, result.cancel_reason);
+      const reason = !result.compact_revision && result.cancel_reason;
+      if (reason) throw reason.includes(NO_ROOM) ? new Refused(reason) : this.#failure(headers, 0, reason);
       return result;
     }
     const [code = 0, text = ""] = typeof error === "string" ? [message.code, error] : [error.grpc_code, error.message];
@@ -276,51 +277,32 @@ class Cluster {
     const token = headers["authorization"] ?? "";
     // Without a token, the member may have taken the certificate for the user.
     if (this.settings.user && (LOG_IN.test(text) || (!token && text.includes("permission denied")))) {
-      if (token === this.#token) this.#loginDue = 0;
+      this.login.invalidate(token);
       return new Unavailable(text);
     }
     if (TRY_AGAIN.test(text) || text.includes(NO_STREAM)) return new Unavailable(text);
-    return !TRANSIENT.includes(code) && /^(etcdserver|leasehold): /.test(text) ? new Refused(text) : new Error(text);
+    if (TRANSIENT.includes(code) || !/^(etcdserver|leasehold): /.test(text)) return new Error(text);
+    return code === RESOURCE_EXHAUSTED ? new OverLimit(text) : new Refused(text);
   }
 
   /**
-   * Returns the headers of a request. A token is replaced at half its lifetime, while it is still in use.
+   * Returns the headers of a request.
    * @returns {Promise<Headers>}
    */
   async #authorized() {
     const headers = { ...this.#headers, [INCARNATION]: this.members.incarnation };
-    if (this.settings.user && clock() >= this.#loginDue) {
-      this.#login ??= this.#logIn().finally(() => (this.#login = null));
-      const refusal = !this.#loginDue && (await this.#login);
-      if (refusal) throw refusal;
-    }
+    const token = await this.login.token();
     if (this.members.isClosed) throw new Refused("the client is closed");
-    return this.#token ? { ...headers, authorization: this.#token } : headers;
-  }
-
-  async #logIn() {
-    for (; !this.members.isClosed; await this.members.pause()) {
-      const attempts = new Attempts(this.members);
-      try {
-        [this.#token, this.#loginDue] = await attempts.firstAnswer((target) => this.#authenticate(target));
-        break;
-      } catch (error) {
-        if (error instanceof Unavailable) continue;
-        this.#loginDue &&= clock() + 1;
-        return error instanceof Refused ? new Refused([error.message, ...this.settings.loginHints].join("; ")) : error;
-      } finally {
-        attempts.close();
-      }
-    }
-    return null;
+    return token ? { ...headers, authorization: token } : headers;
   }
 
   /**
    * @param {Target} target
-   * @returns {Promise<[string, number]>} a token, and when to replace it
+   * @param {string} password
+   * @returns {Promise<import("./login.js").Grant>}
    */
-  async #authenticate(target) {
-    const body = { name: this.settings.user, password: this.settings.password };
+  async #authenticate(target, password) {
+    const body = { name: this.settings.user, password };
     const [headers, sent] = [{ ...this.#headers, [INCARNATION]: this.members.incarnation }, clock()];
     try {
       if (this.members.spares.includes(target.member) && !(await this.members.serves(target.member)))
@@ -328,7 +310,7 @@ class Cluster {
       const [message, told] = await this.#logins.call(target, "/v3/auth/authenticate", headers, body);
       const isOff = message.error === "etcdserver: authentication is not enabled";
       const token = isOff ? "" : (this.#result(headers, message).token ?? "");
-      return [token, sent + Number(told["grpc-metadata-leasehold-token-ttl-ms"] ?? 120_000) / 2000];
+      return { token, due: sent + Number(told["grpc-metadata-leasehold-token-ttl-ms"] ?? 120_000) / 2000 };
     } catch (error) {
       throw this.#failed(target, error);
     }

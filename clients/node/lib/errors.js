@@ -36,6 +36,11 @@ class NotAcquired extends LeaseholdError {}
 class Unavailable extends LeaseholdError {}
 class OutcomeUnknown extends LeaseholdError {}
 class Refused extends LeaseholdError {}
+/** Marks a refusal whose cause is a limit, such as that of a member's memory. Programs see it as Refused. */
+class OverLimit extends Refused {
+  /** @override */
+  name = "Refused";
+}
 class StaleSnapshot extends LeaseholdError {
   code = "40001";
 }
@@ -79,6 +84,7 @@ module.exports = {
   NotAcquired,
   Unavailable,
   OutcomeUnknown,
+  OverLimit,
   Refused,
   StaleSnapshot,
   hasCode,

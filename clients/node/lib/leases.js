@@ -199,6 +199,8 @@ class Leases {
   /** @param {import("./cluster.js").Cluster} cluster */
   constructor(cluster) {
     this.#cluster = cluster;
+    cluster.login.hasLiveLeases = () =>
+      [...this.#groups].some(({ leases }) => [...leases].some((it) => it.isGranted && it.state() !== "lost"));
   }
 
   /**

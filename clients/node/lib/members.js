@@ -112,7 +112,7 @@ class Members {
   }
 
   /**
-   * @param {Member | Endpoint} member
+   * @param {{text: string}} subject a member, an endpoint or the login
    * @param {string} problem
    */
   note({ text }, problem) {

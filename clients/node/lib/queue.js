@@ -4,11 +4,11 @@ const { LEADER_SILENCE_SECONDS, SILENCE_SECONDS } = require("./attempts.js");
 const { Batches } = require("./batches.js");
 const { encode } = require("./bytes.js");
 const { NO_STREAM } = require("./cluster.js");
-const { Refused, textOf, Unavailable, warn } = require("./errors.js");
+const { OverLimit, Refused, textOf, Unavailable, warn } = require("./errors.js");
 const { LeaderSearch } = require("./leader-search.js");
 const { Lease, randomId, RELEASED } = require("./leases.js");
 const { Standby } = require("./standby.js");
-const { clock, Signal } = require("./time.js");
+const { clock, Signal, sleep } = require("./time.js");
 
 /**
  * @typedef {"EXCLUSIVE" | "READ" | "WRITE" | "PERMIT" | "CANDIDATE"} Mode
@@ -21,6 +21,9 @@ const RELEASED_MAX = 1024;
 
 // After an acquire has succeeded on a stream, failures of other acquires do not close that stream for this long.
 const UNREACHED_SECONDS = 1;
+
+// How long a holder waits before it repeats an acquire that a limit has refused.
+const LIMIT_SECONDS = 1;
 
 // How often a member sends a heartbeat on the stream.
 const HEARTBEAT_SECONDS = 1;
@@ -184,16 +187,22 @@ class Entry {
   /** Repeats the acquire for each new stream. That also checks a held lock in another incarnation. */
   async #follow() {
     const { members } = this.#queues.cluster;
-    try {
-      for (let failures = 0; this.lease.state() !== "lost";) {
+    for (let [failures, hasWarned] = [0, false]; this.lease.state() !== "lost";) {
+      try {
         const stream = await this.#queues.stream();
-        if (stream.origin && (await this.#acquire(stream, stream.origin))) failures = 0;
+        if (stream.origin && (await this.#acquire(stream, stream.origin))) [failures, hasWarned] = [0, false];
         while (!stream.isEnded && !this.lease.loss) await this.lease.wait();
         if (!this.lease.loss) await members.pause(++failures);
+      } catch (error) {
+        if (!(error instanceof OverLimit && this.#grantedAttempt)) {
+          this.refusal = error;
+          return this.lease.end(textOf(error));
+        }
+        if (!hasWarned)
+          warn(`lock ${this.#name} is still held, but the cluster refuses to follow it: ${error.message}`);
+        hasWarned = true;
+        await sleep(LIMIT_SECONDS);
       }
-    } catch (error) {
-      this.refusal = error;
-      this.lease.end(textOf(error));
     }
   }
 

@@ -10,7 +10,17 @@ const ENDPOINT = /^(?:(https?):\/\/)?(\[([0-9a-f:.]+)\]|[\w.-]+)(?::([0-9]{1,5})
 // Brackets around a whole list, as JSON and templates print them, unless the first opens an IPv6 address.
 const ARRAY = /^\[(?![0-9a-f:.]*:[0-9a-f.]*:[0-9a-f.]*\])(.*)\]$/is;
 const LINE_END = /[\n\r\u0085\u2028\u2029]/;
-const TEXTS = /** @type {const} */ (["name", "namespace", "user", "password", "cacert", "cert", "key"]);
+const TEXTS = /** @type {const} */ (["name", "namespace", "user", "cacert", "cert", "key"]);
+const OPTIONS = [
+  ...TEXTS,
+  "password",
+  "passwordFile",
+  "timeout",
+  "discoverMembers",
+  "preferLeader",
+  "allowUnfencedDatabases",
+  "onLock",
+];
 
 /** @type {(options: import("../index.js").Options, name: typeof TEXTS[number]) => string} */
 const settingOf = (options, name) => options[name] ?? process.env[`LEASE_CLIENT_${name.toUpperCase()}`] ?? "";
@@ -18,10 +28,11 @@ const settingOf = (options, name) => options[name] ?? process.env[`LEASE_CLIENT_
 /**
  * Names the first control character of a setting, and its source. Returns "" if there is none.
  * @param {import("../index.js").Options} options
- * @param {typeof TEXTS[number]} name
+ * @param {"namespace" | "user" | "password"} name
+ * @param {string} value
  */
-function describeControlCharacter(options, name) {
-  const [found] = /\p{Cc}/u.exec(settingOf(options, name)) ?? [];
+function describeControlCharacter(options, name, value) {
+  const [found] = /\p{Cc}/u.exec(value) ?? [];
   if (!found) return "";
   const source = options[name] ? `the option ${name}` : `LEASE_CLIENT_${name.toUpperCase()}`;
   const code = found.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
@@ -31,10 +42,29 @@ function describeControlCharacter(options, name) {
 
 /** @param {import("../index.js").Options} options */
 function namespaceOf(options) {
-  const problem = describeControlCharacter(options, "namespace");
-  if (!problem) return settingOf(options, "namespace");
+  const namespace = settingOf(options, "namespace");
+  const problem = describeControlCharacter(options, "namespace", namespace);
+  if (!problem) return namespace;
   // Removing the character would rename the locks, while running processes hold them under the former name.
   throw new TypeError(`${problem}; this client would not share its locks with the clients of the intended namespace`);
+}
+
+/**
+ * Returns the password and the path of its file, one of which is empty. Either option overrides both variables.
+ * @param {import("../index.js").Options} options
+ */
+function passwordOf({ password, passwordFile }) {
+  let sources = "password or passwordFile";
+  if ((password ?? passwordFile ?? null) === null) {
+    [password, passwordFile] = [process.env["LEASE_CLIENT_PASSWORD"], process.env["LEASE_CLIENT_PASSWORD_FILE"]];
+    sources = "LEASE_CLIENT_PASSWORD or LEASE_CLIENT_PASSWORD_FILE";
+  }
+  password ??= "";
+  if (typeof password !== "string" && typeof password !== "function")
+    throw new TypeError("password must be a string, or a function that returns it");
+  const path = passwordFile?.trim() ?? "";
+  if (password && path) throw new TypeError(`set ${sources}, but not both`);
+  return { password, path };
 }
 
 /** @param {boolean | undefined} option */
@@ -66,18 +96,21 @@ class Settings {
    * @param {import("../index.js").Options} options
    */
   constructor(endpoints, options) {
-    checkOptions(options, [...TEXTS, "timeout", "discoverMembers", "preferLeader", "allowUnfencedDatabases", "onLock"]);
+    checkOptions(options, OPTIONS);
     /** @param {typeof TEXTS[number]} name */
     const text = (name) => settingOf(options, name);
     // With a line end in it, members take the value of a lock for that of a candidate.
     this.name = String(text("name")).split(LINE_END).filter(Boolean).join(" ");
     this.namespace = namespaceOf(options);
     this.user = text("user");
-    this.password = text("password");
+    const { password, path } = passwordOf(options);
+    this.password = password;
+    this.passwordFile = path;
     /** The likely causes of a refused login. A password may have any character, so they are no errors. */
-    this.loginHints = [describeControlCharacter(options, "user"), describeControlCharacter(options, "password")].filter(
-      Boolean,
-    );
+    this.loginHints = [
+      describeControlCharacter(options, "user", this.user),
+      typeof password === "string" && describeControlCharacter(options, "password", password),
+    ].filter(Boolean);
     this.discoversMembers = options.discoverMembers ?? true;
     this.prefersLeader = options.preferLeader ?? true;
     this.allowsUnfenced = allowsUnfenced(options.allowUnfencedDatabases);
@@ -117,12 +150,19 @@ class Settings {
     return endpoint.scheme;
   }
 
-  /** @returns {[string[], import("../index.js").Options]} with which another thread reaches the cluster */
-  toArguments() {
-    const { name, namespace, user, password } = this;
+  /**
+   * @param {string} [acceptedPassword] replaces a password function, which another thread cannot call
+   * @returns {[string[], import("../index.js").Options]} with which another thread reaches the cluster
+   */
+  toArguments(acceptedPassword = "") {
+    const { name, namespace, user, passwordFile } = this;
+    const password = typeof this.password === "function" ? acceptedPassword : this.password;
     const { ca: cacert, cert, key } = this.#files;
     const endpoints = this.endpoints.map(({ text }) => (this.#hasTls ? `https://${text}` : text));
-    return [endpoints, { name, namespace, user, password, cacert, cert, key, allowUnfencedDatabases: false }];
+    return [
+      endpoints,
+      { name, namespace, user, password, passwordFile, cacert, cert, key, allowUnfencedDatabases: false },
+    ];
   }
 
   /** Returns the context for a new connection. It reads the files, so replaced ones take effect. */

@@ -44,9 +44,10 @@ class Takeover {
   #adopted = new Map();
 
   /** @param {Contact} contact */
-  constructor({ settings, route }) {
+  constructor({ settings, route, grant }) {
     this.#cluster = new Cluster(new Settings(...settings));
     this.#cluster.members.follow(route);
+    this.#cluster.login.grant = grant;
     this.#leases = new Leases(this.#cluster);
     this.incarnation = route.incarnation;
   }
@@ -86,9 +87,11 @@ const takeovers = new Map();
 function receive(message) {
   if ("block" in message) return void slots.push(...slotsOf(message.block, "standby"));
   const { client, contact } = message;
+  // A takeover cannot change its password, so the next one starts with that of the program's new login.
+  const hasLoggedIn = contacts.get(client)?.grant?.token !== contact?.grant?.token;
   if (contact) contacts.set(client, contact);
   else contacts.delete(client);
-  if (takeovers.get(client)?.incarnation !== contact?.route.incarnation) endTakeover(client);
+  if (hasLoggedIn || takeovers.get(client)?.incarnation !== contact?.route.incarnation) endTakeover(client);
 }
 
 /** @param {number} client */

@@ -10,6 +10,7 @@ const { sleep } = require("./time.js");
  * @typedef {object} Contact tells the standby how to renew the leases of one client
  * @property {ReturnType<import("./settings.js").Settings["toArguments"]>} settings
  * @property {import("./members.js").Route} route
+ * @property {import("./login.js").Grant | undefined} grant the result of the last login
  * @property {number} incarnation the number of the route's incarnation
  * @property {number} end the time at which the renewals of a closed client end
  * @typedef {{block: SharedArrayBuffer} | {client: number, contact: Contact | undefined}} Message
@@ -99,6 +100,7 @@ class Standby {
   /** @param {import("./cluster.js").Cluster} cluster */
   constructor(cluster) {
     this.#cluster = cluster;
+    cluster.login.onSuccess = () => this.updateContact();
   }
 
   /**
@@ -125,14 +127,20 @@ class Standby {
     return this.#incarnations.indexOf(incarnation);
   }
 
-  /** Passes on a change of the member or the incarnation. */
+  /** Passes on a change of the member, the incarnation or the login. */
   updateContact() {
-    const { members, settings } = this.#cluster;
-    const parts = [members.current, members.configured, members.incarnation, this.#end];
+    const { login, members, settings } = this.#cluster;
+    const parts = [members.current, members.configured, members.incarnation, login.grant, this.#end];
     if (!thread?.clients.has(this) || parts.every((part, i) => part === this.#posted[i])) return;
     this.#posted = parts;
     const incarnation = this.#numberOf(members.incarnation);
-    const contact = { settings: settings.toArguments(), route: members.route, incarnation, end: this.#end };
+    const contact = {
+      settings: settings.toArguments(login.acceptedPassword),
+      route: members.route,
+      grant: login.grant,
+      incarnation,
+      end: this.#end,
+    };
     thread.post({ client: this.#number, contact });
   }
 

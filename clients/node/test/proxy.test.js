@@ -219,3 +219,35 @@ describe("behind a proxy", { concurrency: 4 }, () => {
     assert.ok(performance.now() - begun < 2500);
   });
 });
+
+const NO_MEMORY = [429, { error: "leasehold: the member has no memory for more", code: 8 }];
+
+withProxy("a limit refuses new locks and leases at once", {}, async (proxy, client, name) => {
+  proxy.rule = (call) => ["acquire", "grant"].includes(call) && NO_MEMORY;
+  for (const call of [() => client.lock(name), () => client.lease(), () => client.register("web", "1", "a")]) {
+    await assert.rejects(call, (error) => error instanceof Refused && /^Refused.*memory/.test(error));
+  }
+  assert.deepEqual([proxy.seen.acquire, proxy.seen.grant], [1, 2]);
+});
+
+for (const refused of ["follow", "acquire"]) {
+  withProxy(`a holder keeps its lock if a limit refuses its ${refused}`, {}, async (proxy, client, name, t) => {
+    const [warnings, hold, begun] = [warningsOf(t), await client.lock(name, { ttl: 60 }), clock()];
+    proxy.rule = (call) => call === refused && NO_MEMORY;
+    proxy.disconnect();
+    await until(() => proxy.seen[refused] >= 3 || hold.state !== "alive");
+    assert.equal(hold.state, "alive");
+    assert.ok(clock() - begun > 1);
+    assert.equal(warnings.filter((text) => /still held.*memory/.test(text)).length, 1);
+  });
+}
+
+for (const reason of [NO_MEMORY[1].error, "etcdserver: too many requests"]) {
+  withProxy(`a view reports a watch that is refused with ${reason}`, {}, async (proxy, client, name, t) => {
+    const warnings = warningsOf(t);
+    proxy.rule = (call) => call === "watch" && [200, { result: { canceled: true, cancel_reason: reason } }];
+    await client.view(name);
+    await until(() => warnings.length || proxy.seen.watch > 1);
+    assert.ok(warnings[0]?.includes(reason));
+  });
+}

@@ -2,18 +2,19 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { describe, test } from "node:test";
 import { newBlock, slotsOf } from "../lib/lease-slots.js";
 import { Lease } from "../lib/leases.js";
 import { clock } from "../lib/time.js";
-import { startProxy } from "./servers.js";
-import { until, withSandbox } from "./support.js";
+import { requireLogin, startProxy } from "./servers.js";
+import { temporaryFile, until, withSandbox } from "./support.js";
 
 /** Runs a program in which `block()` blocks the event loop until `resume()`. The program never closes its client. */
-function start(t, env, program) {
-  const script = `import { readSync, writeSync } from "node:fs";
+function start(t, env, program, options = "") {
+  const script = `import { readFileSync, readSync, writeSync } from "node:fs";
     import { connect } from "${new URL("../lib/index.js", import.meta.url)}";
-    const client = await connect(undefined, { discoverMembers: false });
+    const client = await connect(undefined, { discoverMembers: false, ${options} });
     const say = (text) => void writeSync(1, text + "\\n");
     const block = () => say("blocked") ?? readSync(0, Buffer.alloc(1));
     const spinUntil = (condition) => { while (!condition()) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10); };
@@ -103,6 +104,31 @@ describe("while the event loop is blocked", { concurrency: 3 }, () => {
       holder.child.kill("SIGCONT");
       await holder.says("LockLost");
       assert.match(holder.output, /^lost$/m);
+    });
+  }
+
+  for (const source of ["file", "function"]) {
+    withSandbox(`the thread logs in with a password from a ${source}`, async ({ env }, t) => {
+      const [proxy, file] = [await startProxy(t), temporaryFile(t)];
+      const user = requireLogin(proxy, "first");
+      writeFileSync(file, "first");
+      const option =
+        source === "file" ? `passwordFile: "${file}"` : `password: async () => readFileSync("${file}", "utf8")`;
+      const program = `await client.withLock("a", { ttl: 6 }, (hold) => block() && hold.require());`;
+      const holder = start(
+        t,
+        { ...env, LEASE_CLIENT_ENDPOINTS: proxy.endpoints[0] },
+        program,
+        `user: "ann", ${option}`,
+      );
+      await holder.says("blocked");
+      await until(() => proxy.seen.renewals);
+      assert.equal(proxy.seen.authenticate, 1, "the thread uses the program's token");
+      if (source === "file") writeFileSync(file, (user.password = "second"));
+      else user.epoch++;
+      await until(() => proxy.seen.authenticate > 1 && proxy.seen.renewals > 2);
+      holder.resume();
+      assert.deepEqual([await holder.outcome(), user.wrong], ["returned", []]);
     });
   }
 

@@ -1,6 +1,9 @@
 // Holds what several test files share.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { connect } from "../lib/index.js";
@@ -57,4 +60,18 @@ export function warningsOf(t) {
   const warnings = [];
   t.mock.method(process, "emitWarning", (text) => warnings.push(text));
   return warnings;
+}
+
+/** Returns the path of a file in a folder that is deleted after the test. */
+export function temporaryFile(t) {
+  const folder = mkdtempSync(join(tmpdir(), "leasehold-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  return join(folder, "file");
+}
+
+/** Sets environment variables during a test. */
+export function setVariables(t, variables) {
+  const { env } = process;
+  process.env = { ...env, ...variables };
+  t.after(() => (process.env = env));
 }

@@ -3,13 +3,7 @@ import assert from "node:assert/strict";
 import { Pool } from "../lib/http.js";
 import { connect } from "../lib/index.js";
 import { Settings } from "../lib/settings.js";
-import { withSandbox } from "./support.js";
-
-function setVariables(t, variables) {
-  const { env } = process;
-  process.env = { ...env, ...variables };
-  t.after(() => (process.env = env));
-}
+import { setVariables, withSandbox } from "./support.js";
 
 withSandbox("a control character in a namespace is refused", async (sandbox, t) => {
   for (const namespace of ["a\n", "a\tb", "\0", "a\x7f", "a\x85"]) {

@@ -12,6 +12,7 @@ from urllib.parse import quote
 from ._attempts import Attempt, Attempts
 from ._errors import Error, Refused, Unavailable
 from ._http import FAILURES, Connection, Json, Member, Pool
+from ._login import Login
 from ._members import Members
 from ._probes import INCARNATION
 from ._settings import Settings, parse_endpoints
@@ -30,8 +31,11 @@ _LIST_SECONDS, _RETURN_SECONDS = 60, 5
 
 # The gRPC codes of failures that another attempt may overcome.
 _TRANSIENT = {1, 4, 10, 13, 14}
+_RESOURCE_EXHAUSTED = 8
 # After these, the same member gets the request again.
 _TRY_AGAIN = ("too many requests", "user-requests allows", NO_STREAM)
+# As the refusal of a watch, this means that the member has too many watchers, which lasts.
+_NO_ROOM = "too many requests"
 _LOG_IN = ("invalid auth token", "user name is empty", "rights are checked from now on")
 
 
@@ -65,10 +69,7 @@ class Cluster:
         self.is_connected = False
         # The open registrations of each key.
         self.kept_keys: dict[bytes, set[object]] = {}
-        self._token = ""
-        # When to log in again; 0 if requests must wait for that.
-        self._login_due = 0.0
-        self._login: asyncio.Task[Refused | None] | None = None
+        self.login = Login(settings, self.members, self._authenticate)
         service = os.getenv("OTEL_SERVICE_NAME", "").strip()
         labels = {"host": socket.gethostname(), "process": str(os.getpid()), "service": service}
         self._headers = {
@@ -245,7 +246,8 @@ class Cluster:
             result: Json = message.get("result", message)
             if "cancel_reason" in result and "compact_revision" not in result:
                 # A watch reports its refusal in an ordinary message.
-                raise self.failure(headers, 0, result["cancel_reason"])
+                reason = result["cancel_reason"]
+                raise Refused(reason) if _NO_ROOM in reason else self.failure(headers, 0, reason)
             return result
         if isinstance(error, dict):
             raise self.failure(headers, error.get("grpc_code", 0), error.get("message", ""))
@@ -257,38 +259,25 @@ class Cluster:
         # Without a token, the member may have taken the certificate for the user.
         needs_login = any(words in text for words in _LOG_IN) or (not token and "permission denied" in text)
         if needs_login and self.settings.user:
-            if token == self._token:
-                self._login_due = 0
+            self.login.invalidate(token)
             return Unavailable(text)
         if any(words in text for words in _TRY_AGAIN):
             return Unavailable(text)
-        is_refusal = code not in _TRANSIENT and text.startswith(("etcdserver: ", "leasehold: "))
-        return Refused(text) if is_refusal else OSError(text)
+        if code in _TRANSIENT or not text.startswith(("etcdserver: ", "leasehold: ")):
+            return OSError(text)
+        refusal = Refused(text)
+        refusal._is_limit = code == _RESOURCE_EXHAUSTED
+        return refusal
 
     async def _authorized(self) -> dict[str, str]:
-        """Return the headers of a request. A token is replaced at half its lifetime, while it is still in use."""
+        """Return the headers of a request."""
         headers = {**self._headers, INCARNATION: self.members.incarnation}
-        if self.settings.user and clock() >= self._login_due:
-            if not self._login or self._login.done():
-                self._login = spawn(self._log_in())
-            if not self._login_due and (refusal := await asyncio.shield(self._login)):
-                raise refusal
-        return {**headers, "authorization": self._token} if self._token else headers
+        token = await self.login.token()
+        return {**headers, "authorization": token} if token else headers
 
-    async def _log_in(self) -> Refused | None:
-        while True:
-            try:
-                with suppress(Unavailable), closing(Attempts[tuple[str, float]](self.members)) as attempts:
-                    self._token, self._login_due = await attempts.first_answer(self._authenticate)
-                    return None
-            except Refused as refusal:
-                self._login_due = self._login_due and clock() + 1
-                return Refused("; ".join([str(refusal), *self.settings.login_hints]))
-            await self.members.pause()
-
-    async def _authenticate(self, member: Member) -> tuple[str, float]:
+    async def _authenticate(self, password: str, member: Member) -> tuple[str, float]:
         """Return a token, and when to replace it."""
-        body = {"name": self.settings.user, "password": self.settings.password}
+        body = {"name": self.settings.user, "password": password}
         headers, sent = {**self._headers, INCARNATION: self.members.incarnation}, clock()
         with self._using(member):
             if member.endpoint not in self.settings.endpoints and not await self.members.serves(member):

@@ -236,7 +236,9 @@ def _release_at_exit() -> None:
 class Cores:
     """Gives a client its core: at the first use, and a new one after each fork."""
 
-    def __init__(self, endpoints: str | Sequence[str] | None, options: Options, is_lazy: bool) -> None:
+    def __init__(
+        self, endpoints: str | Sequence[str] | None, options: Options, is_lazy: bool, is_async: bool = False
+    ) -> None:
         if unknown := options.keys() - Options.__annotations__.keys():
             raise TypeError(f"unknown option {min(unknown)}")
         if is_lazy:
@@ -244,6 +246,7 @@ class Cores:
             namespace_of(options)
         self._read_settings: Callable[[], Settings] = lambda: Settings(endpoints, options)
         self._settings = None if is_lazy else self._read_settings()
+        self._is_async = is_async
         self._is_closed = False
         self._current: Core | None = None
         self._successors: dict[Core | None, Core] = {}
@@ -254,6 +257,8 @@ class Cores:
             if self._is_closed or sys.is_finalizing():
                 _closed()
             new = Core(self._settings or self._read_settings(), is_lazy=not self._settings)
+            if self._is_async:
+                new.cluster.login.password.loop = asyncio._get_running_loop()
             if core and core.is_inherited and not core.is_stopped:
                 new.cluster.members.inherited = core.cluster.members
             # setdefault gives concurrent threads the same core. A mutex that is held at a fork would stay locked.

@@ -24,6 +24,9 @@ class OutcomeUnknown(Error):
 class Refused(Error):
     """The cluster rejected the request, and would do so again."""
 
+    # Whether the cause is a limit, such as that of a member's memory.
+    _is_limit = False
+
 
 class StaleSnapshot(Error):
     """The transaction's snapshot may miss writes of an earlier fenced transaction. Roll back and retry."""

@@ -123,6 +123,10 @@ class Leases:
         self._groups: list[_Group] = []
         # Seeded by the system, whatever the program does with the module's generator.
         self._random = random.Random()
+        cluster.login.has_live_leases = self._has_live_leases
+
+    def _has_live_leases(self) -> bool:
+        return any(lease.is_granted and lease.state != "lost" for group in self._groups for lease in group.leases)
 
     def new_id(self) -> int:
         return self._random.randrange(1, 2**63)

@@ -42,6 +42,9 @@ _BURST_SECONDS_EACH = 0.01
 # After an acquire has succeeded on a stream, failures of other acquires do not close that stream for this long.
 _UNREACHED_SECONDS = 1
 
+# How long a holder waits before it repeats an acquire that a limit has refused.
+_LIMIT_SECONDS = 1
+
 # How often a member sends a heartbeat on the stream.
 _HEARTBEAT_SECONDS = 1
 
@@ -149,18 +152,24 @@ class _Entry:
 
     async def _follow(self) -> None:
         """Repeat the acquire for each new stream. That also checks a held lock in another incarnation."""
-        failures = 0
-        try:
-            while self.lease.state != "lost":
+        failures, has_warned = 0, False
+        while self.lease.state != "lost":
+            try:
                 stream = await self._locks.stream()
                 if stream.origin and await self._acquire(stream, stream.origin):
-                    failures = 0
+                    failures, has_warned = 0, False
                     await stream.ended.wait()
-                failures += 1
-                await self._locks.cluster.members.pause(failures)
-        except Refused as refusal:
-            self.refusal = refusal
-            self.lease.end(str(refusal))
+            except Refused as refusal:
+                if not (refusal._is_limit and self._granted_attempt):
+                    self.refusal = refusal
+                    self.lease.end(str(refusal))
+                    return
+                if not has_warned:
+                    has_warned = True
+                    log.warning("lock %s is still held, but the cluster refuses to follow it: %s", self._name, refusal)
+                await asyncio.sleep(_LIMIT_SECONDS)
+            failures += 1
+            await self._locks.cluster.members.pause(failures)
 
     async def _acquire(self, stream: _Stream, origin: Origin) -> bool:
         """Repeat the acquire until the stream follows the key. Return False if the stream or the lease ends first."""

@@ -76,7 +76,7 @@ class Members:
         since = clock() - _PROBLEM_SECONDS
         return "; ".join(problem for problem, time in self._problems.values() if time > since)
 
-    def note(self, member: Member | Endpoint, problem: str) -> None:
+    def note(self, member: Member | Endpoint | str, problem: str) -> None:
         # Silence has an entry of its own, so that it does not replace an error.
         self._problems[str(member), problem.startswith(_SILENT)] = (f"{member}: {problem}", clock())
 

@@ -5,7 +5,7 @@ import math
 import os
 import re
 import ssl
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from datetime import timedelta
 from decimal import Decimal
 from functools import partial
@@ -23,6 +23,8 @@ _UNIT_MILLIS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000
 _CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f]")
 
 Duration = float | timedelta | str
+
+PasswordFunction = Callable[[], str | Awaitable[str]]
 
 
 def seconds_of(duration: Duration) -> float:
@@ -62,6 +64,9 @@ class Options(TypedDict, total=False):
     Each string or path defaults to an environment variable: ``user`` to LEASE_CLIENT_USER, and so on. ``timeout`` is
     the request timeout in seconds, 10 by default.
 
+    For each login, the client reads ``password_file``, or calls ``password`` if that is a function. The call runs on a
+    thread of its own. With ``leasehold.aio``, an async function runs on the program's event loop.
+
     ``on_lock`` receives a LockEvent when a hold ends or a wait for a lock fails. It runs on a thread of its own, in a
     copy of the context in which the lock was requested. Its exceptions are logged.
     """
@@ -69,7 +74,8 @@ class Options(TypedDict, total=False):
     name: str
     namespace: str
     user: str
-    password: str
+    password: str | PasswordFunction
+    password_file: str | os.PathLike[str]
     cacert: str | os.PathLike[str]
     cert: str | os.PathLike[str]
     key: str | os.PathLike[str]
@@ -115,15 +121,32 @@ def namespace_of(options: Options) -> str:
     return _text(options, "namespace")
 
 
+def _password_of(options: Options) -> tuple[str | PasswordFunction, str]:
+    """Return the password and the path of its file, one of which is empty. Either option overrides both variables."""
+    password, file = options.get("password"), options.get("password_file")
+    sources = "password or password_file"
+    if password is None and file is None:
+        password, file = _text(options, "password"), _text(options, "password_file")
+        sources = "LEASE_CLIENT_PASSWORD or LEASE_CLIENT_PASSWORD_FILE"
+    if not isinstance(password, str | None) and not callable(password):
+        raise TypeError("password must be text, or a function that returns it")
+    path = os.fspath(file or "").strip()
+    if password and path:
+        raise ValueError(f"set {sources}, but not both")
+    return password or "", path
+
+
 class Settings:
     def __init__(self, endpoints: str | Sequence[str] | None, options: Options) -> None:
         text = partial(_text, options)
         # With a line end in it, members take the value of a lock for that of a candidate.
         self.name = " ".join(filter(None, text("name").splitlines()))
         self.namespace = namespace_of(options)
-        self.user, self.password = text("user"), text("password")
+        self.user = text("user")
+        self.password, self.password_file = _password_of(options)
+        texts = ["user", "password"] if self.password and not callable(self.password) else ["user"]
         # The likely causes of a refused login. A password may have any character, so they are no errors.
-        self.login_hints = [hint for it in ("user", "password") if (hint := _describe_control_character(options, it))]
+        self.login_hints = [hint for it in texts if (hint := _describe_control_character(options, it))]
         self._files = [text(name).strip() for name in ("cacert", "cert", "key")]
         self.discovers_members = _is_true("discover_members", options.get("discover_members", True))
         self.prefers_leader = _is_true("prefer_leader", options.get("prefer_leader", True))

@@ -94,7 +94,7 @@ def connect(
     """
 
     async def open_() -> Client:
-        cores = Cores(endpoints, options, is_lazy=False)
+        cores = Cores(endpoints, options, is_lazy=False, is_async=True)
         core = cores.get()
         try:
             await core.submit(core.cluster.connect)
@@ -103,7 +103,7 @@ def connect(
             raise
         return Client(cores)
 
-    return Client(Cores(endpoints, options, is_lazy=True)) if lazy else Opening(open_, "connect")
+    return Client(Cores(endpoints, options, is_lazy=True, is_async=True)) if lazy else Opening(open_, "connect")
 
 
 class _Closing:

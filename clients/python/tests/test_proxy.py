@@ -1,80 +1,19 @@
 """Tests the client behind a proxy that delays, drops and answers requests, on the cluster at LEASE_CLIENT_ENDPOINTS."""
 
 import asyncio
-import json
-import os
 import time
-import unittest
-import uuid
-from collections import Counter
-from contextlib import closing, suppress
 
-from servers import DROP, HANG, listen, read_request
+from proxy import BehindProxy, Proxy, until
+from servers import HANG
 
 import leasehold
 import leasehold.aio
-from leasehold._settings import parse_endpoints
 
-MEMBER = parse_endpoints(os.environ["LEASE_CLIENT_ENDPOINTS"])[0][0]
 BAD_GATEWAY = (502, {"message": "no upstream"})
+NO_MEMORY = (429, {"error": "leasehold: the member has no memory for more", "code": 8})
 
 
-class Proxy:
-    """Passes each request on. Its rule may give the answer's delay in seconds, HANG, DROP, or a status and a body."""
-
-    def __init__(self):
-        self.rule = lambda call: 0
-        self.seen = Counter()
-        self._writers = []
-
-    def cut_off(self):
-        """End the open connections, and each later one at its first request."""
-        self.rule = lambda call: DROP
-        for writer in self._writers:
-            writer.close()
-
-    async def serve(self, reader, writer):
-        self._writers.append(writer)
-        with closing(writer), suppress(OSError, EOFError, asyncio.CancelledError):
-            while True:
-                call, head, body = await read_request(reader)
-                self.seen[call] += 1
-                action = self.rule(call) or 0
-                if action == DROP:
-                    return
-                if action == HANG:
-                    await reader.read()
-                elif isinstance(action, tuple):
-                    text = json.dumps(action[1])
-                    writer.write(f"HTTP/1.1 {action[0]} Error\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
-                else:
-                    await self._pass(head + body, action, writer)
-
-    async def _pass(self, request, delay, client):
-        reader, writer = await asyncio.open_connection(*MEMBER)
-        with closing(writer):
-            writer.write(request.replace(b"\r\n", b"\r\nConnection: close\r\n", 1))
-            await asyncio.sleep(delay)
-            while part := await reader.read(65536):
-                client.write(part.replace(b"connection: close\r\n", b""))
-                await client.drain()
-
-
-class ProxyTest(unittest.IsolatedAsyncioTestCase):
-    async def asyncSetUp(self):
-        asyncio.get_running_loop().set_debug(False)
-        self.name, self.proxy = f"python-{uuid.uuid4()}", Proxy()
-
-    async def endpoint(self, proxy):
-        return f"127.0.0.1:{await listen(self, proxy.serve)}"
-
-    async def connect(self, proxy, ports=1, **options):
-        endpoints = [await self.endpoint(proxy) for _ in range(ports)]
-        client = await leasehold.aio.connect(endpoints, discover_members=False, **options)
-        self.addAsyncCleanup(client.close)
-        self.addCleanup(setattr, proxy, "rule", lambda call: 0)
-        return client
-
+class ProxyTest(BehindProxy):
     async def test_late_renewals_keep_a_lock_alive(self):
         hold = await (await self.connect(self.proxy, ports=5)).lock(self.name, ttl=6)
         self.proxy.rule = lambda call: 0.8
@@ -137,6 +76,39 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
             self.proxy.rule = {"acquire": refusal, "batch": refusal}.get
             with self.assertRaisesRegex(leasehold.Unavailable, text):
                 await client.lock(self.name, wait=1)
+
+    async def test_a_limit_refuses_new_locks_and_leases_at_once(self):
+        client = await self.connect(self.proxy)
+        self.proxy.rule = {"acquire": NO_MEMORY, "grant": NO_MEMORY}.get
+        for call in client.lock(self.name), client.lease(), client.register("web", "1", "a"):
+            with self.assertRaisesRegex(leasehold.Refused, "memory"):
+                await call
+        self.assertEqual((self.proxy.seen["acquire"], self.proxy.seen["grant"]), (1, 2))
+
+    async def test_a_holder_keeps_its_lock_if_a_limit_refuses_its_reconnect(self):
+        async def reconnect(call):
+            proxy = Proxy()
+            hold = await (await self.connect(proxy)).lock(f"{self.name}-{call}", ttl=60)
+            proxy.cut_off()
+            proxy.rule, begun = {call: NO_MEMORY}.get, time.monotonic()
+            await until(lambda: proxy.seen[call] >= 3 or hold.state != "alive")
+            self.assertEqual(hold.state, "alive")
+            self.assertGreater(time.monotonic() - begun, 1)
+            await hold.release()
+
+        with self.assertLogs("leasehold") as logs:
+            await asyncio.gather(reconnect("follow"), reconnect("acquire"))
+        self.assertEqual(["still held" in line and "memory" in line for line in logs.output], [True, True])
+
+    async def test_a_view_reports_a_refused_watch(self):
+        client = await self.connect(self.proxy)
+        for reason in NO_MEMORY[1]["error"], "etcdserver: too many requests":
+            self.proxy.seen.clear()
+            self.proxy.rule = {"watch": (200, {"result": {"canceled": True, "cancel_reason": reason}})}.get
+            with self.assertLogs("leasehold") as logs:
+                async with client.view(self.name):
+                    await until(lambda: logs.output or self.proxy.seen["watch"] > 1)
+            self.assertIn(reason, logs.output[0])
 
     async def test_a_failed_acquire_leaves_the_stream_to_the_other_locks(self):
         client = await self.connect(self.proxy)
