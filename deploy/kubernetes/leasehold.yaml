@@ -2,7 +2,8 @@
 #
 # Set the image to one that the cluster can pull. Set the storage class if the default is not a local or otherwise fast
 # disk: every write waits for an fsync on a majority of members. Clients that resolve one DNS name to several members,
-# as the Java client does, use leasehold:2379; all others use leasehold-client:2379.
+# as the Java client does, use leasehold:2379; all others use leasehold-client:2379. Give their pods the label
+# leasehold.io/client: "true", or add them to the NetworkPolicy below.
 #
 # For five members, set replicas: 5 and list all five in LEASEHOLD_INITIAL_CLUSTER. In a running cluster, first add or
 # remove the members with leasectl: see docs/run/kubernetes.md.
@@ -61,14 +62,13 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: leasehold-peers
+  name: leasehold
   labels:
     app.kubernetes.io/name: leasehold
 spec:
-  # Without TLS, any client that can reach a port can use it. This policy allows only members to connect to the peer
-  # port. Its second rule opens the client and metrics ports to every source, even in a namespace that denies by
-  # default. Another policy cannot take that back: to restrict these ports, add "from" to that rule.
-  # kustomization.yaml adds TLS and users.
+  # Without TLS, any client that can reach a port can use it. This policy admits the members, and to the client port
+  # also the pods of this namespace that have the label leasehold.io/client: "true". Add rules for other clients, and
+  # for Prometheus on the port metrics. kustomization.yaml adds TLS and users.
   podSelector:
     matchLabels:
       app.kubernetes.io/name: leasehold
@@ -81,9 +81,14 @@ spec:
               app.kubernetes.io/name: leasehold
       ports:
         - port: peer
-    - ports:
         - port: client
         - port: metrics
+    - from:
+        - podSelector:
+            matchLabels:
+              leasehold.io/client: "true"
+      ports:
+        - port: client
 ---
 apiVersion: apps/v1
 kind: StatefulSet

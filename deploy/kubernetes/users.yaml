@@ -18,6 +18,7 @@ spec:
       labels:
         # Must differ from the members' labels, or the services would route clients to this pod.
         app.kubernetes.io/component: leasehold-users
+        leasehold.io/client: "true"
     spec:
       restartPolicy: OnFailure
       enableServiceLinks: false

@@ -22,8 +22,9 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Distinguishes clusters that can reach each other. Change it only during a restore, together with mode: maintenance.
-clusterToken: kubernetes
+# Distinguishes clusters that can reach each other, so make it unique, as in RELEASE.NAMESPACE. It is required, except
+# that "helm upgrade" keeps the installed token. Change it only during a restore, together with mode: maintenance.
+clusterToken: ""
 
 # Additional member settings, named as in docs/reference/configuration.md, such as quota-backend-bytes: 4GiB.
 settings: {}
@@ -114,9 +115,9 @@ serviceMonitor:
 networkPolicy:
   # Allows only members to connect to the peer port. The release's members and jobs always reach the client port.
   enabled: true
-  # List other sources for the client port under clients, and for the metrics port under scrapers, in the format of a
-  # NetworkPolicy's "from". An empty list allows no other source. If you omit a list, that port is open to all sources,
-  # and no other policy can restrict it. A key without a value is refused, unless this chart is a dependency.
+  # Other sources for the client port (clients, required) and for the metrics port (scrapers, by default none). Each
+  # value is a list in the format of a NetworkPolicy's "from". An empty list allows no other source. The word "all"
+  # allows every source, and no other policy can restrict that.
   # clients:
   #   - podSelector: {matchLabels: {app: billing}}
   # scrapers:

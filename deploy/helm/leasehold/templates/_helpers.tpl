@@ -141,6 +141,28 @@ large one with an exponent. With --set, a fraction arrives as a string.
 {{ $value }}
 {{- end -}}
 
+{{/* The value clusterToken, or else the installed token. While volumes grow, the pods have no StatefulSet. */}}
+{{- define "leasehold.clusterToken" -}}
+{{- $token := .Values.clusterToken -}}
+{{- if and (not $token) .Release.IsUpgrade -}}
+{{- $name := include "leasehold.fullname" . -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $token = include "leasehold.installedVariable" (list . "LEASEHOLD_INITIAL_CLUSTER_TOKEN") -}}
+{{- else -}}
+{{- $token = include "leasehold.firstPodsToken" . -}}
+{{- end -}}
+{{- end -}}
+{{- $advice := printf "For a new cluster, choose a unique one: --set clusterToken=%s.%s" .Release.Name .Release.Namespace -}}
+{{ required (print "clusterToken is required. " $advice "\nA cluster that has data must keep its token, which is \"kubernetes\" if you have never set one.") $token }}
+{{- end -}}
+
+{{/* Empty if pod 0 does not exist. */}}
+{{- define "leasehold.firstPodsToken" -}}
+{{- with lookup "v1" "Pod" .Release.Namespace (print (include "leasehold.fullname" .) "-0") -}}
+{{ include "leasehold.installedVariable" (list (dict "spec" (dict "template" .)) "LEASEHOLD_INITIAL_CLUSTER_TOKEN") }}
+{{- end -}}
+{{- end -}}
+
 {{- define "leasehold.mode" -}}
 {{ .Values.mode | default "running" }}
 {{- end -}}

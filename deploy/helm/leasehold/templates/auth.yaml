@@ -18,7 +18,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # A job's pod is immutable, so another pod needs another name. A new token means a restore, which may lack the users.
-  name: {{ include "leasehold.fullname" . }}-auth-{{ print $pod .Values.clusterToken | sha256sum | trunc 7 }}
+  name: {{ include "leasehold.fullname" . }}-auth-{{ print $pod (include "leasehold.clusterToken" .) | sha256sum | trunc 7 }}
   labels:
     {{- include "leasehold.labels" . | nindent 4 }}
     app.kubernetes.io/component: auth

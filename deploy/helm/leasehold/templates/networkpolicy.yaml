@@ -1,13 +1,28 @@
 {{- if .Values.networkPolicy.enabled }}
-{{- range $list := list "clients" "scrapers" }}
-{{- if and (hasKey $.Values.networkPolicy $list) (not (kindIs "slice" (get $.Values.networkPolicy $list))) }}
-{{- fail (printf "networkPolicy.%s has no value. List the allowed sources, write \"%s: []\" to allow none, or remove the key to allow all" $list $list) }}
+{{- $name := print (include "leasehold.fullname" .) "-peers" }}
+{{- $clients := .Values.networkPolicy.clients }}
+{{- $scrapers := .Values.networkPolicy.scrapers }}
+{{- if kindIs "invalid" $clients }}
+{{- fail (join "\n" (list
+  "networkPolicy.clients must say who may connect to the client port. List the sources, write \"clients: []\" to allow none, or \"clients: all\"."
+  "For the pods of this namespace: --set-json 'networkPolicy.clients=[{\"podSelector\": {}}]'"
+  "If Prometheus scrapes the members, also set networkPolicy.scrapers. See docs/run/kubernetes.md.")) }}
+{{- end }}
+{{- if kindIs "invalid" $scrapers }}
+{{- $mayBeScraped := .Values.serviceMonitor.enabled }}
+{{- with and .Release.IsUpgrade (lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace $name) }}
+{{- range .spec.ingress }}
+{{- if and (not .from) (contains "metrics" (toJson .ports)) }}{{ $mayBeScraped = true }}{{ end }}
+{{- end }}
+{{- end }}
+{{- if $mayBeScraped }}
+{{- fail "networkPolicy.scrapers must say who may connect to the metrics port, or Prometheus cannot scrape the members. List the sources, write \"scrapers: []\" to allow none, or \"scrapers: all\"" }}
 {{- end }}
 {{- end }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ include "leasehold.fullname" . }}-peers
+  name: {{ $name }}
   labels:
     {{- include "leasehold.labels" . | nindent 4 }}
 spec:
@@ -31,9 +46,9 @@ spec:
               {{- include "leasehold.jobSelector" . | nindent 14 }}
       ports:
         - port: client
-    {{- range $port, $sources := dict "client" .Values.networkPolicy.clients "metrics" .Values.networkPolicy.scrapers }}
+    {{- range $port, $sources := dict "client" $clients "metrics" $scrapers }}
     {{- /* An empty list gets no rule, because a rule with an empty "from" admits every source. */}}
-    {{- if not (kindIs "slice" $sources) }}
+    {{- if eq (toString $sources) "all" }}
     - ports:
         - port: {{ $port }}
     {{- else if $sources }}

@@ -90,7 +90,7 @@ spec:
             - name: LEASEHOLD_INITIAL_CLUSTER
               value: {{ include "leasehold.initialCluster" . }}
             - name: LEASEHOLD_INITIAL_CLUSTER_TOKEN
-              value: {{ .Values.clusterToken | quote }}
+              value: {{ include "leasehold.clusterToken" . | quote }}
             {{- if include "leasehold.replacesMembers" . }}
             - name: LEASEHOLD_AUTO_REPLACE_MEMBER
               value: "true"

@@ -52,11 +52,22 @@ final class Chart {
    * @param values names and values by turns, as after {@code --set}
    */
   static Manifests rendered(Object... values) {
-    TemplateCommand template = template(WITH_HOOKS);
+    TemplateCommand template = withRequiredValues(template(WITH_HOOKS), "");
     for (int i = 0; i < values.length; i += 2) {
       template.set((String) values[i], values[i + 1]);
     }
     return new Manifests(template.call());
+  }
+
+  /**
+   * Sets the values without which the chart does not render.
+   *
+   * @param prefix the name of a subchart with a dot, or else empty
+   */
+  static TemplateCommand withRequiredValues(TemplateCommand template, String prefix) {
+    return template
+        .set(prefix + "clusterToken", "leasehold.locks")
+        .set(prefix + "networkPolicy.clients", "all");
   }
 
   static TemplateCommand template(Path chart) {

@@ -23,7 +23,7 @@ final class ChartBackupIT extends ChartFixture {
   void aScheduledBackupRestoresASecuredClusterThatHasLostAVolume() throws Exception {
     createRootPassword();
     createCertificate();
-    shell("helm install leasehold \"$CHART\" --set backup.keep=2" + AUTH + TLS);
+    shell(INSTALL + "--set backup.keep=2" + AUTH + TLS);
     awaitRollout(3);
     connectWithTls();
     assertNeedsLogin();
@@ -43,13 +43,13 @@ final class ChartBackupIT extends ChartFixture {
 
     assertThatThrownBy(() -> follow(PAGE, "snapshot restore"))
         .hasMessageContaining("the member is running");
-    assertThatThrownBy(() -> follow(PAGE, "clusterToken="))
+    assertThatThrownBy(() -> follow(PAGE, "clusterToken=leasehold"))
         .hasMessageContaining("mode=stopped first");
     fail("leasehold-1");
     follow(PAGE, "mode=stopped");
     shell("kubectl delete pvc/data-leasehold-1");
     kubelet.down.clear();
-    follow(PAGE, "clusterToken=");
+    follow(PAGE, "clusterToken=leasehold");
     follow(PAGE, "snapshot restore");
     follow(PAGE, "mode=running");
     follow(PAGE, "rm -rf former");
@@ -87,9 +87,10 @@ final class ChartBackupIT extends ChartFixture {
         provisioner: leasehold.io/none
         allowVolumeExpansion: true
         EOF
-        helm install leasehold "$CHART" --set persistence.storageClassName=growing --wait
+        %s --set persistence.storageClassName=growing --wait
         kubectl patch pvc data-leasehold-{0,1,2} --subresource=status -p '{"status": {"phase": "Bound"}}'
-        """);
+        """
+            .formatted(INSTALL));
     String listPods = "kubectl get pods -o jsonpath='{.items[*].metadata.uid}'";
     String pods = shell(listPods);
     follow(PAGE, "--cascade=orphan");

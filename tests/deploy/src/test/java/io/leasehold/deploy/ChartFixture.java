@@ -38,6 +38,8 @@ abstract class ChartFixture {
   private static final String ENDPOINT = "leasehold-0.leasehold.locks.svc:2379";
   private static final String NAMESPACE = "locks";
   static final String SET = "statefulsets/leasehold";
+  static final String REQUIRED = " --set clusterToken=kubernetes,networkPolicy.clients=all ";
+  static final String INSTALL = "helm install leasehold \"$CHART\"" + REQUIRED;
   static final String UPGRADE = "helm upgrade leasehold \"$CHART\" --reuse-values ";
   static final String AUTH = " --set auth.enabled=true,auth.rootPasswordSecret=leasehold-root ";
   static final String TLS = " --set tls.enabled=true,tls.secretName=leasehold-tls ";
@@ -169,6 +171,8 @@ abstract class ChartFixture {
             .withKubeConfig(api.kubeconfig());
     // No client of these tests caches addresses.
     upgrade.set("minReadySeconds", 10);
+    upgrade.set("clusterToken", "kubernetes");
+    upgrade.set("networkPolicy.clients", "all");
     for (int i = 0; i < values.length; i += 2) {
       upgrade.set((String) values[i], values[i + 1]);
     }

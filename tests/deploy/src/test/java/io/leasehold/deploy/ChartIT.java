@@ -101,8 +101,7 @@ final class ChartIT extends ChartFixture {
         kubectl create quota all --hard=pods=1,requests.cpu=4,requests.memory=4Gi,limits.cpu=8,limits.memory=4Gi
         kubectl wait --for=jsonpath='{.status.used.pods}'=0 --timeout=2m quota/all
         """);
-    String install =
-        "helm install leasehold \"$CHART\" --set replicas=1,resources.limits.cpu=4" + AUTH;
+    String install = INSTALL + "--set replicas=1,resources.limits.cpu=4" + AUTH;
     assertThatThrownBy(() -> shell(install + "--timeout 10s"))
         .hasMessageContaining("failed post-install");
     awaitEvent("exceeded quota");
@@ -113,18 +112,16 @@ final class ChartIT extends ChartFixture {
         helm uninstall leasehold --wait
         kubectl patch quota all -p '{"spec": {"hard": {"pods": 3}}}'
         """);
-    assertThat(shell(install + "--wait")).contains("2379 is open to all", "2381 is open to all");
+    shell(install + "--wait");
     assertNeedsLogin();
     leasectl("put key kept");
-    assertThat(shell(UPGRADE + "--set-json 'networkPolicy.clients=[]'"))
-        .doesNotContain("2379 is open to all")
-        .contains("2381 is open to all");
   }
 
   @Test
   void helmUpgradesTheLastReleaseWithItsValues() {
     installLastRelease("helm install leasehold \"$FORMER_CHART\"" + AUTH);
-    shell(UPGRADE);
+    assertThatThrownBy(() -> shell(UPGRADE)).hasMessageContaining("networkPolicy.clients must say");
+    shell(UPGRADE + "--set networkPolicy.clients=all,networkPolicy.scrapers=all");
     awaitRollout(3);
     assertNeedsLogin();
     assertServes(3);
@@ -136,14 +133,15 @@ final class ChartIT extends ChartFixture {
     // Unlike Helm, kubectl does not wait for the job that enables authentication.
     installLastRelease(
         apply.formatted("\"$FORMER_CHART\"") + "\n" + code("kubernetes.md", "component=auth"));
-    shell(apply.formatted("\"$CHART\""));
-    shell(apply.formatted("\"$CHART\" --set jobs.podLabels.changed=yes"));
+    String chart = "\"$CHART\"" + REQUIRED;
+    shell(apply.formatted(chart));
+    shell(apply.formatted(chart + "--set jobs.podLabels.changed=yes"));
     follow("kubernetes.md", "component=auth");
     awaitRollout(3);
     assertNeedsLogin();
     assertServes(3);
 
-    assertThatThrownBy(() -> shell(apply.formatted("\"$CHART\"" + TLS)))
+    assertThatThrownBy(() -> shell(apply.formatted(chart + TLS)))
         .hasMessageContaining("first roll out TLS together with tls-migration");
   }
 
@@ -165,11 +163,8 @@ final class ChartIT extends ChartFixture {
   @Test
   void aTlsMigrationCannotEndBeforeItsRollout() {
     kubelet.down.addAll(List.of("leasehold-0", "leasehold-1", "leasehold-2"));
-    shell(
-        """
-        helm install leasehold "$CHART"
-        kubectl wait --for=jsonpath='{.status.replicas}'=3 statefulset/leasehold
-        """);
+    shell(INSTALL);
+    shell("kubectl wait --for=jsonpath='{.status.replicas}'=3 statefulset/leasehold");
     shell(UPGRADE + TLS + "--set settings.tls-migration=true");
     await(
         "the rollout begins", () -> kubelet.get(SET).at("/status/observedGeneration").asInt() == 2);
@@ -179,6 +174,7 @@ final class ChartIT extends ChartFixture {
             () ->
                 shell(
                     "helm template leasehold \"$CHART\""
+                        + REQUIRED
                         + TLS
                         + "| kubectl apply --server-side --field-manager=helm -f -"))
         .hasMessageContaining("keep tls-migration");

@@ -71,9 +71,9 @@ final class ChartPlatformTest {
   void thePolicyAdmitsTheListedSourcesAndTheReleasesOwnPods() throws IOException {
     Map<String, String> billing = Map.of("app", "billing");
     String list = "[{podSelector: {matchLabels: {app: billing}}}]";
-    assertThat(openPorts(Chart.rendered(), billing)).containsOnly("client", "metrics");
-    assertThat(openPorts(rendered("networkPolicy: {clients: []}"), billing))
-        .containsOnly("metrics");
+    assertThat(openPorts(rendered("networkPolicy: {clients: all, scrapers: all}"), billing))
+        .containsOnly("client", "metrics");
+    assertThat(openPorts(rendered("networkPolicy: {clients: []}"), billing)).isEmpty();
     Manifests listed = rendered("networkPolicy: {scrapers: [], clients: " + list + "}");
     assertThat(openPorts(listed, billing)).containsOnly("client");
     assertThat(openPorts(listed, Map.of("app", "other"))).isEmpty();
@@ -85,6 +85,17 @@ final class ChartPlatformTest {
     for (PodTemplateSpec job : jobs(closed)) {
       assertThat(openPorts(closed, job.getMetadata().getLabels())).containsOnly("client");
     }
+  }
+
+  @Test
+  void theManifestsAdmitOnlyLabelledClients() {
+    Manifests file = new Manifests(SourceTree.text("deploy/kubernetes/leasehold.yaml"));
+    assertThat(openPorts(file, Map.of("app", "billing"))).isEmpty();
+    assertThat(openPorts(file, member(file).getMetadata().getLabels())).contains("client", "peer");
+    Job users =
+        new Manifests(SourceTree.text("deploy/kubernetes/users.yaml")).all(Job.class).get(0);
+    assertThat(openPorts(file, users.getSpec().getTemplate().getMetadata().getLabels()))
+        .containsOnly("client");
   }
 
   private static List<String> openPorts(Manifests manifests, Map<String, String> labels) {
@@ -108,6 +119,7 @@ final class ChartPlatformTest {
         rendered(
             """
             podAnnotations: {prometheus.io/scrape: "false"}
+            networkPolicy: {clients: [], scrapers: all}
             serviceMonitor: {enabled: true, labels: {app.kubernetes.io/instance: prometheus}}
             """);
     assertThat(member(manifests).getMetadata().getAnnotations())
@@ -220,7 +232,10 @@ final class ChartPlatformTest {
         dependencies: [{name: leasehold, version: "*", condition: leasehold.enabled}]
         """);
     String text =
-        Chart.template(home).set("leasehold.enabled", true).set("global.team", "shop").call();
+        Chart.withRequiredValues(Chart.template(home), "leasehold.")
+            .set("leasehold.enabled", true)
+            .set("global.team", "shop")
+            .call();
     assertThat(new Manifests(text).members()).isEqualTo(Chart.rendered().members());
   }
 
@@ -245,7 +260,14 @@ final class ChartPlatformTest {
     assertThat(HostPrograms.attempt(home, own, leasectl).output()).contains("Initial heap size");
   }
 
+  /** Renders the chart with these values, and with the required ones that they do not name. */
   private Manifests rendered(String values) throws IOException {
+    String token = values.contains("clusterToken:") ? "" : "clusterToken: first\n";
+    String policy = values.contains("networkPolicy:") ? "" : "networkPolicy: {clients: []}\n";
+    return renderedWithOnly(token + policy + values);
+  }
+
+  private Manifests renderedWithOnly(String values) throws IOException {
     Path file = Files.writeString(home.resolve("values.yaml"), values);
     return new Manifests(Chart.template(Chart.WITH_HOOKS).withValuesFile(file).call());
   }
@@ -261,11 +283,21 @@ final class ChartPlatformTest {
   }
 
   @Test
-  void aListOfSourcesWithoutAValueIsRejected() {
-    for (String list : List.of("clients", "scrapers")) {
-      assertThatThrownBy(() -> rendered("networkPolicy:\n  " + list + ":\n"))
-          .hasMessageContaining(list + ": []");
+  void theUserMustChooseTheSources() {
+    for (String policy : List.of("{}", "{clients: null}", "{scrapers: all}")) {
+      assertThatThrownBy(() -> rendered("networkPolicy: " + policy))
+          .hasMessageContainingAll("networkPolicy.clients must say", "clients: []");
     }
+    assertThatThrownBy(() -> rendered("networkPolicy: {clients: none}"))
+        .hasMessageContaining("^all$");
+    assertThatThrownBy(() -> rendered("serviceMonitor: {enabled: true}"))
+        .hasMessageContaining("networkPolicy.scrapers must say");
+  }
+
+  @Test
+  void aTemplateNeedsTheClusterToken() {
+    assertThatThrownBy(() -> renderedWithOnly("networkPolicy: {enabled: false}"))
+        .hasMessageContainingAll("--set clusterToken=leasehold.locks", "\"kubernetes\"");
   }
 
   @Test

@@ -174,7 +174,8 @@ final class ChartTest {
 
   @Test
   void prometheusOperatorFindsTheMetricsPort() {
-    Manifests manifests = Chart.rendered("serviceMonitor.enabled", true);
+    Manifests manifests =
+        Chart.rendered("serviceMonitor.enabled", true, "networkPolicy.scrapers", "all");
     ServiceMonitor monitor = manifests.all(ServiceMonitor.class).get(0);
     String port = monitor.getSpec().getEndpoints().get(0).getPort();
     assertThat(manifests.all(Service.class))

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(300)
 final class ChartUpgradeIT {
-  private static final String INSTALL = "helm install leasehold \"$CHART\" --timeout 1s ";
+  private static final String INSTALL = ChartFixture.INSTALL + "--timeout 1s ";
   private static final String UPGRADE = ChartFixture.UPGRADE + "--timeout 1s ";
   private static final String AUTH = ChartFixture.AUTH;
   private static final String HOOK_FAILED = "post-upgrade hooks failed";
@@ -106,6 +106,32 @@ final class ChartUpgradeIT {
     succeeds(UPGRADE + "--set clusterToken=other,mode=maintenance");
     succeeds(UPGRADE + "--set mode=stopped");
     succeeds(UPGRADE + "--set mode=running");
+  }
+
+  @Test
+  void anUpgradeWithoutATokenKeepsTheInstalledOne() {
+    String open = " leasehold \"$CHART\" --timeout 1s --set networkPolicy.clients=all";
+    String token = "kubectl get statefulset leasehold -o yaml";
+    fails("helm install" + open, "clusterToken is required");
+    succeeds(INSTALL + "--set clusterToken=first-token");
+    succeeds("helm upgrade" + open);
+    assertThat(succeeds(token)).contains("value: first-token");
+
+    // The manual deletes the StatefulSet to grow the volumes.
+    succeeds("kubectl delete statefulset leasehold");
+    fails(UPGRADE, "clusterToken is required");
+    succeeds("kubectl run leasehold-0 --image=none --env=LEASEHOLD_INITIAL_CLUSTER_TOKEN=of-pod");
+    succeeds(UPGRADE);
+    assertThat(succeeds(token)).contains("value: of-pod");
+  }
+
+  @Test
+  void anOpenMetricsPortClosesOnlyOnPurpose() {
+    succeeds(INSTALL + "--set networkPolicy.scrapers=all");
+    fails(
+        "helm upgrade leasehold \"$CHART\"" + ChartFixture.REQUIRED,
+        "networkPolicy.scrapers must say");
+    succeeds(UPGRADE + "--set-json 'networkPolicy.scrapers=[]'");
   }
 
   @Test
