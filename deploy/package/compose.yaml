@@ -1,8 +1,12 @@
-# Three members on this machine: docker compose up -d
+# Three members on this machine: deploy/leasehold-compose init && docker compose up -d
 #
 # The client ports 2379, 22379 and 32379 are published on loopback only, because the members accept any client.
 x-member: &member
   image: ${LEASEHOLD_IMAGE:-leasehold:0.7.0}
+  labels:
+    # Compose names the volumes after the folder, so the members would start empty in a new one. leasehold-compose init
+    # writes the project's name and this variable to .env.
+    io.leasehold.initialized: "${LEASEHOLD_INITIALIZED:?run deploy/leasehold-compose init in this folder, so that the members find their volumes}"
   restart: unless-stopped
   # Longer than a member's timeout for transferring leadership.
   stop_grace_period: 20s

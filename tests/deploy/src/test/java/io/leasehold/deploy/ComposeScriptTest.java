@@ -24,7 +24,11 @@ final class ComposeScriptTest {
             """
     #!/bin/sh
     echo "$*" >>calls
-    case $* in *--services*) printf '%s\\n' n1 n2 n3 ;; esac
+    case $* in
+      *--services*) printf '%s\\n' n1 n2 n3 ;;
+      *config) echo 'name: here' ;;
+      'volume ls'*) [ ! -e projects ] || cat projects ;;
+    esac
     """);
     assertThat(docker.toFile().setExecutable(true)).isTrue();
   }
@@ -35,6 +39,31 @@ final class ComposeScriptTest {
         Map.of("PATH", directory + ":" + System.getenv("PATH")),
         List.of(
             "sh", "-c", "\"$0\" " + words, SourceTree.path("deploy/leasehold-compose").toString()));
+  }
+
+  @Test
+  void initKeepsTheProjectAndTheSettingsOfAnInstallation() throws IOException {
+    Files.writeString(directory.resolve("projects"), "other\nhere\n");
+    Path settings = Files.writeString(directory.resolve(".env"), "TOKEN=restored");
+    assertThat(run("init --new").output()).contains("has volumes already");
+    assertThat(run("init").output()).contains("existing volumes");
+    assertThat(run("init").exitCode()).isZero();
+    assertThat(Files.readAllLines(settings))
+        .containsExactly(
+            "TOKEN=restored", "COMPOSE_PROJECT_NAME=here", "LEASEHOLD_INITIALIZED=true");
+  }
+
+  @Test
+  void initStartsEmptyBesideAnotherClusterOnlyOnPurpose() throws IOException {
+    Files.writeString(directory.resolve("projects"), "former\n");
+    Path settings = directory.resolve(".env");
+    assertThat(run("init").output()).contains("would start empty", "former", "init --new");
+    assertThat(run("init form").output()).contains("has no volume n1");
+    assertThat(settings).doesNotExist();
+
+    assertThat(run("init former").exitCode()).isZero();
+    assertThat(settings).content().contains("COMPOSE_PROJECT_NAME=former");
+    assertThat(run("init --new").output()).contains("project here, with new, empty volumes");
   }
 
   @Test

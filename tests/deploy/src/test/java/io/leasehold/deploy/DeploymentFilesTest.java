@@ -160,12 +160,18 @@ final class DeploymentFilesTest {
   }
 
   @Test
-  void packagedComposeFileDefinesThreeMembers() throws Exception {
+  void packagedComposeFileDefinesThreeMembersOnceItIsInitialized() throws Exception {
     assumeTrue(
         Compose.isInstalled(), "neither docker compose nor docker-compose to read the file with");
     List<String> command = new ArrayList<>(Compose.command());
     command.addAll(List.of("-f", "deploy/package/compose.yaml", "config"));
-    JsonNode services = YAML.readTree(output(".", command.toArray(new String[0]))).path("services");
+    HostPrograms.Ended refused = HostPrograms.attempt(SourceTree.path("."), Map.of(), command);
+    assertThat(refused.exitCode()).isNotZero();
+    assertThat(refused.output()).contains("run deploy/leasehold-compose init");
+
+    String config =
+        HostPrograms.run(SourceTree.path("."), Map.of("LEASEHOLD_INITIALIZED", "true"), command);
+    JsonNode services = YAML.readTree(config).path("services");
     assertThat(services).hasSize(3);
     for (int n = 1; n <= 3; n++) {
       JsonNode environment = services.path("n" + n).path("environment");

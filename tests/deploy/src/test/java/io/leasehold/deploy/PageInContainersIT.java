@@ -46,7 +46,9 @@ final class PageInContainersIT {
         String.join("\n", commands)
             .replace(
                 "cd " + home,
-                "cd " + home + "\nsed -i 's/127.0.0.1/" + ADDRESS + "/' compose.yaml");
+                "cd " + home + "\nsed -i 's/127.0.0.1/" + ADDRESS + "/' compose.yaml")
+            // The engine may have the volumes of other clusters.
+            .replace("leasehold-compose init", "leasehold-compose init --new");
     try {
       assertThat(run(script)).contains("granted with TTL(10s)");
     } finally {
