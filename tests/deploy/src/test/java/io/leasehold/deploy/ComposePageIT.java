@@ -87,7 +87,7 @@ final class ComposePageIT {
     leasectl("n2", "put k later");
     long before = token();
 
-    run(documented("restore"));
+    run(documented("restore") + " --lock-delay 0s");
     assertThat(run("docker compose stop; docker compose logs"))
         .doesNotContain(
             "no other member took over", "cannot transfer", "set --advertise-client-urls");
@@ -108,7 +108,7 @@ final class ComposePageIT {
     }
     run("docker compose start n2 n3");
 
-    run(documented("recover"));
+    run(documented("recover") + " --lock-delay 0s");
     run("docker compose stop n1");
     assertThat(leasectl("n3", "get k --print-value-only")).isEqualTo("survived");
     assertThat(token()).isGreaterThan(before);

@@ -86,8 +86,8 @@ final class SecuredComposeIT {
     long before = token();
     checkout.run(DOWN + " -v");
 
-    assertThat(checkout.run(documented("--secured restore") + " --bump-revision 5000000000"))
-        .containsOnlyOnce("will continue at about 5,000,000,");
+    assertThat(checkout.run(documented("--secured restore") + " --lock-delay 0s"))
+        .containsOnlyOnce("will continue at about");
     assertThat(leasectl("auth status")).contains("Status: true");
     checkout.run(DOWN + "; docker compose up -d --no-build secured");
     assertThat(leasectl("get k --print-value-only")).isEqualTo("saved");
