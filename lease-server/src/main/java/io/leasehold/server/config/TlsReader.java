@@ -187,6 +187,7 @@ final class TlsReader {
             dialKey == null ? key : dialKey,
             trustedCa,
             values.file(side.revocations())),
+        side == TlsOptions.PEER,
         trustedCa != null,
         values.list(side.commonNames()),
         values.list(side.hosts()),
@@ -211,6 +212,7 @@ final class TlsReader {
     return new TlsSettings(
         new TlsFiles(
             files.certificate(), files.key(), files.certificate(), files.key(), null, null),
+        side == TlsOptions.PEER,
         false,
         List.of(),
         List.of(),

@@ -33,7 +33,6 @@ final class CertificateEncoder {
   private static final String LIST_NUMBER = "2.5.29.20";
   private static final String AUTHORITY_KEY = "2.5.29.35";
   private static final String EXTENDED_USAGE = "2.5.29.37";
-  private static final String SERVER = "1.3.6.1.5.5.7.3.1";
   private static final String CLIENT = "1.3.6.1.5.5.7.3.2";
 
   /** digitalSignature, the first of the bits. */
@@ -99,7 +98,7 @@ final class CertificateEncoder {
               false,
               order.usage() == Usage.CLIENT
                   ? Der.sequence(client)
-                  : Der.sequence(Der.identifier(SERVER), client)));
+                  : Der.sequence(Der.identifier(Certificates.SERVER_USAGE), client)));
     }
     if (!order.hosts().isEmpty()) {
       extensions.add(extension(ALTERNATIVE_NAMES, false, alternativeNames(order.hosts())));

@@ -14,13 +14,17 @@ import java.util.Map;
  *
  * @param commonNames if not empty, the subject must have one of them
  * @param hosts if not empty, the certificate must be for one of them
+ * @param needsServerUsage whether the certificate must be valid for a server too
  * @param revocations the revoked certificates
  */
 public record CertificateRules(
-    List<String> commonNames, List<String> hosts, RevocationList revocations) {
+    List<String> commonNames,
+    List<String> hosts,
+    boolean needsServerUsage,
+    RevocationList revocations) {
   /** Accepts all. */
   public static final CertificateRules NONE =
-      new CertificateRules(List.of(), List.of(), RevocationList.NONE);
+      new CertificateRules(List.of(), List.of(), false, RevocationList.NONE);
 
   public CertificateRules {
     commonNames = List.copyOf(commonNames);
@@ -54,6 +58,10 @@ public record CertificateRules(
               + own.getSubjectX500Principal()
               + " is not valid for any of "
               + hosts);
+    }
+    if (needsServerUsage && !Certificates.mayServe(own)) {
+      throw new CertificateException(
+          "the certificate of " + own.getSubjectX500Principal() + " is for clients only");
     }
   }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,11 @@ import javax.security.auth.x500.X500Principal;
 /** Reads certificates and the names of their subjects. Stateless. */
 public final class Certificates {
   private static final String TYPE_SUFFIX = "CERTIFICATE";
+
+  /** The extended key usage "server authentication". */
+  static final String SERVER_USAGE = "1.3.6.1.5.5.7.3.1";
+
+  private static final String ANY_USAGE = "2.5.29.37.0";
 
   private Certificates() {}
 
@@ -69,6 +75,16 @@ public final class Certificates {
       return true;
     } catch (GeneralSecurityException e) {
       // Another issuer of the same name, such as the one before a change of the CA.
+      return false;
+    }
+  }
+
+  /** Returns whether the extended key usages of a certificate, if any, allow a server to use it. */
+  public static boolean mayServe(X509Certificate certificate) {
+    try {
+      List<String> usages = certificate.getExtendedKeyUsage();
+      return usages == null || usages.contains(SERVER_USAGE) || usages.contains(ANY_USAGE);
+    } catch (CertificateParsingException e) {
       return false;
     }
   }

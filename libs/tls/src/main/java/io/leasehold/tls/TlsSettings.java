@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the TLS settings of a port.
  *
+ * @param isPeer whether the port is for members, not for clients
  * @param needsCertificate whether clients must present a certificate from a trusted CA
  * @param commonNames if not empty, that certificate must have one of them
  * @param hosts if not empty, that certificate must be for one of them
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TlsSettings(
     TlsFiles files,
+    boolean isPeer,
     boolean needsCertificate,
     List<String> commonNames,
     List<String> hosts,
@@ -35,8 +37,17 @@ public record TlsSettings(
     versions = List.copyOf(versions);
   }
 
+  /**
+   * Returns whether only its usages distinguish a member's certificate from a client's, because no
+   * allow-list does.
+   */
+  public boolean needsServerUsage() {
+    return isPeer && needsCertificate && commonNames.isEmpty() && hosts.isEmpty();
+  }
+
   /** Returns the same settings for a port that requires no client certificate. */
   public TlsSettings withoutClientCertificates() {
-    return new TlsSettings(files, false, List.of(), List.of(), cipherSuites, versions, selfSigned);
+    return new TlsSettings(
+        files, isPeer, false, List.of(), List.of(), cipherSuites, versions, selfSigned);
   }
 }

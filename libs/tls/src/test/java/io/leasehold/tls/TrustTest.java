@@ -80,14 +80,14 @@ final class TrustTest {
     Credentials database = issue("db", Usage.MEMBER, "db-1.example", "10.0.0.7", "::1");
     Credentials web = issue("web", Usage.CLIENT, "*.web.example");
     X509TrustManager byName =
-        trust(new CertificateRules(List.of("db", "n1"), List.of(), RevocationList.NONE));
+        trust(new CertificateRules(List.of("db", "n1"), List.of(), false, RevocationList.NONE));
     byName.checkClientTrusted(chain(database), KIND);
     assertThatThrownBy(() -> byName.checkClientTrusted(chain(web), KIND))
         .hasMessage("the certificate's common name web is not one of [db, n1]");
 
     for (String host : List.of("db-1.example", "DB-1.example.", "10.0.0.7", "0:0::1")) {
       X509TrustManager byHost =
-          trust(new CertificateRules(List.of(), List.of(host), RevocationList.NONE));
+          trust(new CertificateRules(List.of(), List.of(host), false, RevocationList.NONE));
       byHost.checkClientTrusted(chain(database), KIND);
       assertThatThrownBy(() -> byHost.checkClientTrusted(chain(web), KIND))
           .isInstanceOf(CertificateException.class);
@@ -106,7 +106,7 @@ final class TrustTest {
         new RevocationList(
             Map.of(CertificateId.of(revoked.certificate()), now), now.minusSeconds(10));
     assertThat(list.isOverdue(now)).isTrue();
-    X509TrustManager trust = trust(new CertificateRules(List.of(), List.of(), list));
+    X509TrustManager trust = trust(new CertificateRules(List.of(), List.of(), false, list));
     trust.checkClientTrusted(chain(other), KIND);
     assertThatThrownBy(() -> trust.checkClientTrusted(chain(revoked), KIND))
         .isInstanceOf(CertificateRevokedException.class);

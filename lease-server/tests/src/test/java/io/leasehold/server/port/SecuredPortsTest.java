@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -16,14 +17,17 @@ import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.TestCluster;
+import io.leasehold.server.fake.WatchClient;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.CertificateSpec;
 import io.leasehold.tls.CertificateSpec.Usage;
+import io.leasehold.tls.Certificates;
 import io.leasehold.tls.ClientTls;
 import io.leasehold.tls.Credentials;
 import io.leasehold.tls.PemText;
 import io.leasehold.tls.time.SystemInstantSource;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,8 +36,10 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +132,39 @@ final class SecuredPortsTest {
       ManagedChannel stranger = connect(cluster, null);
       assertThatThrownBy(() -> grant(stranger)).isInstanceOf(StatusRuntimeException.class);
       stranger.shutdownNow();
+    }
+  }
+
+  @Test
+  void revocationEndsOpenStreamsOfGrpcAndJson() throws Exception {
+    Instant now = new SystemInstantSource().instant();
+    PemText.write(file("crl.pem"), authority.revocationList(Map.of(), now, VALIDITY));
+    SSLContext known =
+        ClientTls.context(file("ca.pem"), file("web.pem"), file("web.key"), why -> {});
+    try (TestCluster cluster = start("--client-crl-file", file("crl.pem").toString());
+        Socket json =
+            known.getSocketFactory().createSocket("127.0.0.1", cluster.server("n1").clientPort())) {
+      ManagedChannel web = connect(cluster, "web");
+      KeepAliveClient renewals = KeepAliveClient.open(web);
+      assertThat(renewals.renew(grant(web))).isEqualTo(30);
+      WatchClient watch = WatchClient.open(web);
+      assertThat(watch.created(WatchClient.key("a", 0)).getCanceled()).isFalse();
+      json.setSoTimeout(20_000);
+      String body = "{\"create_request\":{\"key\":\"YQ==\"}}";
+      json.getOutputStream()
+          .write(
+              "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: %s\r\n\r\n%s"
+                  .formatted(body.length(), body)
+                  .getBytes(StandardCharsets.US_ASCII));
+      assertThat(json.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+
+      BigInteger serial = Certificates.read(file("web.pem")).get(0).getSerialNumber();
+      PemText.write(file("crl.pem"), authority.revocationList(Map.of(serial, now), now, VALIDITY));
+
+      assertThat(renewals.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      assertThat(watch.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      assertThat(json.getInputStream().readAllBytes()).asString().doesNotContain("events");
+      web.shutdownNow();
     }
   }
 

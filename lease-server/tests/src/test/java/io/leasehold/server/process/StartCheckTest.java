@@ -8,6 +8,10 @@ import io.leasehold.bolt.Bucket;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.server.config.ConfigurationException;
 import io.leasehold.server.config.ServerConfig;
+import io.leasehold.tls.CertificateAuthority;
+import io.leasehold.tls.CertificateSpec;
+import io.leasehold.tls.CertificateSpec.Usage;
+import io.leasehold.tls.PemText;
 import io.leasehold.tls.SelfSignedFiles;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -78,6 +82,28 @@ final class StartCheckTest {
     assertThat(StartCheck.expiredCertificates(sound)).isEmpty();
     assertThat(StartCheck.data(sound)).isEmpty();
     assertThat(directory.resolve("d")).doesNotExist();
+  }
+
+  @Test
+  void anOutgoingCertificateThatPeersWouldRefuseIsNamed() throws Exception {
+    certificate("a", Instant.EPOCH);
+    Duration validity = Duration.ofDays(1);
+    PemText.write(
+        CertificateAuthority.create("CA", Instant.EPOCH, validity)
+            .issue(new CertificateSpec("a", List.of(), Usage.CLIENT, Instant.EPOCH, validity)),
+        directory.resolve("out.pem"),
+        directory.resolve("out.key"));
+    String line =
+        """
+        --listen-peer-urls https://a:2 --peer-cert-file DIR/a/cert.pem --peer-key-file DIR/a/key.pem
+        --peer-trusted-ca-file DIR/a/cert.pem
+        --peer-client-cert-file DIR/out.pem --peer-client-key-file DIR/out.key""";
+    assertThat(shortened(StartCheck.files(config(line))))
+        .singleElement()
+        .asString()
+        .startsWith("DIR/out.pem: the certificate is for clients only");
+    assertThat(StartCheck.files(config(line + " --peer-cert-allowed-cn a"))).isEmpty();
+    assertThat(StartCheck.files(config(line + " --peer-cert-allowed-hostname a"))).isEmpty();
   }
 
   @Test

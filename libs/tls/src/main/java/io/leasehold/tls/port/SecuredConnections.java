@@ -1,9 +1,11 @@
 package io.leasehold.tls.port;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.leasehold.tls.CertificateId;
 import io.leasehold.tls.RevocationList;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,14 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks open TLS connections, and closes those whose certificate a new revocation list revokes.
- * Any thread.
+ * Tracks open TLS connections, and closes those whose certificate is revoked or has expired. Any
+ * thread.
  */
 final class SecuredConnections {
   private static final Logger LOG = LoggerFactory.getLogger(SecuredConnections.class);
 
+  /**
+   * @param chain the connection's own certificate first
+   * @param notAfter when that certificate expires
+   */
+  private record Presented(List<CertificateId> chain, Instant notAfter) {}
+
   private final String port;
-  private final Map<Channel, List<CertificateId>> open = new ConcurrentHashMap<>();
+  private final Map<Channel, Presented> open = new ConcurrentHashMap<>();
   private volatile RevocationList revocations;
 
   /**
@@ -31,11 +39,13 @@ final class SecuredConnections {
 
   /** Tracks a connection until it is closed. */
   void add(Channel connection, List<X509Certificate> chain) {
-    List<CertificateId> ids = chain.stream().map(CertificateId::of).toList();
-    open.put(connection, ids);
+    Presented presented =
+        new Presented(
+            chain.stream().map(CertificateId::of).toList(), chain.get(0).getNotAfter().toInstant());
+    open.put(connection, presented);
     var unused = connection.closeFuture().addListener(closed -> open.remove(connection));
     // The list may have been replaced since the handshake.
-    closeIfRevoked(connection, ids);
+    closeIfRevoked(connection, presented);
   }
 
   /** Applies a new revocation list, and closes the affected connections. */
@@ -44,18 +54,33 @@ final class SecuredConnections {
     open.forEach(this::closeIfRevoked);
   }
 
-  private void closeIfRevoked(Channel connection, List<CertificateId> chain) {
-    RevocationList current = revocations;
-    for (CertificateId id : chain) {
-      if (current.contains(id)) {
-        LOG.warn(
-            "{}: closed the connection from {}: its certificate {} has been revoked",
-            port,
-            connection.remoteAddress(),
-            id);
-        var unused = connection.close();
-        return;
-      }
+  void closeExpired(Instant now) {
+    open.forEach(
+        (connection, presented) -> {
+          if (presented.notAfter().isBefore(now)) {
+            close(connection, presented.chain().get(0), "has expired");
+          }
+        });
+  }
+
+  private void closeIfRevoked(Channel connection, Presented presented) {
+    presented.chain().stream()
+        .filter(revocations::contains)
+        .findFirst()
+        .ifPresent(id -> close(connection, id, "has been revoked"));
+  }
+
+  private void close(Channel connection, CertificateId certificate, String reason) {
+    // Channel.close would pass through gRPC's handler, which serves open streams until they end.
+    ChannelHandlerContext atSocket = connection.pipeline().firstContext();
+    if (atSocket != null) {
+      LOG.warn(
+          "{}: closed the connection from {}: its certificate {} {}",
+          port,
+          connection.remoteAddress(),
+          certificate,
+          reason);
+      var unused = atSocket.close();
     }
   }
 }

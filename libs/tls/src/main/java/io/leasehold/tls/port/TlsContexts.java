@@ -14,6 +14,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.leasehold.tls.CertificateRules;
+import io.leasehold.tls.Certificates;
 import io.leasehold.tls.Credentials;
 import io.leasehold.tls.TlsException;
 import io.leasehold.tls.TlsMaterial;
@@ -61,13 +62,22 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
   /**
    * Creates the contexts.
    *
-   * @throws TlsException if the native library rejects the file contents
+   * @throws TlsException if the native library or other members would reject the file contents
    */
   static TlsContexts of(TlsSettings settings, TlsMaterial material) throws TlsException {
     requireKnownKey(material.own());
     requireKnownKey(material.dialling());
+    if (settings.needsServerUsage() && !Certificates.mayServe(material.dialling().certificate())) {
+      throw new TlsException(
+          settings.files().dialCertificate()
+              + ": the certificate is for clients only, so other members would refuse it; on all members, list the common names of all peer certificates in --peer-cert-allowed-cn, or use a certificate that also allows server authentication");
+    }
     CertificateRules rules =
-        new CertificateRules(settings.commonNames(), settings.hosts(), material.revocations());
+        new CertificateRules(
+            settings.commonNames(),
+            settings.hosts(),
+            settings.needsServerUsage(),
+            material.revocations());
     try {
       SslContext server =
           shared(

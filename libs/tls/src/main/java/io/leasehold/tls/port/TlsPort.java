@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class TlsPort implements AutoCloseable {
   private static final int CHECKERS = 2;
   private static final long CHECKER_IDLE_SECONDS = 10;
+  private static final long EXPIRY_CHECK_SECONDS = 1;
 
   private final ReloadingTlsContexts live;
   private final boolean takesPlainText;
@@ -83,6 +84,16 @@ public final class TlsPort implements AutoCloseable {
     pool.allowCoreThreadTimeOut(true);
     this.checkers = pool;
     live.watch(watcher);
+    // A member that has renewed its certificate keeps its connections, whose end could cause an
+    // election.
+    if (!settings.isPeer()) {
+      var unused =
+          watcher.scheduleWithFixedDelay(
+              () -> connections.closeExpired(wallClock.instant()),
+              EXPIRY_CHECK_SECONDS,
+              EXPIRY_CHECK_SECONDS,
+              TimeUnit.SECONDS);
+    }
   }
 
   /** Returns why a port could not be created with these settings, by file. Writes nothing. */

@@ -110,12 +110,20 @@ public final class TestFiles {
             file("key.pem"),
             file("ca.pem"),
             file("crl.pem")),
+        false,
         true,
         List.of(),
         List.of(),
         List.of(),
         List.of(TlsSettings.TLS_1_2, TlsSettings.TLS_1_3),
         null);
+  }
+
+  /** Returns the settings of a peer port with these allow-lists. */
+  TlsSettings peerSettings(List<String> commonNames, List<String> hosts) {
+    TlsSettings client = settings();
+    return new TlsSettings(
+        client.files(), true, true, commonNames, hosts, List.of(), client.versions(), null);
   }
 
   /** Makes a port load changed files now, which takes two polls. */

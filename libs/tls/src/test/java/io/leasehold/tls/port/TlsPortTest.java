@@ -2,7 +2,6 @@ package io.leasehold.tls.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -20,8 +19,10 @@ import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
 import io.leasehold.tls.CertificateAuthority;
+import io.leasehold.tls.CertificateSpec;
 import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.Credentials;
+import io.leasehold.tls.PemText;
 import io.leasehold.tls.TlsException;
 import io.leasehold.tls.TlsSettings;
 import io.leasehold.tls.time.SystemInstantSource;
@@ -33,8 +34,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
@@ -44,6 +48,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which clients can reach a gRPC server on a TLS port. */
 @Timeout(120)
@@ -53,6 +59,8 @@ final class TlsPortTest {
 
   @TempDir Path home;
   private final AtomicReference<String> caller = new AtomicReference<>("");
+  private final Semaphore openCalls = new Semaphore(0);
+  private volatile Duration clockAhead = Duration.ZERO;
   private TestFiles files;
   private TlsPort port;
   private Server server;
@@ -70,7 +78,7 @@ final class TlsPortTest {
             settings,
             takesPlainText,
             Set.of(),
-            new SystemInstantSource(),
+            () -> new SystemInstantSource().instant().plus(clockAhead),
             System::nanoTime);
     server =
         NettyServerBuilder.forAddress(
@@ -101,11 +109,16 @@ final class TlsPortTest {
     }
   }
 
-  private static final class Greeter extends MembershipGrpc.MembershipImplBase {
+  /** Answers a request without a cluster ID, and keeps any other call open. */
+  private final class Greeter extends MembershipGrpc.MembershipImplBase {
     @Override
     public void hello(HelloRequest request, StreamObserver<HelloReply> answers) {
-      answers.onNext(HelloReply.getDefaultInstance());
-      answers.onCompleted();
+      if (request.getClusterId() == 0) {
+        answers.onNext(HelloReply.getDefaultInstance());
+        answers.onCompleted();
+      } else {
+        openCalls.release();
+      }
     }
   }
 
@@ -139,13 +152,18 @@ final class TlsPortTest {
     }
   }
 
-  private static boolean isRefused(ManagedChannel channel) {
-    try {
-      call(channel);
-      return false;
-    } catch (StatusRuntimeException e) {
-      return true;
-    }
+  /** Returns a call that the server has received, and never ends. */
+  private Future<HelloReply> openCall(ManagedChannel channel) throws InterruptedException {
+    Future<HelloReply> call =
+        MembershipGrpc.newFutureStub(channel)
+            .hello(HelloRequest.newBuilder().setClusterId(1).build());
+    assertThat(openCalls.tryAcquire(CALL_SECONDS, TimeUnit.SECONDS)).isTrue();
+    return call;
+  }
+
+  private static void assertCutOff(Future<HelloReply> call) {
+    assertThatThrownBy(() -> call.get(CALL_SECONDS, TimeUnit.SECONDS))
+        .hasMessageContaining("UNAVAILABLE");
   }
 
   private void lookTwice() {
@@ -227,21 +245,74 @@ final class TlsPortTest {
     Credentials other = files.issue("web", Usage.CLIENT);
     ManagedChannel of = connect(revoked, files.authority());
     ManagedChannel beside = connect(other, files.authority());
-    call(of);
+    Future<HelloReply> open = openCall(of);
     call(beside);
     assertThat(port.handshakes()).isEqualTo(2);
     files.revoke(revoked);
     lookTwice();
-    // The last answers on the connection may still have been on their way.
-    await("the revoked client is refused")
-        .atMost(Duration.ofSeconds(60))
-        .pollInSameThread()
-        .dontCatchUncaughtExceptions()
-        .until(() -> isRefused(of));
+    assertCutOff(open);
+    assertThatThrownBy(() -> call(of)).isInstanceOf(StatusRuntimeException.class);
     call(beside);
     assertThat(port.handshakes()).as("the other connection is the same").isEqualTo(2);
     of.shutdownNow();
     beside.shutdownNow();
+  }
+
+  @Test
+  void clientLosesItsOpenConnectionWhenItsCertificateExpires() throws Exception {
+    serve(files.settings(), false);
+    Credentials lasting =
+        files
+            .authority()
+            .issue(
+                new CertificateSpec(
+                    "web", List.of(), Usage.CLIENT, Instant.EPOCH, Duration.ofDays(36_500)));
+    ManagedChannel of = connect(files.issue("web", Usage.CLIENT), files.authority());
+    ManagedChannel beside = connect(lasting, files.authority());
+    Future<HelloReply> open = openCall(of);
+    call(beside);
+    clockAhead = Duration.ofDays(2);
+    assertCutOff(open);
+    call(beside);
+    assertThat(port.handshakes()).as("the other connection is the same").isEqualTo(2);
+    of.shutdownNow();
+    beside.shutdownNow();
+  }
+
+  @Test
+  void peerPortWithoutAnAllowListRefusesCertificatesOfClients() throws Exception {
+    serve(files.peerSettings(List.of(), List.of()), false);
+    assertThat(callAs(files.issue("n2", Usage.MEMBER), files.authority())).isEqualTo("n2");
+    assertThatThrownBy(() -> callAs(files.issue("web", Usage.CLIENT), files.authority()))
+        .isInstanceOf(StatusRuntimeException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void allowListAdmitsAPeerWhoseCertificateCannotServe(boolean isByHost) throws Exception {
+    List<String> list = List.of("n2");
+    serve(files.peerSettings(isByHost ? List.of() : list, isByHost ? list : List.of()), false);
+    Credentials outgoing =
+        files
+            .authority()
+            .issue(
+                new CertificateSpec(
+                    "n2", list, Usage.CLIENT, Instant.EPOCH, Duration.ofDays(36_500)));
+    assertThat(callAs(outgoing, files.authority())).isEqualTo("n2");
+  }
+
+  @Test
+  void ownCertificateThatPeersWouldRefuseIsNeitherLoadedNorStartedWith() throws Exception {
+    TlsSettings unlisted = files.peerSettings(List.of(), List.of());
+    serve(unlisted, false);
+    PemText.write(files.issue("n1", Usage.CLIENT), files.file("cert.pem"), files.file("key.pem"));
+    lookTwice();
+    assertThat(port.refusedReloads()).isEqualTo(1);
+    assertThat(TlsPort.problems(unlisted))
+        .singleElement()
+        .asString()
+        .contains("cert.pem", "--peer-cert-allowed-cn");
+    assertThat(TlsPort.problems(files.peerSettings(List.of("n1"), List.of()))).isEmpty();
   }
 
   @Test
@@ -280,6 +351,7 @@ final class TlsPortTest {
     TlsSettings wrong =
         new TlsSettings(
             good.files(),
+            false,
             true,
             List.of(),
             List.of(),
