@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Any thread; nothing blocks.
  */
 public final class Authenticator {
+  private static final String BEARER = "Bearer ";
+
   private final Supplier<AuthState> auth;
   private final Tokens tokens;
   private final CertificateUsers certificates;
@@ -73,12 +75,18 @@ public final class Authenticator {
           ? Caller.notAsked(address)
           : Caller.of(user, address);
     }
-    Tokens.Token read = tokens.read(token, state);
+    Tokens.Token read = tokens.read(withoutScheme(token), state);
     User user = read == null ? null : state.user(read.user());
     if (read != null && user != null && isGood(read, user, takesExpired)) {
       return Caller.loggedIn(user, address);
     }
     return state.mode() == AuthMode.REPORT_ONLY ? Caller.notAsked(address) : null;
+  }
+
+  private static String withoutScheme(String header) {
+    return header.regionMatches(true, 0, BEARER, 0, BEARER.length())
+        ? header.substring(BEARER.length()).stripLeading()
+        : header;
   }
 
   private boolean isGood(Tokens.Token token, User user, boolean takesExpired) {

@@ -22,7 +22,7 @@ final class CallMetadata {
 
   private CallMetadata() {}
 
-  /** Returns the metadata for the service. {@code Authorization} holds only the token. */
+  /** Returns the metadata for the service. {@code Authorization} holds the token. */
   static Metadata of(HttpHeaders headers) {
     Metadata metadata = new Metadata();
     for (Iterator<Map.Entry<String, String>> all = headers.iteratorAsString(); all.hasNext(); ) {

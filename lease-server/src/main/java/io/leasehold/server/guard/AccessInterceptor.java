@@ -86,7 +86,9 @@ public final class AccessInterceptor implements ServerInterceptor {
     }
     CallDecisions decisions = new CallDecisions(rule, call, metadata);
     ServerCall<Q, A> checked =
-        rule.kind() == Kind.READ ? new RecheckedRead<>(call, decisions::isStillAdmitted) : call;
+        rule.kind() == Kind.READ
+            ? new RecheckedRead<>(call, decisions::isStillAdmitted, decisions::streamRefusal)
+            : call;
     return admit(decisions, checked, metadata, next);
   }
 
@@ -139,6 +141,9 @@ public final class AccessInterceptor implements ServerInterceptor {
   /** What a caller needed for a request, and the auth revision at which that was checked. */
   private record Check(Caller caller, List<RequiredPermission> needs, long revision) {}
 
+  /** The request that opened a stream of responses. */
+  private record Opening(Caller caller, Object request) {}
+
   /** Authenticates and authorizes one call. */
   private final class CallDecisions implements GuardedCall.Decisions {
     private final Rule rule;
@@ -150,6 +155,9 @@ public final class AccessInterceptor implements ServerInterceptor {
 
     /** The last check of the request; null if permissions were not enforced. */
     private volatile @Nullable Check check;
+
+    /** Null unless each response of this call needs the permissions of its request. */
+    private volatile @Nullable Opening opening;
 
     CallDecisions(Rule rule, ServerCall<?, ?> call, Metadata metadata) {
       this.rule = rule;
@@ -173,6 +181,9 @@ public final class AccessInterceptor implements ServerInterceptor {
 
     @Override
     public @Nullable EtcdError refusal(Caller caller, Object request) {
+      if (RpcRules.checksEachResponse(call.getMethodDescriptor(), rule)) {
+        opening = new Opening(caller, request);
+      }
       AuthState auth = access.auth();
       if (auth.mode() == AuthMode.OFF) {
         return null;
@@ -223,6 +234,14 @@ public final class AccessInterceptor implements ServerInterceptor {
       }
       return last.revision() == access.auth().revision()
           || (access.refusal(last.caller(), last.needs()) == null && !isTokenVoid());
+    }
+
+    /** Returns why a stream may send no further response; null if it may. Any thread. */
+    @Nullable EtcdError streamRefusal() {
+      Opening opened = opening;
+      return opened == null || !access.isOn()
+          ? null
+          : access.refusal(opened.caller(), rule.needs().apply(opened.request()));
     }
 
     /** Returns whether the user is gone or has a new password; expiry does not count. */

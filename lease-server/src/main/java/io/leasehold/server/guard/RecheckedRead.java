@@ -6,22 +6,34 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.leasehold.server.call.EtcdError;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Fails a read whose admission no longer holds at its first response. A member that is behind
- * learns of new users and revoked permissions only at the read's barrier. Any thread.
+ * Fails a read whose admission no longer holds when it responds. A member that is behind learns of
+ * new users and revoked permissions only at the read's barrier, and a stream may outlast them. Any
+ * thread.
  */
 final class RecheckedRead<Q, A> extends RefusableCall<Q, A> {
   private final BooleanSupplier isAdmitted;
+  private final Supplier<@Nullable EtcdError> laterRefusal;
 
   @GuardedBy("this")
   private boolean hasResponded;
 
   private volatile boolean isRefused;
 
-  RecheckedRead(ServerCall<Q, A> call, BooleanSupplier isAdmitted) {
+  /**
+   * @param isAdmitted decides on the first response
+   * @param laterRefusal decides on each further response
+   */
+  RecheckedRead(
+      ServerCall<Q, A> call,
+      BooleanSupplier isAdmitted,
+      Supplier<@Nullable EtcdError> laterRefusal) {
     super(call);
     this.isAdmitted = isAdmitted;
+    this.laterRefusal = laterRefusal;
   }
 
   @Override
@@ -42,12 +54,17 @@ final class RecheckedRead<Q, A> extends RefusableCall<Q, A> {
 
   @GuardedBy("this")
   private void recheck() {
-    if (!hasResponded && !isAdmitted.getAsBoolean()) {
-      isRefused = true;
-      // The client may well have the permission, so the error is one that it retries.
-      super.close(EtcdError.BEHIND.status(), new Metadata());
-    }
+    EtcdError refusal = hasResponded ? laterRefusal.get() : firstRefusal();
     hasResponded = true;
+    if (refusal != null) {
+      isRefused = true;
+      super.close(refusal.status(), new Metadata());
+    }
+  }
+
+  /** The client may well have the permission, so the error is one that it retries. */
+  private @Nullable EtcdError firstRefusal() {
+    return isAdmitted.getAsBoolean() ? null : EtcdError.BEHIND;
   }
 
   /** A refused call takes any message, so that a backup does not wait for its client. */

@@ -90,6 +90,16 @@ final class RpcRules {
             .equals(MaintenanceGrpc.getDefragmentMethod().getFullMethodName());
   }
 
+  /**
+   * Returns whether a call streams responses, each of which needs the permissions of the request. A
+   * holder is notified of the loss of its lock regardless of permissions.
+   */
+  static boolean checksEachResponse(MethodDescriptor<?, ?> method, Rule rule) {
+    return rule.kind() == Kind.READ
+        && !method.getType().serverSendsOneMessage()
+        && !method.getFullMethodName().equals(LocksGrpc.getFollowMethod().getFullMethodName());
+  }
+
   /** Returns the rule of a call by its full name. */
   @Nullable Rule named(String fullMethodName) {
     return rules.get(fullMethodName);

@@ -183,6 +183,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
       ElectionObserver begun = new ElectionObserver(keys, name, this);
       observation = begun;
       stream.setOnCancelHandler(this::end);
+      stream.setOnCloseHandler(this::end);
       stream.setOnReadyHandler(this::sendUnsent);
       openCalls.add(this, RequireLeader.isRequired());
       begun.begin();

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Status.Code;
 import io.leasehold.api.authpb.Permission;
 import io.leasehold.api.authpb.UserAddOptions;
@@ -41,6 +42,7 @@ import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.v1.RenewalsGrpc;
+import io.leasehold.server.fake.ClientStream;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.RenewBatchClient;
 import io.leasehold.server.fake.TestCluster;
@@ -51,6 +53,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that no call can read, write, watch or reveal a key without permission.
@@ -109,6 +113,17 @@ final class CallPermissionsTest {
         () -> keys(forger).range(rangeRequest("a/x").build()),
         Code.UNAUTHENTICATED,
         "etcdserver: invalid auth token");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Bearer ", "bearer "})
+  void tokenMayFollowBearer(String scheme) {
+    Channel bearer =
+        ClientInterceptors.intercept(
+            cluster.channel("n1"),
+            ClientStream.header("authorization", scheme + users.token("ann", "n1")));
+    assertThat(KeepAliveClient.open(bearer).renew(grant(bearer, 0, 60).getID())).isEqualTo(60);
+    assertDenied(() -> keys(bearer).range(rangeRequest("b/secret").build()));
   }
 
   @Test
