@@ -59,8 +59,13 @@ public final class WalFiles {
   public void recover() throws IOException {
     boolean mayBePreallocated = Files.exists(marker);
     List<Records> scanned = new ArrayList<>();
-    for (Path file : oldestFirst()) {
-      scanned.add(WalScanner.scan(file, mayBePreallocated));
+    List<Path> files = oldestFirst();
+    for (Path file : files) {
+      try {
+        scanned.add(WalScanner.scan(file, mayBePreallocated));
+      } catch (WalScanner.CorruptionException e) {
+        throw file.equals(files.get(files.size() - 1)) ? e : mayBeLeftOver(file, e);
+      }
     }
     verifyNoGaps(scanned);
     for (Records records : scanned) {
@@ -87,13 +92,22 @@ public final class WalFiles {
       if (newer != null
           && older.end() < older.size()
           && older.nextSequence() < newer.firstSequence()) {
-        throw WalScanner.corruption(
-            older.file(), older.end(), "records are missing before " + newer.file().getFileName());
+        String gap = "records are missing before " + newer.file().getFileName();
+        throw mayBeLeftOver(
+            older.file(), new WalScanner.CorruptionException(older.file(), older.end(), gap));
       }
       if (older.end() > 0) {
         newer = older;
       }
     }
+  }
+
+  /** A copy of a running member can have a file that the member has completed and deleted since. */
+  private static IOException mayBeLeftOver(Path older, IOException damage) {
+    return new IOException(
+        "%s. If this directory was copied in several passes, %s may be left over from an earlier pass: stop the original member, and copy again with rsync --delete"
+            .formatted(damage.getMessage(), older.getFileName()),
+        damage);
   }
 
   /** Persists the marker, which allows preallocation. Call once the database is open. */

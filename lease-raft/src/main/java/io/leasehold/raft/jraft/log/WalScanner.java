@@ -77,8 +77,13 @@ final class WalScanner {
     }
   }
 
-  static IOException corruption(Path file, long position, String reason) {
-    return new IOException(file + ": corruption at byte " + position + ": " + reason);
+  /** Reports damage that no crash explains. */
+  static final class CorruptionException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    CorruptionException(Path file, long position, String reason) {
+      super(file + ": corruption at byte " + position + ": " + reason);
+    }
   }
 
   private static long findDataEnd(WalBlock block, long size) throws IOException {
@@ -104,7 +109,7 @@ final class WalScanner {
         break;
       }
       if (block.startsRecord(fragment) == isInRecord) {
-        throw corruption(path, position, "a part of a record is missing");
+        throw new CorruptionException(path, position, "a part of a record is missing");
       }
       block.copyPayload(fragment, batch);
       isInRecord = !block.endsRecord(fragment);
@@ -126,24 +131,24 @@ final class WalScanner {
     int fragment = block.load(position);
     long blockStart = position - fragment;
     if (block.hasWrongLength(fragment)) {
-      throw corruption(path, position, "a record has a wrong length");
+      throw new CorruptionException(path, position, "a record has a wrong length");
     }
     if (position + WalBlock.HEADER_BYTES > size
         || (block.hasValidHeader(fragment) && blockStart + block.end(fragment) > size)) {
       return false;
     }
     if (!mayBePreallocated || !looksTorn(blockStart, fragment)) {
-      throw corruption(path, position, "checksum mismatch");
+      throw new CorruptionException(path, position, "checksum mismatch");
     }
     if (hasLaterRecord(position)) {
-      throw corruption(path, position, "a damaged record is followed by later writes");
+      throw new CorruptionException(path, position, "a damaged record is followed by later writes");
     }
     OptionalInt bit = block.wrongBit(block.load(position));
     if (bit.isEmpty()) {
       return false;
     }
     if (!mayBeUnwritten(blockStart, fragment, bit.getAsInt() / Byte.SIZE)) {
-      throw corruption(path, position, "checksum mismatch in a single bit");
+      throw new CorruptionException(path, position, "checksum mismatch in a single bit");
     }
     // The bit was either never written or flipped later. Keeping the record is safe in both cases.
     LOG.warn("{}: restoring a missing bit of the record at byte {}", path, recordsEnd);

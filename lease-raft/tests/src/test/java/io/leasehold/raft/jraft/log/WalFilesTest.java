@@ -216,6 +216,7 @@ class WalFilesTest {
     Path newer = crashed.resolve("1000000.log");
     Files.write(newer, Arrays.copyOfRange(image(), second, third + SECTOR));
     assertRejected(zero(image(), first, third));
+    assertThatThrownBy(files::recover).hasMessageContaining("999999.log may be left over");
 
     // The second round finds what a crash between the two truncations leaves.
     for (int round = 0; round < 2; round++) {
@@ -224,6 +225,17 @@ class WalFilesTest {
       assertThat(copy).hasSize(second);
       assertThat(newer).hasSize(third - second);
     }
+  }
+
+  @Test
+  void onlyAnOlderFileIsSuspectedOfBeingLeftOverFromACopy() throws Exception {
+    put(text(700));
+    put(text(700));
+    assertRejected(zero(image(), SECTOR, 2 * SECTOR));
+    assertThatThrownBy(files::recover).hasMessageNotContaining("rsync");
+    Files.createFile(crashed.resolve("1000000.log"));
+    assertThatThrownBy(files::recover)
+        .hasMessageContainingAll("999999.log may be left over", "rsync --delete");
   }
 
   /** Scans without truncating, which would cost a sync for each case. */
