@@ -74,6 +74,7 @@ public final class LeaseholdServer implements AutoCloseable {
   private final ClientPort clientPort;
   private final AdminPort adminPort;
   private final Pages operatorPages;
+  private final LeadershipNotifier notifier;
   private final CountDownLatch isReady = new CountDownLatch(1);
   private final AtomicBoolean isStopping = new AtomicBoolean();
 
@@ -103,23 +104,33 @@ public final class LeaseholdServer implements AutoCloseable {
     ServerTransportLogs.quieten();
     StartupPages operatorPages = new StartupPages();
     AdminPort adminPort = new AdminPort(operatorPages, tls.metrics(), environment.clock());
-    LeaseholdServer server;
-    try (AdminPort probes = AdminPort.forProbes(operatorPages, tls.client(), environment.clock())) {
-      listen(probes, clientAddresses, "--listen-client-urls", config.clientPort().listenUrls());
-      listenForMetrics(adminPort, adminAddresses, config.metricsPort());
-      server =
-          new LeaseholdServer(
-              config, starter, environment, fatal, tls, clientAddresses, adminPort, operatorPages);
-    } catch (StartException | RuntimeException e) {
-      adminPort.close();
-      tls.close();
-      throw e;
-    }
+    LeaseholdServer server = null;
     try {
+      try (AdminPort probes =
+          AdminPort.forProbes(operatorPages, tls.client(), environment.clock())) {
+        listen(probes, clientAddresses, "--listen-client-urls", config.clientPort().listenUrls());
+        listenForMetrics(adminPort, adminAddresses, config.metricsPort());
+        server =
+            new LeaseholdServer(
+                config,
+                starter,
+                environment,
+                fatal,
+                tls,
+                clientAddresses,
+                adminPort,
+                operatorPages);
+        server.startServices();
+      }
       server.open(operatorPages);
       return server;
     } catch (StartException | RuntimeException e) {
-      server.halt();
+      if (server == null) {
+        adminPort.close();
+        tls.close();
+      } else {
+        server.halt();
+      }
       throw e;
     }
   }
@@ -227,6 +238,10 @@ public final class LeaseholdServer implements AutoCloseable {
       threads.close();
       throw e;
     }
+    this.notifier =
+        new LeadershipNotifier(
+            engine.replica().log()::leadership,
+            List.of(services::leadershipChanged, this::updateServing));
     TlsGauges.register(registry, "client", tls.client());
     TlsGauges.register(registry, "metrics", tls.metrics());
     TlsGauges.register(registry, "peer", engine.peerTls());
@@ -258,20 +273,21 @@ public final class LeaseholdServer implements AutoCloseable {
     };
   }
 
-  private void open(StartupPages adminPages) throws StartException {
-    Replica replica = engine.replica();
-    LeadershipNotifier notifier =
-        new LeadershipNotifier(
-            replica.log()::leadership, List.of(services::leadershipChanged, this::updateServing));
-    replica.log().onLeadershipChange(leadership -> notifier.changed());
+  private void startServices() throws StartException {
+    engine.replica().log().onLeadershipChange(leadership -> notifier.changed());
     services.start(notifier::changed);
+    // The services must know the leader before a change can be sent to it.
+    notifier.changed();
+    services.applyRootPassword();
+  }
+
+  private void open(StartupPages adminPages) throws StartException {
     try {
       clientPort.start();
     } catch (IOException e) {
       throw cannotListen("--listen-client-urls", config.clientPort().listenUrls(), e);
     }
     adminPages.started(operatorPages);
-    notifier.changed();
     int port = clientPort.port(); // a member that stops meanwhile has none
     services.whenCaughtUp(() -> notifier.serves(leader -> logReady(leader, port)));
   }

@@ -140,6 +140,11 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /** Returns the name of the member that a directory belongs to. */
+  public static String memberNameIn(Path dir) throws IOException {
+    return IdentityFile.read(dir).name();
+  }
+
   /** Opens the directory of any member that has run before, even if it has lost files. */
   public static DataDirectory reopen(Path dir) throws DataDirectoryException {
     Path root = dir.toAbsolutePath().normalize();

@@ -4,6 +4,7 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.core.time.RandomSource;
+import io.leasehold.server.config.RootPassword;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -21,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * often as they like. Any change of the user's password invalidates the cache entry.
  */
 final class Passwords {
-  /** The longest password that bcrypt takes, in bytes of UTF-8. */
-  static final int BYTES_MAX = 72;
+  static final int BYTES_MAX = RootPassword.BYTES_MAX;
 
   private static final long RECOGNISED_NANOS = TimeUnit.MINUTES.toNanos(10);
   private static final int RECOGNISED_MAX = 100_000;
@@ -85,9 +85,12 @@ final class Passwords {
    * @param overloaded called instead when the queue is full
    */
   void hash(String password, Consumer<String> hashed, Runnable overloaded) {
-    run(
-        () -> hashed.accept(new String(hashOf(bytes(password)), StandardCharsets.UTF_8)),
-        overloaded);
+    run(() -> hashed.accept(hashNow(password)), overloaded);
+  }
+
+  /** Hashes a password on the calling thread. */
+  String hashNow(String password) {
+    return new String(hashOf(bytes(password)), StandardCharsets.UTF_8);
   }
 
   private byte[] hashOf(byte[] password) {

@@ -1,10 +1,12 @@
 package io.leasehold.server.config;
 
 import io.leasehold.server.config.Settings.Setting;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,8 +15,8 @@ import java.util.stream.Stream;
 
 /** Parses the URLs of a member and the list of its cluster, and checks that they agree. */
 final class AddressReader {
-  static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
-  static final String NAME_ADVICE = "use up to 63 letters, digits, dots, dashes and underscores";
+  static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,511}");
+  static final String NAME_ADVICE = "use up to 512 letters, digits, dots, dashes and underscores";
 
   /**
    * The URLs of a member.
@@ -57,6 +59,15 @@ final class AddressReader {
     HttpUrl listenPeer = listenPeer(listenPeers, advertisedPeer);
     checkPeerPort(listenPeers, listenPeer, advertisedPeers);
     SortedMap<String, HttpUrl> members = members(advertisedPeers, hasRun);
+    if (isComplete && listenPeer.port() == 0 && members.size() == 1 && !isJoining()) {
+      // A member also connects to its own peer URL, so that URL needs the real port.
+      int port = freePort(listenPeer);
+      listenPeer = listenPeer.withPort(port);
+      advertisedPeer = advertisedPeer.withPort(port);
+      members.replaceAll((member, url) -> url.withPort(port));
+    } else if (isComplete) {
+      refusePortZero(listenPeer, members);
+    }
 
     List<HttpUrl> listenClient =
         atLeastOne(Option.LISTEN_CLIENT_URLS, defaults(Option.LISTEN_CLIENT_URLS));
@@ -121,9 +132,6 @@ final class AddressReader {
           advertiseSetting.complaint(
               "only one peer URL is supported", "using " + advertised.get(0)));
     }
-    if (listen.port() == 0) {
-      error(listenSetting.wrong("has port 0", "specify the port that other members connect to"));
-    }
     if (advertised.get(0).isWildcard()) {
       error(notConnectable(advertiseSetting, advertised.get(0)));
     } else if (settings.get(Option.LISTEN_PEER_URLS) == null && !advertised.get(0).equals(listen)) {
@@ -185,14 +193,9 @@ final class AddressReader {
     Setting setting = settings.get(Option.INITIAL_CLUSTER);
     try {
       if (setting == null) {
-        if (isComplete && advertisedPeer.port() == 0) {
-          throw portZero(settings.given(Option.INITIAL_ADVERTISE_PEER_URLS), advertisedPeer);
-        }
         return alone;
       }
-      boolean isJoining =
-          settings.given(Option.INITIAL_CLUSTER_STATE).value().equalsIgnoreCase("existing");
-      SortedMap<String, HttpUrl> members = list(setting, advertisedPeers.size() > 1, isJoining);
+      SortedMap<String, HttpUrl> members = list(setting, advertisedPeers.size() > 1, isJoining());
       if (!isComplete) {
         return alone;
       }
@@ -256,9 +259,6 @@ final class AddressReader {
       if (!addresses.add(url.address())) {
         throw setting.wrong("two members have " + url, "give each its own URL");
       }
-      if (url.port() == 0) {
-        throw portZero(setting, url);
-      }
     }
     Setting advertised = settings.get(Option.INITIAL_ADVERTISE_PEER_URLS);
     if (advertised != null && !own.equals(advertisedPeer)) {
@@ -268,8 +268,36 @@ final class AddressReader {
     }
   }
 
-  private static ConfigurationException portZero(Setting setting, HttpUrl url) {
-    return setting.wrong(url + " has port 0", "specify the port that other members connect to");
+  private boolean isJoining() {
+    return settings.given(Option.INITIAL_CLUSTER_STATE).value().equalsIgnoreCase("existing");
+  }
+
+  private int freePort(HttpUrl listen) {
+    try {
+      return FreePort.reserve(listen.host());
+    } catch (IOException e) {
+      error(
+          settings
+              .given(Option.LISTEN_PEER_URLS)
+              .wrong("cannot listen: " + e.getMessage(), "specify an address of this machine"));
+      return 0;
+    }
+  }
+
+  private void refusePortZero(HttpUrl listen, Map<String, HttpUrl> members) {
+    String advice = "specify the port that other members connect to";
+    if (listen.port() == 0) {
+      error(settings.given(Option.LISTEN_PEER_URLS).wrong("has port 0", advice));
+      return;
+    }
+    Setting source =
+        Objects.requireNonNullElse(
+            settings.get(Option.INITIAL_CLUSTER),
+            settings.given(Option.INITIAL_ADVERTISE_PEER_URLS));
+    members.values().stream()
+        .filter(url -> url.port() == 0)
+        .findFirst()
+        .ifPresent(url -> error(source.wrong(url + " has port 0", advice)));
   }
 
   private static ConfigurationException notConnectable(Setting setting, HttpUrl url) {

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the command-line options for authentication and the audit log. The options on tokens are
@@ -41,7 +42,7 @@ final class AuthReader {
     this.report = report;
   }
 
-  AuthSettings read() {
+  AuthSettings read(Map<String, String> environment) {
     long ttlSeconds = values.seconds(Option.AUTH_TOKEN_TTL, 0, Integer.MAX_VALUE);
     long ttlMillis =
         TimeUnit.SECONDS.toMillis(
@@ -53,9 +54,19 @@ final class AuthReader {
             values
                 .oneOf(Option.CLIENT_CERT_USER, "cn", "dns", "email", "uri")
                 .toUpperCase(Locale.ROOT)),
+        rootPassword(environment),
         values.file(Option.AUDIT_LOG),
         values.bytes(Option.AUDIT_LOG_MAX_BYTES, AUDIT_FILE_BYTES_MIN, Long.MAX_VALUE),
         (int) values.number(Option.AUDIT_LOG_FILES, 1, AUDIT_FILES_MAX));
+  }
+
+  private @Nullable RootPassword rootPassword(Map<String, String> environment) {
+    try {
+      return RootPassword.of(environment);
+    } catch (ConfigurationException e) {
+      report.error(e);
+      return null;
+    }
   }
 
   private TokenSettings tokens(long ttlMillis) throws ConfigurationException {
@@ -94,6 +105,11 @@ final class AuthReader {
     if (method != null && !METHODS.contains(method.toUpperCase(Locale.ROOT))) {
       throw setting.wrong(
           "unknown sign-method " + method, "use one of " + String.join(", ", METHODS));
+    }
+    if (hasIssuer && given.getOrDefault("audience", "").isEmpty()) {
+      throw setting.wrong(
+          "has no audience, so tokens that were issued for other services would be accepted",
+          "add audience=NAME with the aud claim of the tokens for this cluster");
     }
     String ttl = given.get("ttl");
     OptionalLong ttlGiven = ttl == null ? OptionalLong.of(ttlMillis) : Quantities.millis(ttl);

@@ -8,6 +8,7 @@ import io.leasehold.server.config.Settings.Setting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ final class ConfigurationReader {
     this.values = new Values(settings, report);
   }
 
-  ServerConfig read() {
+  ServerConfig read(Map<String, String> environment) {
     String name = name();
     DataLocation data =
         report.read(
@@ -68,6 +69,7 @@ final class ConfigurationReader {
     return new ServerConfig(
         name,
         data,
+        settings.ambiguousValues(),
         etcdWalDirectory(),
         cluster(urls),
         engine,
@@ -77,7 +79,7 @@ final class ConfigurationReader {
         metricsPort(urls),
         browsers(urls),
         new TlsReader(settings, report, name, data).read(urls),
-        new AuthReader(settings, report).read(),
+        new AuthReader(settings, report).read(environment),
         log());
   }
 

@@ -40,6 +40,9 @@ public record DataLocation(Path directory, @Nullable Path etcdDirectory) {
         throw given.wrong("is empty", "specify a directory");
       }
       Path named = Path.of(given.value());
+      if (named.startsWith("~") && !Files.exists(named)) {
+        throw given.wrong("only a shell expands ~", "specify the directory's full path");
+      }
       Path etcd = holdsEtcd(named) ? named : null;
       Path inside = named.resolve(INSIDE_ETCD);
       boolean isInside = !hasRun(named) && (etcd != null || Files.isDirectory(inside));

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the settings of etcd 3.5 and 3.6 that are no {@link Option}, in groups that share a reason.
- * A member accepts most of them with a warning, and refuses those that are unsafe to ignore.
+ * Lists the settings of etcd that are no {@link Option}, in groups that share a reason. A member
+ * accepts most of them with a warning, and refuses those that are unsafe to ignore.
  */
 enum EtcdFlag {
   FORCE_NEW_CLUSTER(
@@ -71,7 +71,8 @@ enum EtcdFlag {
       "*peer-skip-client-san-verification?"),
   LOGGING(
       "the log goes to standard error; see --log-level and --log-format",
-      "logger log-outputs enable-log-rotation? log-rotation-config-json"),
+      "logger log-outputs enable-log-rotation? log-rotation-config-json debug? log-package-levels"
+          + " log-output"),
   SLOW_REQUESTS(
       "slow requests appear in the metrics, not in the log",
       "*warning-apply-duration *warning-unary-request-duration"),

@@ -30,7 +30,7 @@ public enum Option {
       "listen-peer-urls",
       "URL",
       "http://localhost:2380",
-      "URL on which this member serves other members."),
+      "URL on which this member serves other members. In a cluster of one, port 0 selects a free port."),
   INITIAL_ADVERTISE_PEER_URLS(
       "initial-advertise-peer-urls",
       "URL",
@@ -245,7 +245,8 @@ public enum Option {
       "peer-cert-allowed-cn",
       "NAME,...",
       "",
-      "If set, peer certificates must have one of these common names."),
+      "If set, peer certificates must have one of these common names. Without this list or"
+          + " peer-cert-allowed-hostname, they must allow server authentication."),
   PEER_CERT_ALLOWED_HOSTNAME(
       "peer-cert-allowed-hostname",
       "HOST,...",

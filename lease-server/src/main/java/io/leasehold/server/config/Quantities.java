@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 /** Parses the numbers, sizes and durations in option values, such as 512MB or 1m30s. */
 final class Quantities {
 
-  /** YAML and Helm write large numbers with an exponent. */
+  /** YAML and Helm write large numbers with a fraction or an exponent. */
   private static final Pattern DECIMAL =
-      Pattern.compile("-?\\d{1,19}(\\.\\d{1,19})?[eE]\\+?\\d{1,2}");
+      Pattern.compile("-?\\d{1,19}(\\.\\d{1,19})?([eE]\\+?\\d{1,2})?");
 
   private static final Pattern SIZE = Pattern.compile("(-?\\d{1,18})\\s*(?:([kmgt])i?)?b?");
   private static final String SIZE_UNITS = "kmgt";

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ServerConfig(
     String name,
     DataLocation data,
+    List<AmbiguousValue> ambiguousValues,
     @Nullable Path etcdWalDirectory,
     ClusterSettings cluster,
     EngineSettings engine,
@@ -55,7 +56,7 @@ public record ServerConfig(
   public static ServerConfig read(
       List<String> arguments, Map<String, String> environment, SettingsReport report) {
     Settings settings = Settings.of(arguments, environment, report);
-    ServerConfig config = new ConfigurationReader(settings, report).read();
+    ServerConfig config = new ConfigurationReader(settings, report).read(environment);
     settings.reportChanged(report);
     return config;
   }

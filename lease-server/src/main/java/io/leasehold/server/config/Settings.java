@@ -48,6 +48,7 @@ final class Settings {
   }
 
   private final Set<Option> parsedAsDefault = EnumSet.noneOf(Option.class);
+  private final List<AmbiguousValue> ambiguous = new ArrayList<>();
   private final Map<String, Setting> settings;
 
   private Settings(List<Map<String, Setting>> weakestFirst) {
@@ -65,19 +66,24 @@ final class Settings {
     boolean isOnlySource = flags.size() + own.size() + etcd.size() == 1;
     String fileFlag = Option.CONFIG_FILE.flag();
     Setting ownFile = flags.getOrDefault(fileFlag, own.get(fileFlag));
-    Map<String, Setting> file = SettingsFile.read(ownFile, isOnlySource, report);
-    Settings former = new Settings(List.of(file, defaults, own, flags));
+    SettingsFile.Content file = SettingsFile.read(ownFile, isOnlySource, report);
+    Settings former = new Settings(List.of(file.settings(), defaults, own, flags));
 
     SettingsReport ofEtcdFile = new SettingsReport();
-    Map<String, Setting> etcdFile =
+    SettingsFile.Content etcdFile =
         SettingsFile.read(ownFile == null ? etcd.get(fileFlag) : null, isOnlySource, ofEtcdFile);
     Map<String, Setting> fallback = new LinkedHashMap<>(defaults);
     String listen = Option.LISTEN_PEER_URLS.flag();
-    if (!former.location().hasRun() && (etcd.containsKey(listen) || etcdFile.containsKey(listen))) {
+    if (!former.location().hasRun()
+        && (etcd.containsKey(listen) || etcdFile.settings().containsKey(listen))) {
       // The image's default of localhost would replace the address at which etcd listened.
       fallback.remove(Option.INITIAL_ADVERTISE_PEER_URLS.flag());
     }
-    Settings current = new Settings(List.of(fallback, etcd, etcdFile, file, own, flags));
+    // At most one of the two files is read.
+    SettingsFile.Content read = ownFile == null ? etcdFile : file;
+    Settings current = new Settings(List.of(fallback, etcd, read.settings(), own, flags));
+    current.noteAmbiguousValues(
+        new Settings(List.of(fallback, etcd, read.settings(), read.otherReading(), own, flags)));
     List<String> changes = current.originsThatDifferFrom(former);
     DataLocation formerData = former.location();
     if (!changes.isEmpty()
@@ -103,6 +109,20 @@ final class Settings {
     report.addAll(ofEtcdFile);
     current.reportUseOf(etcd, report);
     return current;
+  }
+
+  private void noteAmbiguousValues(Settings otherReading) {
+    DataLocation data = otherReading.location();
+    for (Option option : AmbiguousValue.OPTIONS) {
+      Setting other = otherReading.given(option);
+      if (data.hasRun() && !other.value().equals(given(option).value())) {
+        ambiguous.add(new AmbiguousValue(option, other.origin(), other.value(), data.directory()));
+      }
+    }
+  }
+
+  List<AmbiguousValue> ambiguousValues() {
+    return List.copyOf(ambiguous);
   }
 
   private List<String> originsThatDifferFrom(Settings other) {

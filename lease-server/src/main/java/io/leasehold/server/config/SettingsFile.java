@@ -21,6 +21,8 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.schema.JsonSchema;
+import org.snakeyaml.engine.v2.schema.Schema;
 
 /** Reads the YAML file of a member, or that of etcd, whose TLS settings are in sections. */
 final class SettingsFile {
@@ -40,9 +42,17 @@ final class SettingsFile {
   private static final Map<String, String> KEYS_WITHOUT_FLAG =
       Map.of("discovery-config", "discovery-endpoints", "grpc-additional-server-options", "config");
 
+  /**
+   * The settings of a file by their main names.
+   *
+   * @param otherReading the options of {@link AmbiguousValue} as YAML's JSON schema reads them
+   */
+  record Content(Map<String, Setting> settings, Map<String, Setting> otherReading) {}
+
   private final Setting file;
   private final SettingsReport report;
   private final Map<String, Setting> found = new LinkedHashMap<>();
+  private final Map<String, Setting> otherReading = new LinkedHashMap<>();
 
   /** Follows a syntax error, whose cause may be invisible. */
   private String hint = "";
@@ -67,14 +77,13 @@ final class SettingsFile {
   }
 
   /**
-   * Returns the settings by their main names; none if no file is named.
+   * Returns the settings; none if no file is named.
    *
    * @param isOnlySource whether the member has no settings besides the file
    */
-  static Map<String, Setting> read(
-      @Nullable Setting file, boolean isOnlySource, SettingsReport report) {
+  static Content read(@Nullable Setting file, boolean isOnlySource, SettingsReport report) {
     if (file == null || file.value().isEmpty()) {
-      return Map.of();
+      return new Content(Map.of(), Map.of());
     }
     SettingsFile reader = new SettingsFile(file, report);
     try {
@@ -99,7 +108,7 @@ final class SettingsFile {
     } catch (IOException | InvalidPathException e) {
       reader.error("cannot be read (" + e.getMessage() + "); check the path");
     }
-    return reader.found;
+    return new Content(reader.found, reader.otherReading);
   }
 
   private void read(boolean isOnlySource) throws IOException {
@@ -112,15 +121,35 @@ final class SettingsFile {
     if (text.indexOf('\u00a0') >= 0) {
       hint = "; the file contains non-breaking spaces, as text copied from a web page may";
     }
-    Object root =
-        new Load(LoadSettings.builder().setAllowDuplicateKeys(false).build()).loadFromString(text);
+    Object root = load(text, new TextSchema());
     if (root instanceof Map<?, ?> entries) {
       entries.forEach((key, value) -> entry(String.valueOf(key), value));
+      readAmbiguousValues(text);
     } else if (root != null) {
       error("not a configuration file; use one KEY: VALUE per line");
     } else if (text.isBlank() || isOnlySource) {
       report.doubt(named() + ": the file is empty; check the path, or add the settings");
     }
+  }
+
+  private static @Nullable Object load(String text, Schema schema) {
+    return new Load(LoadSettings.builder().setSchema(schema).setAllowDuplicateKeys(false).build())
+        .loadFromString(text);
+  }
+
+  private void readAmbiguousValues(String text) {
+    if (load(text, new JsonSchema()) instanceof Map<?, ?> entries) {
+      for (Option option : AmbiguousValue.OPTIONS) {
+        String value = text(entries.get(option.flag()));
+        if (value != null && !value.isBlank()) {
+          otherReading.put(option.flag(), setting(option.flag(), value));
+        }
+      }
+    }
+  }
+
+  private Setting setting(String key, String value) {
+    return new Setting(value, key + " in " + file.value());
   }
 
   private static String decode(byte[] bytes) throws IOException {
@@ -173,12 +202,15 @@ final class SettingsFile {
     }
     entries.forEach(
         (key, value) -> {
-          String flag = flags.get(String.valueOf(key));
-          if (flag == null) {
+          // The samples of etcd 3.3, from which many files descend, have peer-client-cert-auth in a
+          // section, and ca-file without a value.
+          String written = String.valueOf(key);
+          String flag = flags.containsValue(written) ? written : flags.get(written);
+          if (flag != null) {
+            put(flag, name + "." + key, value);
+          } else if (value != null) {
             String known = flags.keySet().stream().sorted().collect(Collectors.joining(", "));
             error("unknown key " + name + "." + key + "; valid keys are " + known);
-          } else {
-            put(flag, name + "." + key, value);
           }
         });
   }
@@ -189,7 +221,7 @@ final class SettingsFile {
       error("key " + key + " has nested values; use one value, or a list");
       return;
     }
-    Setting setting = new Setting(text, key + " in " + file.value());
+    Setting setting = setting(key, text);
     // etcd's sample file lists many keys without a value.
     if (setting.value().isEmpty() && !flag.equals(Option.LISTEN_METRICS_URLS.flag())) {
       return;

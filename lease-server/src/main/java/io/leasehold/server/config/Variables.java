@@ -18,8 +18,6 @@ final class Variables {
   /** Other programs use the prefix ETCD_ too, so only a close match is taken for a typo. */
   private static final int TYPO_DISTANCE_MAX = 2;
 
-  private static final String BITNAMI_PASSWORD = "ETCD_ROOT_PASSWORD";
-
   private final SortedMap<String, String> environment;
 
   Variables(Map<String, String> environment) {
@@ -78,12 +76,8 @@ final class Variables {
           String flag = SettingNames.resolve(written);
           if (flag != null && isOfEtcd(flag)) {
             found.put(flag, setting);
-          } else if (name.startsWith(BITNAMI_PASSWORD)) {
-            report.warn(
-                name
-                    + " is a variable of Bitnami's image, and does not enable authentication here. Authentication stays off until you run"
-                    + " \"leasectl user add root\" and \"leasectl auth enable\"");
-          } else {
+          } else if (!name.equals(RootPassword.VARIABLE)
+              && !name.equals(RootPassword.FILE_VARIABLE)) {
             unknown.add(name + hint(written));
           }
         });

@@ -1,10 +1,13 @@
 package io.leasehold.server.process;
 
 import io.leasehold.raft.Exceptions;
+import io.leasehold.raft.directory.ClusterFile;
+import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.NativeLibraries;
 import io.leasehold.raft.time.SystemWallClock;
 import io.leasehold.server.auth.KeyFileException;
 import io.leasehold.server.auth.Tokens;
+import io.leasehold.server.config.AmbiguousValue;
 import io.leasehold.server.config.HttpUrl;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.wiring.RaftEngineStarter;
@@ -80,8 +83,30 @@ public final class StartCheck {
 
   /** Checks that the data directory is usable, and belongs to this member and its cluster. */
   public static List<String> data(ServerConfig config) {
+    List<String> misread =
+        config.ambiguousValues().stream()
+            .filter(StartCheck::wasReadOtherwise)
+            .map(AmbiguousValue::refusal)
+            .toList();
+    if (!misread.isEmpty()) {
+      return misread;
+    }
     String etcd = EtcdMigration.objection(config);
     return Stream.ofNullable(etcd != null ? etcd : RaftEngineStarter.objection(config)).toList();
+  }
+
+  private static boolean wasReadOtherwise(AmbiguousValue value) {
+    try {
+      return switch (value.option()) {
+        case NAME -> DataDirectory.memberNameIn(value.directory()).equals(value.otherReading());
+        case INITIAL_CLUSTER_TOKEN ->
+            ClusterFile.read(value.directory()).token().equals(value.otherReading());
+        default -> true;
+      };
+    } catch (IOException e) {
+      // Damaged data must not be passed over either.
+      return true;
+    }
   }
 
   /** Returns the certificates that have expired: a member starts with them, but cannot serve. */

@@ -9,6 +9,7 @@ import io.leasehold.raft.Replica;
 import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.admin.EtcdGauges;
 import io.leasehold.server.admin.MemberGauges;
+import io.leasehold.server.auth.AuthBootstrap;
 import io.leasehold.server.backup.BackupSender;
 import io.leasehold.server.call.AnswerLimiter;
 import io.leasehold.server.call.EtcdError;
@@ -21,6 +22,7 @@ import io.leasehold.server.cluster.MaintenanceService;
 import io.leasehold.server.cluster.MemberService;
 import io.leasehold.server.cluster.MoveLeaderHandler;
 import io.leasehold.server.config.HttpUrl;
+import io.leasehold.server.config.RootPassword;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.contact.ClientProbers;
 import io.leasehold.server.contact.LastRenewals;
@@ -299,6 +301,29 @@ public final class ClientServices implements ClientPort.Services {
     keys.start();
     var unused = threads.router.scheduleWithFixedDelay(answers::check, 1, 1, TimeUnit.SECONDS);
     auth.start(threads.spaceQuota);
+  }
+
+  /**
+   * Ensures that authentication is enabled if the settings have a root password. Call after {@link
+   * #start} and before clients are served. Blocks.
+   */
+  public void applyRootPassword() throws StartException {
+    RootPassword password = config.auth().rootPassword();
+    if (password == null) {
+      return;
+    }
+    try {
+      if (!new AuthBootstrap(
+              replica.state(), routing.router, environment, config.auth().bcryptCost())
+          .enable(password.text())) {
+        throw new StartException(
+            password.variable()
+                + ": the cluster is already in use without authentication, and enabling it now would cut off its clients; unset the variable, and enable authentication as docs/run/users.md describes");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StartException("interrupted while the member was starting");
+    }
   }
 
   public void leadershipChanged(Leadership leadership) {

@@ -94,6 +94,20 @@ final class MainTest {
         .isEqualTo("leasehold: --nmae: unknown option; did you mean --name?" + "\n");
   }
 
+  /** The directory is relative to the working directory, which only a process can choose. */
+  @Test
+  void dataInADirectoryNamedTildeIsNotLeftBehind() throws Exception {
+    Files.createFile(Files.createDirectory(directory.resolve("~")).resolve("started"));
+    Files.writeString(directory.resolve("f.yaml"), "data-dir: ~\n");
+    Process process =
+        new ProcessBuilder(command(List.of(), Main.class, "--config-file=f.yaml", "--check-config"))
+            .directory(directory.toFile())
+            .redirectError(directory.resolve("err").toFile())
+            .start();
+    assertThat(process.waitFor()).isEqualTo(2);
+    assertThat(errors()).contains("change the line to data-dir: \"~\"");
+  }
+
   /** Stops with an error of the given kind, whose line reads like a removal. */
   static final class Fail {
     static final String LINE = "key a was removed from the cluster for good";

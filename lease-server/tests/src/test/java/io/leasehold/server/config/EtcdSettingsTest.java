@@ -2,6 +2,12 @@ package io.leasehold.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.directory.ClusterFile;
+import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.directory.MemberIdentity;
+import io.leasehold.server.process.StartCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -367,11 +373,89 @@ final class EtcdSettingsTest {
   }
 
   @Test
-  void bitnamisPasswordWarnsThatAuthenticationStaysOff() {
-    var unused = valid("ETCD_ROOT_PASSWORD=secret ETCD_ROOT_PASSWORD_FILE=/run/secret");
-    assertThat(report.warnings())
-        .hasSize(2)
-        .allMatch(line -> line.contains("Authentication stays off") && !line.contains("secret"));
+  void bitnamisPasswordIsReadFromTheVariableOrItsFileAndNeverShown() throws IOException {
+    write("secret", "from file\r\n");
+    write("empty", "\n");
+    assertThat(valid("ETCD_ROOT_PASSWORD=").auth().rootPassword()).isNull();
+    ServerConfig config = valid("ETCD_ROOT_PASSWORD='hidden'");
+    assertThat(config.auth().rootPassword())
+        .isEqualTo(new RootPassword("ETCD_ROOT_PASSWORD", "'hidden'"));
+    assertThat(config.toString() + report.changed()).doesNotContain("'hidden'");
+    assertThat(report.warnings()).isEmpty();
+    assertThat(
+            valid("ETCD_ROOT_PASSWORD=x ETCD_ROOT_PASSWORD_FILE=DIR/secret").auth().rootPassword())
+        .isEqualTo(new RootPassword("ETCD_ROOT_PASSWORD_FILE", "from file"));
+    for (String wrong : List.of("_FILE=DIR/empty", "_FILE=DIR/missing", "=" + "z".repeat(73))) {
+      var unused = read("ETCD_ROOT_PASSWORD" + wrong);
+      assertThat(report.errors())
+          .singleElement()
+          .asString()
+          .startsWith("ETCD_ROOT_PASSWORD")
+          .doesNotContain("z".repeat(73));
+    }
+  }
+
+  @Test
+  void keysFromTheSamplesOfOlderEtcdsAreAccepted() throws IOException {
+    write(
+        "etcd.yaml",
+        """
+        debug: false
+        log-package-levels:
+        log-output: default
+        peer-transport-security:
+          ca-file:
+          peer-client-cert-auth: false
+        """);
+    var unused = valid("--config-file DIR/etcd.yaml");
+    assertThat(report.warnings()).hasSize(2);
+    write("etcd.yaml", "peer-transport-security: {ca-file: ca, peer-client-cert-auth: true}");
+    unused = read("--config-file DIR/etcd.yaml");
+    assertThat(report.errors()).as("no protection is dropped in silence").hasSize(2);
+  }
+
+  @Test
+  void valuesInTheFileAreReadAsWritten() throws IOException {
+    write(
+        "f.yaml",
+        """
+        name: 1.10
+        data-dir: ~
+        audit-log: Null
+        initial-cluster-token: 1234e5678
+        quota-backend-bytes: 100000000.0
+        """);
+    ServerConfig config = valid("--config-file DIR/f.yaml");
+    assertThat(config.dataDirectory()).isEqualTo(Path.of("1.10.leasehold"));
+    assertThat(config.auth().auditLog()).isNull();
+    assertThat(config.cluster().token()).isEqualTo("1234e5678");
+    assertThat(config.space().quotaBytes()).isEqualTo(100_000_000);
+  }
+
+  private void startMember(String folder, String name, String token) throws Exception {
+    ClusterIdentity cluster = ClusterIdentity.ofNew(token, Map.of(name, new PeerAddress("a", 1)));
+    try (DataDirectory data =
+        DataDirectory.open(directory.resolve(folder), name, cluster.id(), () -> 1)) {
+      ClusterFile.write(data.root(), MemberIdentity.ofInitialMember(cluster, name));
+      data.establish();
+      data.markStarted();
+    }
+  }
+
+  @Test
+  void dataUnderTheOtherReadingOfAValueIsRefusedWithTheEdit() throws Exception {
+    startMember("numbers", "1.1", "~");
+    startMember("text", "1.10", "leasehold");
+    write("f.yaml", "name: 1.10\ninitial-cluster-token: ~\n");
+    assertThat(StartCheck.data(valid("--config-file DIR/f.yaml --data-dir DIR/numbers")))
+        .satisfiesExactly(
+            line -> assertThat(line).endsWith("change the line to name: \"1.1\""),
+            line -> assertThat(line).endsWith("to initial-cluster-token: \"~\""));
+    assertThat(StartCheck.data(valid("--config-file DIR/f.yaml --data-dir DIR/text"))).isEmpty();
+
+    write("f.yaml", "name: \"1.1\"\ninitial-cluster-token: \"~\"\n");
+    ServerConfig edited = valid("--config-file DIR/f.yaml --data-dir DIR/numbers");
+    assertThat(StartCheck.data(edited)).isEmpty();
   }
 
   @Test

@@ -229,7 +229,7 @@ final class ServerConfigTest {
         "--zzzzzzzzz 1 | --zzzzzzzzz: unknown option; --help lists all options",
         "stray | stray: not an option; options begin with -- (see --help)",
         "--name | --name: has no value; use --name NAME",
-        "--name a/b | --name a/b: not a valid name; use up to 63 letters, digits, dots, dashes and"
+        "--name a/b | --name a/b: not a valid name; use up to 512 letters, digits, dots, dashes and"
             + " underscores",
         "--listen-client-urls nonsense | --listen-client-urls nonsense: is not an http URL; use http://HOST:PORT",
         "--listen-client-urls https://h:1 | https://h:1: TLS needs a certificate; set --cert-file"
@@ -240,7 +240,11 @@ final class ServerConfigTest {
             + " between 0 and 65535; use http://HOST:PORT",
         "--listen-client-urls http://h:1/x | --listen-client-urls http://h:1/x: has a path or"
             + " query; use http://HOST:PORT",
-        "--listen-peer-urls http://a:0 | --listen-peer-urls http://a:0: has port 0; specify the port that other members connect to",
+        "--listen-peer-urls http://a:0 --initial-cluster default=http://a:1,x=http://b:1 | --listen-peer-urls http://a:0: has port 0; specify the port that other members connect to",
+        "--listen-peer-urls http://a:0 --initial-cluster-state existing | --listen-peer-urls http://a:0: has port 0; specify the port that other members connect to",
+        "--initial-cluster default=http://a:0 | --initial-cluster default=http://a:0: http://a:0 has port 0; specify the port that other members connect to",
+        "--data-dir ~/data | --data-dir ~/data: only a shell expands ~; specify the directory's full path",
+        "--auth-token jwt,jwks=k | --auth-token jwt,jwks=k: has no audience, so tokens that were issued for other services would be accepted; add audience=NAME with the aud claim of the tokens for this cluster",
         "--listen-peer-urls http://0.0.0.0:2379 | --listen-peer-urls http://0.0.0.0:2379: the member also listens on http://localhost:2379; give each URL a port of its own",
         "--initial-cluster default=http://a:1,default=http://b:2 | --initial-cluster"
             + " default=http://a:1,default=http://b:2: two members are named default; give each its"
