@@ -11,23 +11,26 @@ import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Adds the user root and enables authentication in a cluster that no client has used yet. Several
- * members may do so at once, since each change takes effect only once. Blocks the starting thread.
+ * members may do so at once, since each change takes effect only once. Single-use; one step at a
+ * time, on any thread.
  */
 public final class AuthBootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(AuthBootstrap.class);
 
   private static final long EMPTY_REVISION = 1;
-  private static final long RETRY_MILLIS = 100;
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final ReplicatedState state;
   private final RequestRouter router;
   private final Environment environment;
   private final Passwords passwords;
+  private final CompletableFuture<Boolean> result = new CompletableFuture<>();
 
   /**
    * @param bcryptCost cost of the password's hash, as a power of two
@@ -42,26 +45,34 @@ public final class AuthBootstrap {
   }
 
   /**
-   * Waits until authentication is enabled, however long the cluster has no leader.
+   * Blocks until authentication is enabled, however long the cluster has no leader.
    *
    * @return false if the cluster is in use without authentication, which would cut its clients off
    */
-  public boolean enable(String rootPassword) throws InterruptedException {
-    while (!isEnabled()) {
-      // Read before the barrier: clients may follow another member's bootstrap at once.
-      boolean wasUsed = isUsed();
-      if (catchUp() && !isEnabled()) {
-        if (wasUsed) {
-          return false;
-        } else if (!isUsed()) {
-          propose(changes(rootPassword));
-        }
-      }
-      if (!isEnabled()) {
-        Thread.sleep(RETRY_MILLIS);
-      }
+  public boolean enable(String rootPassword) {
+    if (isEnabled()) {
+      return true;
     }
-    return true;
+    attempt(changes(rootPassword));
+    return result.join();
+  }
+
+  private void attempt(List<AuthChange> changes) {
+    Runnable retry = () -> router.later(() -> attempt(changes), RETRY_NANOS);
+    // Read before the barrier: clients may follow another member's bootstrap at once.
+    boolean wasUsed = isUsed();
+    router.readBarrier(
+        () -> {
+          if (isEnabled() || wasUsed) {
+            result.complete(isEnabled());
+          } else if (isUsed()) {
+            retry.run();
+          } else {
+            LOG.info("adding the user root, and enabling authentication");
+            propose(changes, retry);
+          }
+        },
+        failure -> retry.run());
   }
 
   private boolean isEnabled() {
@@ -70,12 +81,6 @@ public final class AuthBootstrap {
 
   private boolean isUsed() {
     return state.revision() > EMPTY_REVISION || state.leases().size() > 0;
-  }
-
-  private boolean catchUp() {
-    CompletableFuture<Boolean> isCurrent = new CompletableFuture<>();
-    router.readBarrier(() -> isCurrent.complete(true), failure -> isCurrent.complete(false));
-    return isCurrent.join();
   }
 
   private List<AuthChange> changes(String rootPassword) {
@@ -87,17 +92,15 @@ public final class AuthBootstrap {
   }
 
   /** Ignores the outcomes: a lost change leaves authentication off, and all are repeated. */
-  private void propose(List<AuthChange> changes) {
-    LOG.info("adding the user root, and enabling authentication");
-    for (AuthChange change : changes) {
-      CompletableFuture<Boolean> isApplied = new CompletableFuture<>();
-      router.propose(
-          Caller.UNKNOWN.identity(),
-          new Command.ChangeAuth(change),
-          Reply.of(outcome -> isApplied.complete(true), failure -> isApplied.complete(false)));
-      if (!isApplied.join()) {
-        return;
-      }
+  private void propose(List<AuthChange> changes, Runnable done) {
+    if (changes.isEmpty()) {
+      done.run();
+      return;
     }
+    router.propose(
+        Caller.UNKNOWN.identity(),
+        new Command.ChangeAuth(changes.get(0)),
+        Reply.of(
+            outcome -> propose(changes.subList(1, changes.size()), done), failure -> done.run()));
   }
 }

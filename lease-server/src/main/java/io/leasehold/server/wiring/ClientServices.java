@@ -312,17 +312,12 @@ public final class ClientServices implements ClientPort.Services {
     if (password == null) {
       return;
     }
-    try {
-      if (!new AuthBootstrap(
-              replica.state(), routing.router, environment, config.auth().bcryptCost())
-          .enable(password.text())) {
-        throw new StartException(
-            password.variable()
-                + ": the cluster is already in use without authentication, and enabling it now would cut off its clients; unset the variable, and enable authentication as docs/run/users.md describes");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new StartException("interrupted while the member was starting");
+    AuthBootstrap bootstrap =
+        new AuthBootstrap(replica.state(), routing.router, environment, config.auth().bcryptCost());
+    if (!bootstrap.enable(password.text())) {
+      throw new StartException(
+          password.variable()
+              + ": the cluster is already in use without authentication, and enabling it now would cut off its clients; unset the variable, and enable authentication as docs/run/users.md describes");
     }
   }
 
