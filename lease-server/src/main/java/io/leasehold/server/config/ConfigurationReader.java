@@ -10,6 +10,7 @@ import io.leasehold.server.config.Settings.Setting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class ConfigurationReader {
     this.values = new Values(settings, report);
   }
 
-  ServerConfig read() {
+  ServerConfig read(Map<String, String> environment) {
     String name = name();
     DataLocation data =
         report.read(
@@ -70,6 +71,7 @@ final class ConfigurationReader {
     return new ServerConfig(
         name,
         data,
+        settings.ambiguousValues(),
         etcdWalDirectory(),
         cluster(urls),
         engine,
@@ -79,7 +81,7 @@ final class ConfigurationReader {
         metricsPort(urls),
         browsers(urls),
         new TlsReader(settings, report, name, data).read(urls),
-        new AuthReader(settings, report).read(),
+        new AuthReader(settings, report).read(environment),
         log());
   }
 
