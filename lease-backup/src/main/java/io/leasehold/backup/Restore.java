@@ -18,6 +18,9 @@ import java.nio.file.Path;
 public final class Restore {
   private static final String SURVIVORS_BACKUP = "recovery.db";
 
+  /** A key may only look like a lock's, so a longer delay is the operator's decision. */
+  private static final Duration DEFAULT_DELAY_MAX = Duration.ofHours(1);
+
   private Restore() {}
 
   /**
@@ -112,7 +115,17 @@ public final class Restore {
     Duration delay = options.lockDelay();
     return new RestoreSettings(
         new RestoreMarker(backup.savedMillis(), options.bump()),
-        delay == null ? DefaultLockDelay.of(backup) : delay);
+        delay == null ? defaultDelay(backup) : delay);
+  }
+
+  private static Duration defaultDelay(BackupReader backup) throws IOException {
+    DefaultLockDelay delay = DefaultLockDelay.of(backup);
+    if (delay.key() != null && delay.duration().compareTo(DEFAULT_DELAY_MAX) > 0) {
+      throw new BackupException(
+          "the key %s looks like a lock's and has a TTL of %d seconds, so the cluster would grant no lock for that long; give the longest TTL of your locks, such as --lock-delay 60s"
+              .formatted(delay.key(), delay.duration().toSeconds()));
+    }
+    return delay.duration();
   }
 
   private static Result result(BackupReader backup, RestoreSettings settings, long nowMillis) {

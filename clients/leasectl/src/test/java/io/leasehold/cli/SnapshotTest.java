@@ -312,7 +312,7 @@ final class SnapshotTest {
   @Test
   void aRestoreSaysWhereRevisionsContinueAndForHowLongLocksAreDelayed() throws Exception {
     assertThat(restore("a").out())
-        .containsPattern("continue at about \\d(,\\d{3}){5}\\.")
+        .containsPattern("continue at about \\d{1,2}(,\\d{3}){4}\\.")
         .contains("no lock for its first 60 seconds", "leasectl lease revoke 726573746f726564");
     assertThat(restore("b", "--bump-revision=5000000000000000", "--lock-delay=5m").out())
         .contains("continue at about 5,000,000,000,000,012.", "its first 300 seconds");

@@ -13,7 +13,7 @@ public final class ClusterVersion {
   /** The version of a cluster that has not recorded one yet. */
   public static final int NONE = 0;
 
-  /** The version that a no-op sets, and that 0.6 gives a state restored from etcd. */
+  /** The version that a no-op sets, and that a state restored from etcd has at least. */
   public static final int FIRST = 1;
 
   /** From this version on, applying an entry records lease holders and events. */
@@ -27,6 +27,7 @@ public final class ClusterVersion {
 
   /**
    * From this version on, all kinds of lock share the queue of their name, and no other key does.
+   * A restore may delay locks.
    */
   public static final int ONE_QUEUE = 6;
 

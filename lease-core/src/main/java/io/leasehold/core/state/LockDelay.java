@@ -30,7 +30,7 @@ public final class LockDelay {
 
   private final LeaseTable leases;
 
-  LockDelay(LeaseTable leases) {
+  public LockDelay(LeaseTable leases) {
     this.leases = leases;
   }
 
@@ -45,7 +45,7 @@ public final class LockDelay {
     return leaseId == LEASE_ID && holder.userId() == OWNER;
   }
 
-  boolean isActive() {
+  public boolean isActive() {
     return lease() != null;
   }
 

@@ -20,8 +20,11 @@ public record RestoreMarker(long savedMillis, long bump) {
   /** The highest revision to continue from. Tokens stay below 2^53, which JavaScript can count. */
   public static final long REVISION_MAX = 8_000_000_000_000_000L;
 
-  /** A clock that shows a year after 2112 is wrong. */
-  private static final long CLOCK_MILLIS_MAX = (1L << 52) / 1000;
+  /** The start of 2026, from which the clock counts revisions. They have 14 digits until 2057. */
+  private static final long EPOCH_MILLIS = 1_767_225_600_000L;
+
+  /** A clock that shows a year after 2100 is wrong. */
+  private static final long CLOCK_MILLIS_MAX = 4_102_444_800_000L;
 
   public RestoreMarker {
     if (savedMillis < 0 || bump < 0) {
@@ -33,19 +36,23 @@ public record RestoreMarker(long savedMillis, long bump) {
   /**
    * Returns the revision from which the restored cluster continues.
    *
-   * <p>No cluster creates a million revisions a second, so the clock's microseconds exceed every
-   * token, also those that followed an earlier restore. That holds only as long as no restore
-   * overtakes the clock, so the large increase is left to a clock that is behind the backup.
+   * <p>The clock counts revisions faster than any cluster creates them, so it exceeds every token,
+   * also those that followed an earlier restore. That holds only as long as no restore overtakes
+   * the clock, so the large increase is left to a clock that is behind the backup.
+   *
+   * <p>Microseconds would be too large: lua-cjson, which APISIX uses, rounds numbers to 14 digits,
+   * and its watches would then miss events.
    *
    * @param savedRevision the one in the backup
    * @param nowMillis the wall-clock time
    */
   public long revisionAfter(long savedRevision, long nowMillis) {
-    long clock = Math.min(nowMillis, CLOCK_MILLIS_MAX) * 1000;
+    long millis = Math.min(nowMillis, CLOCK_MILLIS_MAX);
+    long clock = (millis - EPOCH_MILLIS) * (BUMP_PER_SECOND / 1000);
     if (bump > 0) {
       return Math.max(clock, savedRevision + bump);
     }
-    long ageSeconds = Math.max(0, Math.min(nowMillis, CLOCK_MILLIS_MAX) - savedMillis) / 1000 + 1;
+    long ageSeconds = Math.max(0, millis - savedMillis) / 1000 + 1;
     long reached = savedRevision + BUMP_PER_SECOND * ageSeconds;
     return nowMillis >= savedMillis && clock > reached ? clock : Math.max(clock, reached + BUMP_MIN);
   }

@@ -1,17 +1,21 @@
 package io.leasehold.core.state;
 
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import org.junit.jupiter.api.Test;
 
 class RestoreMarkerTest {
-  private static final long SAVED_MILLIS = 1_700_000_000_000L;
+  private static final long SAVED_MILLIS = 1_800_000_000_000L;
 
   @Test
-  void revisionsContinueAtTheClocksMicroseconds() {
+  void revisionsContinueAtTheClockAndKeep14Digits() {
     assertThat(new RestoreMarker(SAVED_MILLIS, 0).revisionAfter(500, SAVED_MILLIS + 9_500))
-        .isEqualTo(1_700_000_009_500_000L);
+        .isEqualTo(3_277_440_950_000L);
+    long in2057 = Instant.parse("2057-01-01T00:00:00Z").toEpochMilli();
+    assertThat(new RestoreMarker(SAVED_MILLIS, 0).revisionAfter(500, in2057))
+        .isLessThan(100_000_000_000_000L);
   }
 
   @Test
@@ -22,8 +26,8 @@ class RestoreMarkerTest {
         new RestoreMarker(SAVED_MILLIS + 20_000, 0)
             .revisionAfter(restored + 1_000, SAVED_MILLIS + 25_000);
 
-    assertThat(recovered).isGreaterThan(restored + 1_000_000);
-    assertThat(older.revisionAfter(500, SAVED_MILLIS + 30_000)).isGreaterThan(recovered + 1_000_000);
+    assertThat(recovered).isGreaterThan(restored + 100_000);
+    assertThat(older.revisionAfter(500, SAVED_MILLIS + 30_000)).isGreaterThan(recovered + 100_000);
   }
 
   @Test
@@ -43,7 +47,7 @@ class RestoreMarkerTest {
   @Test
   void anExplicitBumpCountsOnlyAboveTheClock() {
     assertThat(new RestoreMarker(SAVED_MILLIS, 7).revisionAfter(500, SAVED_MILLIS))
-        .isEqualTo(SAVED_MILLIS * 1000);
+        .isEqualTo(3_277_440_000_000L);
     assertThat(new RestoreMarker(SAVED_MILLIS, 7).revisionAfter(500, 0)).isEqualTo(507);
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.raft.join;
 
+import java.util.regex.Pattern;
 import java.util.Objects;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param answers the cluster of each peer that has data, by the peer's name
  */
 record ClusterPoll(String name, ClusterIdentity configured, Map<String, ClusterIdentity> answers) {
+  /** The defaults of a member, of the compose files, of the chart of 0.6, and of etcd's manual. */
+  private static final Pattern COMMON_TOKEN =
+      Pattern.compile(RaftMemberConfig.DEFAULT_TOKEN + "|compose|kubernetes|etcd-cluster.*");
 
   /** Returns why the member must wait, for its log; null if it may take the identity. */
   @Nullable String doubtAbout(MemberIdentity identity, PeerAddress ownAddress) {
@@ -35,16 +39,18 @@ record ClusterPoll(String name, ClusterIdentity configured, Map<String, ClusterI
     boolean isProven =
         beganWithOwnAddress(cluster)
             || identity.members().stream().anyMatch(one -> one.peerUrl().equals(ownAddress.url()))
-            || (hasOwnToken && !cluster.token().equals(RaftMemberConfig.DEFAULT_TOKEN))
-            || 2 * votesFor(cluster) > peers().size();
+            || (hasOwnToken && !COMMON_TOKEN.matcher(cluster.token()).matches())
+            || (votesFor(cluster) > 1 && 2 * votesFor(cluster) > peers().size());
     if (isProven) {
       return null;
     }
-    List<String> others =
-        peers().stream().filter(peer -> !cluster.equals(answers.get(peer))).toList();
     return String.format(
-        "cluster %016x has no member at %s, and %s did not answer for that cluster; check the addresses in --initial-cluster, and remove members that are gone for good",
-        cluster.id(), ownAddress, String.join(", ", others));
+        "cluster %016x has no member at %s, and only %s answered for that cluster; check the addresses in --initial-cluster. If they are right, announce this address: leasectl member update %s --peer-urls=%s",
+        cluster.id(),
+        ownAddress,
+        String.join(", ", peers().stream().filter(peer -> cluster.equals(answers.get(peer))).toList()),
+        name,
+        ownAddress.url());
   }
 
   private String disagreement() {

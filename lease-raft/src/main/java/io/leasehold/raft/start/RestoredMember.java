@@ -105,7 +105,7 @@ public record RestoredMember(
         directory.markStarted();
         // Written last: without an identity, the data belongs to no member.
         directory.establish();
-        directory.requireClusterVersion(ClusterVersion.NEWEST);
+        directory.requireClusterVersion(settings.clusterVersion(source.summary()));
         UnfinishedRestore.end(root);
       }
     } catch (IOException | DataDirectoryException | StateStoreException e) {

@@ -9,6 +9,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Limits failed password attempts per address and user, and per address overall. A client cannot
  * lock out a user at another address. Any thread.
+ *
+ * <p>A wrong password that is repeated counts once, since it is no new guess. While a password
+ * changes, all processes of a host send the same wrong one.
  */
 final class LoginAttemptLimiter {
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -31,6 +34,7 @@ final class LoginAttemptLimiter {
   private static final class Attempts {
     private long sinceNanos;
     private int wrong;
+    private long lastFingerprint;
   }
 
   private final NanoClock clock;
@@ -63,15 +67,24 @@ final class LoginAttemptLimiter {
     return known == null || clock.nanoTime() - known.sinceNanos >= WINDOW_NANOS ? 0 : known.wrong;
   }
 
-  /** Counts a wrong password. */
-  synchronized void wasWrong(String user, String address) {
-    String host = host(address);
-    count(Origin.of(host, user));
-    count(Origin.of(host, ""));
+  /** Returns whether a password is the last one that was wrong for this user and address. */
+  synchronized boolean isRepeated(String user, String address, long fingerprint) {
+    Origin origin = Origin.of(host(address), user);
+    Attempts known = attempts.get(origin);
+    return known != null && wrong(origin) > 0 && known.lastFingerprint == fingerprint;
+  }
+
+  /** Counts a wrong password, of which the fingerprint is a keyed hash. */
+  synchronized void wasWrong(String user, String address, long fingerprint) {
+    if (!isRepeated(user, address, fingerprint)) {
+      String host = host(address);
+      count(Origin.of(host, user), fingerprint);
+      count(Origin.of(host, ""), fingerprint);
+    }
   }
 
   @GuardedBy("this")
-  private void count(Origin origin) {
+  private void count(Origin origin, long fingerprint) {
     long nowNanos = clock.nanoTime();
     Attempts counted = attempts.computeIfAbsent(origin, unknown -> new Attempts());
     if (counted.wrong == 0 || nowNanos - counted.sinceNanos >= WINDOW_NANOS) {
@@ -79,6 +92,7 @@ final class LoginAttemptLimiter {
       counted.wrong = 0;
     }
     counted.wrong++;
+    counted.lastFingerprint = fingerprint;
   }
 
   /** Returns an address without its port, which changes with each connection. */

@@ -113,11 +113,14 @@ final class Passwords {
       String password,
       String address,
       Consumer<Verdict> verdict) {
-    byte[] mac = user == null ? secret : macOf(user, password);
+    byte[] mac = macOf(user == null ? "" : user.passwordHash(), password);
+    long fingerprint = ByteBuffer.wrap(mac).getLong();
     if (user != null && isRecognised(name, mac)) {
       verdict.accept(Verdict.RIGHT);
     } else if (!attempts.allows(name, address)) {
       verdict.accept(Verdict.TOO_MANY_WRONG);
+    } else if (attempts.isRepeated(name, address, fingerprint)) {
+      verdict.accept(Verdict.WRONG);
     } else {
       run(
           () -> {
@@ -129,7 +132,7 @@ final class Passwords {
             if (isRight) {
               recognise(name, mac);
             } else {
-              attempts.wasWrong(name, address);
+              attempts.wasWrong(name, address, fingerprint);
             }
             verdict.accept(isRight ? Verdict.RIGHT : Verdict.WRONG);
           },
@@ -160,8 +163,8 @@ final class Passwords {
   }
 
   /** Also covers the stored hash, so that a password change invalidates the cache entry. */
-  private byte[] macOf(User user, String password) {
-    byte[] stored = bytes(user.passwordHash());
+  private byte[] macOf(String storedHash, String password) {
+    byte[] stored = bytes(storedHash);
     byte[] given = bytes(password);
     return SimpleTokens.mac(
         secret,

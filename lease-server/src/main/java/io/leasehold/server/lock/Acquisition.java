@@ -1,5 +1,6 @@
 package io.leasehold.server.lock;
 
+import io.leasehold.core.state.LockDelay;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Status;
 import io.leasehold.api.v1.AcquireRequest;
@@ -31,7 +32,8 @@ final class Acquisition {
   private static final Logger LOG = LoggerFactory.getLogger(Acquisition.class);
 
   private static final String DELAYED =
-      "the cluster was restored, and grants no lock until former holders have had time to stop";
+      "the restored cluster grants no lock until former holders have had time to stop; for the time left, run: leasectl lease timetolive "
+          + Long.toHexString(LockDelay.LEASE_ID);
 
   private final LockContext context;
   private final Caller caller;

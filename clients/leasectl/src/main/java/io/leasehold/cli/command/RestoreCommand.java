@@ -46,7 +46,7 @@ final class RestoreCommand {
             Flag.number(
                 "bump-revision",
                 "0",
-                "least number to add to the revision, which by default continues at the clock's microseconds"),
+                "least number to add to the revision, which by default follows from the clock"),
             NewClusterStart.lockDelayFlag(),
             Flag.toggle("mark-compacted", "no effect: older revisions are always compacted"),
             Flag.toggle(

@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft.lead;
 
+import io.leasehold.core.state.LockDelay;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
@@ -203,6 +204,11 @@ public final class LessorLifecycle {
         term,
         Words.count(leases.size(), "lease"),
         tookNanos / 1_000_000);
+    if (new LockDelay(leases).isActive()) {
+      LOG.warn(
+          "after the restore, no lock is granted until the lease {} has expired or is revoked",
+          Long.toHexString(LockDelay.LEASE_ID));
+    }
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.leasehold.raft.storage.backup;
 
+import org.jspecify.annotations.Nullable;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.LockKey;
 import io.leasehold.core.state.LockDelay;
@@ -17,10 +19,22 @@ public final class DefaultLockDelay {
   private final Map<Long, Long> longTtlMillisByLease = new HashMap<>();
   private long millis = LockDelay.DEFAULT_MIN.toMillis();
 
+  private @Nullable ByteArray longestKey;
+
   private DefaultLockDelay() {}
 
-  /** Returns at least {@link LockDelay#DEFAULT_MIN}. Blocks. */
-  public static Duration of(StateSource backup) throws IOException {
+  /** Returns at least {@link LockDelay#DEFAULT_MIN}. */
+  public Duration duration() {
+    return Duration.ofMillis(millis);
+  }
+
+  /** Returns the key whose lease has that TTL; null if the delay has another cause. */
+  public @Nullable ByteArray key() {
+    return longestKey;
+  }
+
+  /** Blocks. */
+  public static DefaultLockDelay of(StateSource backup) throws IOException {
     DefaultLockDelay delay = new DefaultLockDelay();
     try {
       backup.forEachRecord(delay::readRecord);
@@ -30,7 +44,7 @@ public final class DefaultLockDelay {
     if (!delay.longTtlMillisByLease.isEmpty()) {
       backup.forEachChange(delay::readChange);
     }
-    return Duration.ofMillis(delay.millis);
+    return delay;
   }
 
   private void readRecord(byte[] key, byte[] value) {
@@ -55,6 +69,7 @@ public final class DefaultLockDelay {
       long ttlMillis = longTtlMillisByLease.getOrDefault(put.keyValue().leaseId(), 0L);
       if (ttlMillis > millis && LockKey.of(put.keyValue()) != null) {
         millis = ttlMillis;
+        longestKey = put.key();
       }
     }
   }

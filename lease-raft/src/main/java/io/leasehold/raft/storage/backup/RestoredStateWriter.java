@@ -77,7 +77,7 @@ public final class RestoredStateWriter {
       state.commit();
       state.completeKeys();
       state.delayLocks(settings.lockDelay(), source.summary().revision());
-      state.end(source.summary(), index, term);
+      state.end(source.summary(), settings, index, term);
       database.checkpoint(copy);
     } catch (DamagedValueException e) {
       throw new StateStoreException("the backup is damaged: it holds " + e.getMessage(), e);
@@ -181,10 +181,9 @@ public final class RestoredStateWriter {
   }
 
   /**
-   * There is no history: everything before the revision counts as compacted. The cluster version is
-   * the newest, since an earlier release would grant locks during the delay.
+   * There is no history: everything before the revision counts as compacted.
    */
-  private void end(StateSource.Summary summary, long index, long term) {
+  private void end(StateSource.Summary summary, RestoreSettings settings, long index, long term) {
     long revision = summary.revision();
     put(
         KeyCodec.numbersKey(),
@@ -192,7 +191,7 @@ public final class RestoredStateWriter {
     put(KeyCodec.purgedKey(), KeyCodec.purged(new Purged(revision, revision + 1, 0)));
     put(
         StateCodec.clusterVersionKey(),
-        StateCodec.clusterVersion(ClusterVersion.NEWEST));
+        StateCodec.clusterVersion(settings.clusterVersion(summary)));
     put(StateCodec.restorationKey(), StateCodec.restoration(restoration));
     put(StateCodec.appliedKey(), StateCodec.applied(index, term));
     commit();

@@ -42,10 +42,20 @@ class ClusterPollTest {
   @Test
   void oneAnswerSufficesOnlyWithItsOwnAddressOrAChosenToken() {
     assertThat(doubt("a", DEFAULT_TOKEN, THEIRS, Map.of("n1", THEIRS)))
-        .contains("no member at a3:2380, and n2 did not answer");
+        .contains("no member at a3:2380, and only n1 answered");
+    ClusterIdentity ofEtcd = ClusterIdentity.ofNew("etcd-cluster", members("b"));
+    assertThat(doubt("a", "etcd-cluster", ofEtcd, Map.of("n1", ofEtcd))).isNotNull();
     assertThat(doubt("a", DEFAULT_TOKEN, OURS, Map.of("n2", OURS))).isNull();
     ClusterIdentity chosen = ClusterIdentity.ofNew("chosen", members("a"));
     assertThat(doubt("moved", "chosen", chosen, Map.of("n1", THEIRS, "n2", chosen))).isNull();
+  }
+
+  @Test
+  void aSinglePeerIsNoMajority() {
+    ClusterIdentity configured = ClusterIdentity.ofNew(DEFAULT_TOKEN, members("a").headMap("n3"));
+    var poll = new ClusterPoll("n2", configured, Map.of("n1", THEIRS));
+    assertThat(poll.doubtAbout(MemberIdentity.ofInitialMember(THEIRS, "n2"), new PeerAddress("a2", 2380)))
+        .isNotNull();
   }
 
   @Test

@@ -110,7 +110,7 @@ class RestoredStateWriterTest {
   private static Duration defaultDelay(RocksStateStore store) throws IOException {
     commit(store);
     try (StateCopy copy = store.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE)) {
-      return DefaultLockDelay.of(copy);
+      return DefaultLockDelay.of(copy).duration();
     }
   }
 
@@ -136,6 +136,7 @@ class RestoredStateWriterTest {
       }
       try (RocksStateStore delayed = RocksStateStore.open(dir)) {
         assertThat(machine(delayed).locks().isDelayed()).isTrue();
+        assertThat(machine(delayed).clusterVersion()).isEqualTo(ClusterVersion.ONE_QUEUE);
         assertThat(defaultDelay(delayed)).hasMinutes(7);
         try (StateCopy copy = delayed.copy(CLUSTER_ID, CLUSTER_ID, Long.MAX_VALUE);
             RocksStateStore without = RocksStateStore.open(restored("without", copy))) {
@@ -222,7 +223,7 @@ class RestoredStateWriterTest {
         assertThat(next.members()).isEmpty();
         assertThat(next.memberships()).isEmpty();
         assertThat(next.alarms()).isEmpty();
-        assertThat(next.clusterVersion()).isEqualTo(ClusterVersion.NEWEST);
+        assertThat(next.clusterVersion()).isEqualTo(ClusterVersion.FIRST);
         assertThat(next.leases().timeMillis()).isZero();
         assertThat(next.leases().get(7).ttlMillis()).isEqualTo(60_000);
         assertThat(next.leases().get(7).endMillis()).isZero();
