@@ -107,6 +107,15 @@ final class PasswordsTest {
   }
 
   @Test
+  void aHostThatRepeatsOneWrongPasswordIsNotLockedOutOnceItBecomesRight() {
+    User before = user("old");
+    for (int i = 0; i < 200; i++) {
+      assertThat(check(before, "new")).isEqualTo(Verdict.WRONG);
+    }
+    assertThat(check(user("new"), "new")).isEqualTo(Verdict.RIGHT);
+  }
+
+  @Test
   void concurrentGuessesDoNotBypassTheThrottle() {
     User ann = user("right");
     List<Verdict> verdicts = new ArrayList<>();
