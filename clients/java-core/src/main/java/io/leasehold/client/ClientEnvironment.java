@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class ClientEnvironment {
   private static final String ENDPOINTS = "LEASE_CLIENT_ENDPOINTS";
   private static final String NAMESPACE = "LEASE_CLIENT_NAMESPACE";
+  private static final String PASSWORD = "LEASE_CLIENT_PASSWORD";
+  private static final String PASSWORD_FILE = "LEASE_CLIENT_PASSWORD_FILE";
 
   private ClientEnvironment() {}
 
@@ -28,8 +30,14 @@ final class ClientEnvironment {
             .namespace(Namespace.checked(NAMESPACE, environment.getOrDefault(NAMESPACE, "")))
             .allowUnfencedDatabases(isTrue(environment, "LEASE_CLIENT_ALLOW_UNFENCED_DATABASES"));
     String user = environment.getOrDefault("LEASE_CLIENT_USER", "");
+    String password = environment.getOrDefault(PASSWORD, "");
+    Path passwordFile = file(environment, PASSWORD_FILE);
+    if (passwordFile != null && !password.isEmpty()) {
+      throw new IllegalArgumentException("set either " + PASSWORD + " or " + PASSWORD_FILE);
+    }
     if (!user.isEmpty()) {
-      builder = builder.user(user, environment.getOrDefault("LEASE_CLIENT_PASSWORD", ""));
+      builder =
+          passwordFile == null ? builder.user(user, password) : builder.user(user, passwordFile);
     }
     Path trustedCa = file(environment, "LEASE_CLIENT_CACERT");
     Path certificate = file(environment, "LEASE_CLIENT_CERT");

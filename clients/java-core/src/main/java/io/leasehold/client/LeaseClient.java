@@ -5,6 +5,7 @@ import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.cluster.ClientContext;
 import io.leasehold.client.internal.cluster.KeyClusters;
+import io.leasehold.client.internal.grpc.PasswordFile;
 import io.leasehold.client.internal.grpc.Transport;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.tls.ClientTls;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -416,8 +418,30 @@ public final class LeaseClient implements LockOperations, ElectionOperations, Au
      */
     @CanIgnoreReturnValue
     public Builder user(String name, String password) {
-      user = new Transport.User(name, password);
+      user = Transport.User.fixed(name, password);
       return this;
+    }
+
+    /**
+     * Logs in as {@link #user(String, String)} does, with a password that may change while the
+     * client runs. The client calls the function for each login, on a thread that may block.
+     *
+     * <p>If the function throws or the password is refused at the first login, the request fails
+     * with a {@link RefusedException}. At a later login, the client retries as in an outage.
+     */
+    @CanIgnoreReturnValue
+    public Builder user(String name, Supplier<String> password) {
+      user = Transport.User.rotating(name, password);
+      return this;
+    }
+
+    /**
+     * Logs in as {@link #user(String, Supplier)} does, and reads the password from a file for each
+     * login. The file is in UTF-8, and one trailing line break is ignored.
+     */
+    @CanIgnoreReturnValue
+    public Builder user(String name, Path passwordFile) {
+      return user(name, new PasswordFile(passwordFile));
     }
 
     /**

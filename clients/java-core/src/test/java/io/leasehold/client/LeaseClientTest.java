@@ -109,6 +109,17 @@ final class LeaseClientTest {
   }
 
   @Test
+  void passwordAndPasswordFileExcludeEachOther() {
+    Map<String, String> environment =
+        Map.of(
+            "LEASE_CLIENT_ENDPOINTS", "127.0.0.1:1",
+            "LEASE_CLIENT_PASSWORD", "secret",
+            "LEASE_CLIENT_PASSWORD_FILE", "password.txt");
+    assertThatThrownBy(() -> LeaseClient.fromEnvironment(environment))
+        .hasMessage("set either LEASE_CLIENT_PASSWORD or LEASE_CLIENT_PASSWORD_FILE");
+  }
+
+  @Test
   void filesOfTlsThatCannotBeUsedAreNamed() {
     assertThatThrownBy(() -> LeaseClient.builder("127.0.0.1:1").tls(Path.of("no-ca.pem")))
         .isInstanceOf(IllegalArgumentException.class)

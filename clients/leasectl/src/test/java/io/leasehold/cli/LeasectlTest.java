@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -219,6 +220,16 @@ final class LeasectlTest {
             "ETCDCTL_INSECURE_TRANSPORT", "1",
             "ETCDCTL_HEX", "False");
     assertThat(runIn(environment, "", "get", "a")).isEqualTo(run("get a"));
+  }
+
+  @Test
+  void passwordIsReadFromAFile(@TempDir Path folder) throws Exception {
+    Path file = folder.resolve("password");
+    String line = "--user root --password-file " + file + " get a";
+    assertThat(run(line).err()).contains("no password for user root: cannot read " + file);
+    Files.writeString(file, "secret\n");
+    assertThat(run(line)).isEqualTo(run("get a"));
+    assertThat(run("--password secret " + line).err()).contains("either --password or");
   }
 
   @Test

@@ -10,12 +10,15 @@ import io.leasehold.spring.boot.LeaseholdAutoConfiguration;
 import io.leasehold.spring.boot.LeaseholdConnectionDetails;
 import io.leasehold.spring.boot.LeaseholdProperties;
 import io.leasehold.testkit.LeaseholdCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -65,6 +68,21 @@ final class SecuredClusterIT {
               assertThatThrownBy(() -> client.keys().put(Bytes.of("other"), VALUE))
                   .isInstanceOf(LeaseholdException.class)
                   .hasMessageContaining("permission denied");
+            });
+  }
+
+  @Test
+  void thePasswordFileIsReadForEachLogin(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("password"), "outdated\n");
+    application("nobody")
+        .withPropertyValues("leasehold.username=" + USER, "leasehold.password-file=" + file)
+        .run(
+            context -> {
+              LeaseClient client = context.getBean(LeaseClient.class);
+              assertThatThrownBy(() -> client.keys().put(KEY, VALUE))
+                  .hasMessageContaining("authentication failed");
+              Files.writeString(file, PASSWORD + "\n");
+              client.keys().put(KEY, VALUE);
             });
   }
 

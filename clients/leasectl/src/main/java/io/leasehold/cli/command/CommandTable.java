@@ -35,6 +35,8 @@ public final class CommandTable {
               "",
               "name or name:password to log in with; prompts for the password if none is given"),
           Flag.text("password", "", "password, if not included in --user"),
+          Flag.text(
+              "password-file", "", "file with the password, which is read again for each login"),
           Flag.toggle("help", "print help").letter('h'));
 
   private CommandTable() {}

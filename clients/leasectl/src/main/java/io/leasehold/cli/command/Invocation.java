@@ -22,6 +22,7 @@ import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseholdException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -203,7 +204,12 @@ public final class Invocation implements AutoCloseable {
     if (login == null) {
       int colon = user.indexOf(':');
       String password = flags.text("password");
-      if (!password.isEmpty()) {
+      String file = flags.text("password-file");
+      if (!file.isEmpty() && !password.isEmpty()) {
+        throw new IllegalArgumentException("give either --password or --password-file");
+      } else if (!file.isEmpty()) {
+        login = new Login(user, "", Path.of(file));
+      } else if (!password.isEmpty()) {
         login = new Login(user, password);
       } else if (colon >= 0) {
         login = new Login(user.substring(0, colon), user.substring(colon + 1));
@@ -239,7 +245,7 @@ public final class Invocation implements AutoCloseable {
             .requestTimeout(settings.commandTimeout());
     Login who = settings.login();
     if (who != null) {
-      builder.user(who.user(), who.password());
+      who.applyTo(builder);
     }
     SSLContext tls = settings.tls();
     return (tls == null ? builder : builder.tls(tls)).build();

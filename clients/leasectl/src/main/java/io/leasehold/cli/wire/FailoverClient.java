@@ -50,7 +50,7 @@ public final class FailoverClient implements AutoCloseable {
             Platform.system("leasectl", settings.tls(), settings.dialTimeout()),
             new Transport.Settings(
                 settings.endpoints().stream().map(EndpointList::address).toList(),
-                login == null ? null : new Transport.User(login.user(), login.password()),
+                login == null ? null : login.ofTransport(),
                 settings.commandTimeout(),
                 true),
             HolderHeaders.NONE);

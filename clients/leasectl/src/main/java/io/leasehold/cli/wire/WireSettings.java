@@ -1,5 +1,9 @@
 package io.leasehold.cli.wire;
 
+import io.leasehold.client.LeaseClient;
+import io.leasehold.client.internal.grpc.PasswordFile;
+import io.leasehold.client.internal.grpc.Transport;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -21,8 +25,26 @@ public record WireSettings(
     Duration commandTimeout,
     @Nullable Login login) {
 
-  /** A user and its password. */
-  public record Login(String user, String password) {}
+  /** Holds a user and its password, or else the file from which each login reads the password. */
+  public record Login(String user, String password, @Nullable Path passwordFile) {
+    public Login(String user, String password) {
+      this(user, password, null);
+    }
+
+    public void applyTo(LeaseClient.Builder client) {
+      if (passwordFile == null) {
+        client.user(user, password);
+      } else {
+        client.user(user, passwordFile);
+      }
+    }
+
+    Transport.User ofTransport() {
+      return passwordFile == null
+          ? Transport.User.fixed(user, password)
+          : Transport.User.rotating(user, new PasswordFile(passwordFile));
+    }
+  }
 
   public WireSettings {
     endpoints = List.copyOf(endpoints);

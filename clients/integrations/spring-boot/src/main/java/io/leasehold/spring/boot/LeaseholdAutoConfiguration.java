@@ -1,12 +1,17 @@
 package io.leasehold.spring.boot;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseClientMetrics;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.observation.ObservationRegistry;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -35,14 +40,12 @@ public final class LeaseholdAutoConfiguration {
   @ConditionalOnMissingBean
   LeaseholdConnectionDetails leaseholdConnectionDetails(
       LeaseholdProperties properties, ObjectProvider<SslBundles> bundles) {
-    String bundle = properties.ssl().bundle();
-    return new ConfiguredConnection(
-        properties,
-        bundle == null || bundle.isBlank() ? null : bundles.getObject().getBundle(bundle));
+    return new ConfiguredConnection(properties, bundles);
   }
 
   /** Is the connection that the properties describe. */
-  private record ConfiguredConnection(LeaseholdProperties properties, @Nullable SslBundle bundle)
+  private record ConfiguredConnection(
+      LeaseholdProperties properties, ObjectProvider<SslBundles> bundles)
       implements LeaseholdConnectionDetails {
     @Override
     public List<String> getEndpoints() {
@@ -60,8 +63,23 @@ public final class LeaseholdAutoConfiguration {
     }
 
     @Override
+    public @Nullable Path getPasswordFile() {
+      String file = properties.passwordFile();
+      return file == null || file.isBlank() ? null : Path.of(file);
+    }
+
+    @Override
     public @Nullable SslBundle getSslBundle() {
-      return bundle;
+      return bundleName().isBlank() ? null : bundles.getObject().getBundle(bundleName());
+    }
+
+    @Override
+    public void onSslBundleUpdate(Consumer<SslBundle> handler) {
+      bundles.getObject().addBundleUpdateHandler(bundleName(), handler);
+    }
+
+    private String bundleName() {
+      return requireNonNullElse(properties.ssl().bundle(), "");
     }
   }
 
@@ -86,14 +104,16 @@ public final class LeaseholdAutoConfiguration {
     }
     SslBundle bundle = connection.getSslBundle();
     if (bundle != null) {
-      builder.tls(bundle.createSslContext());
+      AtomicReference<SSLContext> latest = new AtomicReference<>(bundle.createSslContext());
+      connection.onSslBundleUpdate(reloaded -> latest.set(reloaded.createSslContext()));
+      builder.tls(new ReloadedSslContext(() -> requireNonNull(latest.get())));
       if (bundle.getOptions().isSpecified()) {
         LogFactory.getLog(getClass())
             .warn(
                 "the client ignores the ciphers and protocols of leasehold.ssl.bundle; set them on the members");
       }
     }
-    logIn(builder, connection.getUsername(), connection.getPassword());
+    logIn(builder, connection);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return builder.build();
   }
@@ -114,18 +134,25 @@ public final class LeaseholdAutoConfiguration {
   }
 
   /** Sets the user, unless name and password are empty, as a placeholder's default may be. */
-  private static void logIn(
-      LeaseClient.Builder builder, @Nullable String username, @Nullable String password) {
-    String user = requireNonNullElse(username, "");
-    String secret = requireNonNullElse(password, "");
-    if (user.isEmpty() != secret.isEmpty()) {
+  private static void logIn(LeaseClient.Builder builder, LeaseholdConnectionDetails connection) {
+    String user = requireNonNullElse(connection.getUsername(), "");
+    String password = requireNonNullElse(connection.getPassword(), "");
+    Path file = connection.getPasswordFile();
+    if (file != null && !password.isEmpty()) {
+      throw new IllegalArgumentException(
+          "set either leasehold.password or leasehold.password-file");
+    }
+    if (user.isEmpty() != (password.isEmpty() && file == null)) {
+      String source = file == null ? "leasehold.password" : "leasehold.password-file";
       throw new IllegalArgumentException(
           user.isEmpty()
-              ? "leasehold.password is set without leasehold.username"
-              : "leasehold.username is set without leasehold.password");
+              ? source + " is set without leasehold.username"
+              : "leasehold.username is set without leasehold.password or leasehold.password-file");
     }
-    if (!user.isEmpty()) {
-      builder.user(user, secret);
+    if (file != null) {
+      builder.user(user, file);
+    } else if (!user.isEmpty()) {
+      builder.user(user, password);
     }
   }
 

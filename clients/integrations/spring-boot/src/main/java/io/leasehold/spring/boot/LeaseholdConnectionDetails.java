@@ -1,6 +1,8 @@
 package io.leasehold.spring.boot;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 import org.springframework.boot.ssl.SslBundle;
@@ -20,8 +22,16 @@ public interface LeaseholdConnectionDetails extends ConnectionDetails {
     return null;
   }
 
+  /** Returns the file from which each login reads the password, or null if there is none. */
+  default @Nullable Path getPasswordFile() {
+    return null;
+  }
+
   /** Returns the client's key and trust material, or null if it has none of its own. */
   default @Nullable SslBundle getSslBundle() {
     return null;
   }
+
+  /** Registers a handler for each reload of the SSL bundle. Called only if there is a bundle. */
+  default void onSslBundleUpdate(Consumer<SslBundle> handler) {}
 }

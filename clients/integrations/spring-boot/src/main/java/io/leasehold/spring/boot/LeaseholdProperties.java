@@ -24,6 +24,7 @@ import org.springframework.core.style.ToStringCreator;
  * @param locks Locks that methods run under.
  * @param allowUnfencedDatabases Whether fenced transactions accept H2 and SQLite, where they cannot
  *     stop a former holder. For tests only.
+ * @param passwordFile File with the password of the user, which is read again for each login.
  */
 @ConfigurationProperties("leasehold")
 public record LeaseholdProperties(
@@ -36,10 +37,37 @@ public record LeaseholdProperties(
     @DefaultValue("2s") Duration connectTimeout,
     @DefaultValue Ssl ssl,
     @DefaultValue Locks locks,
-    @Nullable Boolean allowUnfencedDatabases) {
+    @Nullable Boolean allowUnfencedDatabases,
+    @Nullable String passwordFile) {
   @ConstructorBinding
   public LeaseholdProperties {
     endpoints = List.copyOf(endpoints);
+  }
+
+  /** Creates settings without a password file. */
+  public LeaseholdProperties(
+      List<String> endpoints,
+      @Nullable String name,
+      String namespace,
+      @Nullable String username,
+      @Nullable String password,
+      Duration requestTimeout,
+      Duration connectTimeout,
+      Ssl ssl,
+      Locks locks,
+      @Nullable Boolean allowUnfencedDatabases) {
+    this(
+        endpoints,
+        name,
+        namespace,
+        username,
+        password,
+        requestTimeout,
+        connectTimeout,
+        ssl,
+        locks,
+        allowUnfencedDatabases,
+        null);
   }
 
   /** Creates settings that leave {@code allowUnfencedDatabases} to the client's default. */
@@ -74,6 +102,7 @@ public record LeaseholdProperties(
         .append("name", name)
         .append("namespace", namespace)
         .append("username", username)
+        .append("passwordFile", passwordFile)
         .append("requestTimeout", requestTimeout)
         .append("connectTimeout", connectTimeout)
         .append("ssl", ssl)

@@ -81,7 +81,7 @@ public final class Endpoints implements AutoCloseable {
     this.owner = platform.owner();
     this.slowUntilNanos = clock.nanoTime();
     Transport.User user = settings.user();
-    this.login = user == null ? null : new Login(user.name(), user.password(), clock);
+    this.login = user == null ? null : new Login(user, clock);
     this.reconnectedNanos = new AtomicLong(clock.nanoTime() - RECONNECT_PAUSE_NANOS);
     // Clients that are given the same list spread over it.
     double share = settings.isCommand() ? 0 : platform.jitter().nextShare();

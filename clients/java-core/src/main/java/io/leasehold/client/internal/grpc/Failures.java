@@ -39,6 +39,8 @@ public final class Failures {
   /** Marks a request that was rejected only for its token, which has since been discarded. */
   private static final String LOGGED_OUT = "the member does not take the user's token any more";
 
+  private static final String LOGIN_POSTPONED = "cannot log in again yet: ";
+
   /** What refusals of members begin with. */
   private static final List<String> OWN_WORDS =
       List.of(
@@ -89,6 +91,16 @@ public final class Failures {
   /** Returns the status of a request whose token was rejected; a retry gets a new token. */
   static Status loggedOut() {
     return Status.UNAVAILABLE.withDescription(LOGGED_OUT);
+  }
+
+  /** Returns the status of a request that was not sent, because the password is being rotated. */
+  static Status loginPostponed(String why) {
+    return Status.UNAVAILABLE.withDescription(LOGIN_POSTPONED + why);
+  }
+
+  static boolean isLoginFailure(Status status) {
+    return status.getCode() == Status.Code.UNAUTHENTICATED
+        || String.valueOf(status.getDescription()).startsWith(LOGIN_POSTPONED);
   }
 
   /** Returns whether a member rejected the request permanently and definitely without effect. */

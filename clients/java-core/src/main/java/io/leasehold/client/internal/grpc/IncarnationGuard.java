@@ -46,7 +46,7 @@ final class IncarnationGuard implements ClientInterceptor {
             new SimpleForwardingClientCallListener<A>(listener) {
               @Override
               public void onClose(Status status, Metadata trailers) {
-                if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+                if (Failures.isLoginFailure(status)) {
                   tracker.loginFailed();
                 }
                 super.onClose(admission.verdict.isOk() ? status : admission.verdict, trailers);

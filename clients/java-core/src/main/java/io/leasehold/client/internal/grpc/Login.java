@@ -18,17 +18,24 @@ import io.leasehold.api.etcdserverpb.AuthenticateResponse;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.incarnation.IncarnationHeaders;
 import io.leasehold.api.incarnation.IncarnationPin;
+import io.leasehold.client.internal.CallFutures;
 import io.leasehold.client.internal.protocol.LockProtocol.Listener;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Logs a user in and adds the token to all requests. Refreshes the token at half its lifetime,
- * while requests keep using the old one. Any thread; nothing blocks.
+ * while requests keep using the old one.
+ *
+ * <p>A rotating password may be missing or wrong for a while, so its failures count as an outage
+ * once a login has succeeded. Any thread; nothing blocks, except the source of such a password on
+ * gRPC's executor for blocking work.
  */
 public final class Login {
   /** Marks a request that is sent without a token. */
@@ -52,6 +59,8 @@ public final class Login {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
   private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
+  private static final String WRONG_PASSWORD = "etcdserver: authentication failed";
+  private static final String BLOCKED = "leasehold: too many wrong passwords";
   private static final String VOID = "etcdserver: invalid auth token";
   private static final String NO_USER = "etcdserver: user name is empty";
 
@@ -69,13 +78,17 @@ public final class Login {
    */
   private record Token(@Nullable String text, long renewNanos) {}
 
-  private final AuthenticateRequest request;
+  private final Transport.User user;
   private final MonotonicClock clock;
   private final SilenceLimit silence = new SilenceLimit(ANSWER_MAX);
   private volatile @Nullable Token token;
+  private volatile boolean hasLoggedIn;
 
-  public Login(String user, String password, MonotonicClock clock) {
-    this.request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+  /** Counts the tokens that members have rejected, as they do after a change of the password. */
+  private final AtomicLong voidTokens = new AtomicLong();
+
+  Login(Transport.User user, MonotonicClock clock) {
+    this.user = user;
     this.clock = clock;
   }
 
@@ -91,6 +104,7 @@ public final class Login {
   private synchronized void forget(Token refused) {
     if (refused.equals(token)) {
       token = null;
+      voidTokens.incrementAndGet();
     }
   }
 
@@ -101,10 +115,18 @@ public final class Login {
     }
   }
 
+  private boolean awaitsRotation() {
+    return user.isRotating() && hasLoggedIn;
+  }
+
   /** Logs in at one member, once for all requests that wait for it. */
   private final class Member implements ClientInterceptor {
     private final IncarnationPin pin;
     private @Nullable CompletableFuture<Token> underWay;
+
+    /* Only the login that is under way uses these. */
+    private volatile @Nullable RefusedPassword refused;
+    private volatile long seenVoidTokens;
 
     Member(IncarnationPin pin) {
       this.pin = pin;
@@ -124,19 +146,19 @@ public final class Login {
           channel.newCall(method, options.withCallCredentials(all)), credentials);
     }
 
-    CompletableFuture<Token> token(Channel channel) {
+    CompletableFuture<Token> token(Channel channel, Executor blocking) {
       Token known = token;
       if (known == null) {
-        return logIn(channel);
+        return logIn(channel, blocking);
       }
       if (clock.nanoTime() - known.renewNanos >= 0) {
-        logIn(channel);
+        logIn(channel, blocking);
       }
       return CompletableFuture.completedFuture(known);
     }
 
     @CanIgnoreReturnValue
-    private CompletableFuture<Token> logIn(Channel channel) {
+    private CompletableFuture<Token> logIn(Channel channel, Executor blocking) {
       CompletableFuture<Token> result = new CompletableFuture<>();
       synchronized (this) {
         CompletableFuture<Token> before = underWay;
@@ -145,27 +167,75 @@ public final class Login {
         }
         underWay = result;
       }
+      Token known = token;
+      Executor reader = user.isRotating() ? blocking : Runnable::run;
+      var unused =
+          CompletableFuture.supplyAsync(
+                  () -> Objects.requireNonNull(user.password().get(), "it is null"), reader)
+              .thenAccept(password -> send(channel, password, known, result))
+              .exceptionally(
+                  failure -> {
+                    fail(unreadable(CallFutures.unwrapped(failure)), known, result);
+                    return null;
+                  });
+      return result;
+    }
+
+    private Status unreadable(Throwable cause) {
+      String text =
+          "no password for user "
+              + user.name()
+              + ": "
+              + Objects.requireNonNullElse(cause.getMessage(), cause);
+      return awaitsRotation()
+          ? Failures.loginPostponed(text)
+          : Status.UNAUTHENTICATED.withDescription(text).withCause(cause);
+    }
+
+    private void send(
+        Channel channel, String password, @Nullable Token known, CompletableFuture<Token> result) {
+      long nowVoid = voidTokens.get();
+      if (seenVoidTokens != nowVoid) {
+        seenVoidTokens = nowVoid;
+        refused = null;
+      }
+      RefusedPassword last = refused;
+      if (last != null && last.holdsBack(password, clock.nanoTime())) {
+        fail(last.status(), known, result);
+        return;
+      }
       ClientCall<AuthenticateRequest, AuthenticateResponse> call =
           channel.newCall(
               AuthGrpc.getAuthenticateMethod(),
               CallOptions.DEFAULT.withDeadlineAfter(silence.nanos(), TimeUnit.NANOSECONDS));
-      call.start(new Answer(token, result), IncarnationHeaders.expecting(pin.expected()));
+      call.start(
+          new Answer(this, password, known, result), IncarnationHeaders.expecting(pin.expected()));
       call.request(2);
-      call.sendMessage(request);
+      call.sendMessage(
+          AuthenticateRequest.newBuilder().setName(user.name()).setPassword(password).build());
       call.halfClose();
-      return result;
     }
+  }
+
+  private void fail(Status why, @Nullable Token kept, CompletableFuture<Token> result) {
+    postpone(kept);
+    result.completeExceptionally(why.asException());
   }
 
   /** Receives the result of a login. */
   private final class Answer extends ClientCall.Listener<AuthenticateResponse> {
+    private final Member member;
+    private final String password;
     private final @Nullable Token before;
     private final CompletableFuture<Token> result;
     private final long sentNanos = clock.nanoTime();
     private long ttlMillis = TTL_UNTOLD_MILLIS;
     private @Nullable String text;
 
-    Answer(@Nullable Token before, CompletableFuture<Token> result) {
+    Answer(
+        Member member, String password, @Nullable Token before, CompletableFuture<Token> result) {
+      this.member = member;
+      this.password = password;
       this.before = before;
       this.result = result;
     }
@@ -194,18 +264,27 @@ public final class Login {
       } else if (NOT_ENABLED.equals(status.getDescription())
           || status.getCode() == Status.Code.UNIMPLEMENTED) {
         has(new Token(null, sentNanos + NOT_ASKED_NANOS));
+      } else if (awaitsRotation() && isRefusedPassword(status)) {
+        Status outage = Failures.loginPostponed(Failures.text(status));
+        member.refused = RefusedPassword.after(member.refused, password, outage, clock.nanoTime());
+        fail(outage, before, result);
       } else {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
           silence.exceeded();
         }
-        postpone(before);
-        result.completeExceptionally(refusal(status).asException());
+        fail(refusal(status), before, result);
       }
+    }
+
+    private static boolean isRefusedPassword(Status status) {
+      String text = Failures.text(status);
+      return text.startsWith(WRONG_PASSWORD) || text.startsWith(BLOCKED);
     }
 
     private void has(Token found) {
       silence.respondedAfter(clock.nanoTime() - sentNanos);
       token = found;
+      hasLoggedIn = true;
       result.complete(found);
     }
 
@@ -234,7 +313,7 @@ public final class Login {
     public void applyRequestMetadata(RequestInfo info, Executor executor, MetadataApplier applier) {
       var unused =
           member
-              .token(channel)
+              .token(channel, executor)
               .whenComplete(
                   (found, failure) -> {
                     if (found == null) {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +13,21 @@ import org.jspecify.annotations.Nullable;
  * the client and for leasectl. Any thread.
  */
 public final class Transport {
-  /** Holds credentials. */
-  public record User(String name, String password) {
+  /**
+   * Holds credentials.
+   *
+   * @param password is asked for each login
+   * @param isRotating whether the password may change; asking for it may then block
+   */
+  public record User(String name, Supplier<String> password, boolean isRotating) {
+    public static User fixed(String name, String password) {
+      return new User(name, () -> password, false);
+    }
+
+    public static User rotating(String name, Supplier<String> password) {
+      return new User(name, password, true);
+    }
+
     @Override
     public String toString() {
       return name;

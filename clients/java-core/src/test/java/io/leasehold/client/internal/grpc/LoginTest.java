@@ -23,18 +23,27 @@ import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.RefusedException;
+import io.leasehold.client.UnavailableException;
 import io.leasehold.client.Watcher;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a client with a user name and password sends to a member that checks tokens. */
 @Timeout(60)
@@ -48,6 +57,7 @@ final class LoginTest {
   private final AtomicInteger logins = new AtomicInteger();
   private final List<String> tokens = new CopyOnWriteArrayList<>();
   private volatile boolean isEnabled = true;
+  private volatile String accepted = "right";
   private volatile String good = "";
   private volatile @Nullable String ttlMillis;
 
@@ -57,7 +67,7 @@ final class LoginTest {
   @AutoClose("shutdownNow")
   private Server server;
 
-  /** Takes the password {@code right}, and issues a token that replaces the one before. */
+  /** Takes the accepted password, and issues a token that replaces the one before. */
   private final class Users extends AuthGrpc.AuthImplBase {
     @Override
     public void authenticate(
@@ -70,7 +80,7 @@ final class LoginTest {
                 .asRuntimeException());
         return;
       }
-      if (!request.getPassword().equals("right")) {
+      if (!request.getPassword().equals(accepted)) {
         observer.onError(
             Status.INVALID_ARGUMENT
                 .withDescription("etcdserver: authentication failed, invalid user ID or password")
@@ -147,7 +157,16 @@ final class LoginTest {
   }
 
   private LeaseClient client(String password) {
-    return LeaseClient.builder("127.0.0.1:" + server.getPort()).user("ann", password).build();
+    return builder().user("ann", password).build();
+  }
+
+  private LeaseClient.Builder builder() {
+    return LeaseClient.builder("127.0.0.1:" + server.getPort());
+  }
+
+  private void changePassword(String password) {
+    accepted = password;
+    good = "void";
   }
 
   private static void put(LeaseClient client) {
@@ -195,6 +214,85 @@ final class LoginTest {
     }
     assertThat(logins).hasValue(1);
     assertThat(tokens).isEmpty();
+  }
+
+  @Test
+  void eachLoginReadsThePasswordFileWithoutOneLineBreak(@TempDir Path home) throws IOException {
+    Path file = Files.writeString(home.resolve("password"), "right\r\n");
+    try (LeaseClient client = builder().user("ann", file).build()) {
+      put(client);
+      Files.writeString(file, " süß\n\n");
+      changePassword(" süß\n");
+      put(client);
+    }
+    assertThat(tokens).containsExactly("ann1", "ann1", "ann2");
+  }
+
+  @Test
+  void missingPasswordFileFailsTheFirstLoginWithItsCause(@TempDir Path home) {
+    try (LeaseClient client = builder().user("ann", home.resolve("absent")).build()) {
+      assertThatThrownBy(() -> put(client))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContaining("no password for user ann: cannot read " + home.resolve("absent"))
+          .hasRootCauseInstanceOf(NoSuchFileException.class);
+    }
+  }
+
+  @Test
+  void wrongPasswordOfAFunctionFailsTheFirstLogin() {
+    try (LeaseClient client = builder().user("ann", () -> "wrong").build()) {
+      assertThatThrownBy(() -> put(client)).isInstanceOf(RefusedException.class);
+    }
+    assertThat(logins).hasValue(1);
+  }
+
+  @Test
+  void laterLoginOutlastsAFailingFunctionAndAnOutdatedPassword() {
+    AtomicInteger reads = new AtomicInteger();
+    Set<String> threads = ConcurrentHashMap.newKeySet();
+    Supplier<String> password =
+        () -> {
+          threads.add(Thread.currentThread().getName());
+          return switch (reads.incrementAndGet()) {
+            case 2 -> throw new IllegalStateException("the vault is sealed");
+            case 1, 3, 4 -> "right";
+            default -> "next";
+          };
+        };
+    try (LeaseClient client = builder().user("ann", password).build()) {
+      put(client);
+      changePassword("next");
+      put(client);
+    }
+    assertThat(reads).hasValue(5);
+    assertThat(threads)
+        .as("a slow function must not delay renewals")
+        .allMatch(name -> name.contains("-lookup"));
+  }
+
+  /** A member would block the user after ten, and then refuse the right password too. */
+  @Test
+  void refusedPasswordIsSeldomSentAgain() {
+    AtomicInteger reads = new AtomicInteger();
+    Supplier<String> password = () -> reads.incrementAndGet() <= 8 ? "right" : "next";
+    try (LeaseClient client = builder().user("ann", password).build()) {
+      put(client);
+      changePassword("next");
+      put(client);
+    }
+    assertThat(logins).hasValueLessThan(7);
+  }
+
+  @Test
+  void requestThatTimesOutDuringARotationNamesTheCause() {
+    try (LeaseClient client =
+        builder().user("ann", () -> "right").requestTimeout(Duration.ofSeconds(2)).build()) {
+      put(client);
+      changePassword("next");
+      assertThatThrownBy(() -> put(client))
+          .isInstanceOf(UnavailableException.class)
+          .hasMessageContaining("cannot log in again yet: etcdserver: authentication failed");
+    }
   }
 
   @Test
