@@ -222,6 +222,28 @@ tests:
               instance: n1
             exp_annotations:
               summary: "The state of n1 takes 1.676GiB; at the quota nothing more is written."
+  - name: watchers leak, and locks peak for a moment
+    interval: 5s
+    input_series:
+      - series: 'leasehold_memory_used_bytes{job="leasehold",instance="n1",kind="watchers"}'
+        values: '75x30'
+      - series: 'leasehold_memory_limit_bytes{job="leasehold",instance="n1",kind="watchers"}'
+        values: '100x30'
+      - series: 'leasehold_memory_used_bytes{job="leasehold",instance="n1",kind="locks"}'
+        values: '10x20 90x10'
+      - series: 'leasehold_memory_limit_bytes{job="leasehold",instance="n1",kind="locks"}'
+        values: '100x30'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: LeaseholdMemoryNearLimit
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: leasehold
+              instance: n1
+              kind: watchers
+            exp_annotations:
+              summary: "The watchers on n1 take 75% of their memory limit. At the limit, new ones are refused."
   - name: a disk that fails
     interval: 5s
     input_series:

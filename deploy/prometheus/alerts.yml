@@ -463,6 +463,17 @@ groups:
           summary: >-
             The heap of {{ or $labels.pod $labels.kubernetes_pod_name $labels.instance }} is
             {{ $value | humanizePercentage }} full.
+      - alert: LeaseholdMemoryNearLimit
+        expr: |
+          leasehold_memory_used_bytes / leasehold_memory_limit_bytes > 0.7
+          unless on (cluster, job, instance) leasehold:target:duplicate
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The {{ $labels.kind }} on {{ or $labels.pod $labels.kubernetes_pod_name $labels.instance }} take
+            {{ $value | humanizePercentage }} of their memory limit. At the limit, new ones are refused.
       - alert: LeaseholdFilesNearLimit
         expr: |
           process_files_open_files / process_files_max_files > 0.8

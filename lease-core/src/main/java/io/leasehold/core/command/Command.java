@@ -117,8 +117,9 @@ public sealed interface Command {
       return rule.key(leaseId, number);
     }
 
-    public Acquire withoutValue() {
-      return new Acquire(rule, number, ByteArray.EMPTY, leaseId, grant, attempt, token, options);
+    /** Returns a small copy, without the value and the grant. */
+    public Acquire withoutContent() {
+      return new Acquire(rule, number, ByteArray.EMPTY, leaseId, null, attempt, token, options);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.leasehold.core.command;
 
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -37,6 +38,22 @@ public record Description(String name, SortedMap<String, String> labels) {
       throw new IllegalArgumentException(
           "a description of a lease with a text of " + text.length() + " letters");
     }
+  }
+
+  /** Returns the number of characters in the name and the labels. */
+  public int length() {
+    int length = name.length();
+    for (Map.Entry<String, String> label : labels.entrySet()) {
+      length += label.getKey().length() + label.getValue().length();
+    }
+    return length;
+  }
+
+  /**
+   * Returns whether the lease takes over the key of a hold that was closed before its minimum time.
+   */
+  public boolean isOfClosedHold() {
+    return "closed".equals(labels.get("hold"));
   }
 
   /** Returns whether there is neither a name nor a label. */

@@ -23,7 +23,7 @@ public final class HotQueues implements RangeView {
   /** From this size, the queues that nobody observes are dropped: some five thousand locks. */
   static final long BYTES = 4L << 20;
 
-  /** Observed queues may take this many times as much. */
+  /** Observed queues may take this many times as much, until a limit is set. */
   private static final int OBSERVED_FACTOR = 16;
 
   /** A queue that nobody observes is loaded only up to this share of the memory. */
@@ -66,17 +66,26 @@ public final class HotQueues implements RangeView {
   /** The least recently used first. */
   private final LinkedHashMap<Prefix, KeyQueue> queues = new LinkedHashMap<>(16, 0.75f, true);
 
+  private volatile long observedBytesMax;
   private long bytes;
   private Rivalry ofLocks = Rivalry.BY_FOLDER;
 
   HotQueues(KeyStore store, long bytesMax) {
     this.store = store;
     this.bytesMax = bytesMax;
+    this.observedBytesMax = OBSERVED_FACTOR * bytesMax;
+  }
+
+  /**
+   * Sets how much observed queues may take beyond the others. Call before the first is observed.
+   */
+  public void limitObserved(long moreBytes) {
+    observedBytesMax = bytesMax + moreBytes;
   }
 
   /** Returns the queue of a lock. Observe it before loading another, or it may be dropped. */
   public KeyQueue toObserve(QueueRule rule) {
-    return load(rule.prefix(), rule.isNested(), OBSERVED_FACTOR * bytesMax);
+    return load(rule.prefix(), rule.isNested(), observedBytesMax);
   }
 
   /**
@@ -159,7 +168,7 @@ public final class HotQueues implements RangeView {
     boolean isAdmitted = taken[0] < rule.permits();
     boolean isShort = isAdmitted && seenBytes[0] < bytesMax / UNOBSERVED_SHARE / 2;
     // Its observers load it again, which must succeed, or they would do so for ever.
-    if (isShort && bytes + bytesMax <= OBSERVED_FACTOR * bytesMax) {
+    if (isShort && bytes + bytesMax <= observedBytesMax) {
       drop(new Prefix(rule.prefix(), rule.isNested()));
     }
     return isAdmitted;
@@ -256,7 +265,7 @@ public final class HotQueues implements RangeView {
         drop(oldest.getKey());
       }
     }
-    return bytes + more <= OBSERVED_FACTOR * bytesMax;
+    return bytes + more <= observedBytesMax;
   }
 
   private void drop(Prefix name) {
@@ -306,9 +315,9 @@ public final class HotQueues implements RangeView {
       queue.remove(event.key());
     }
     bytes += queue.bytes();
-    long most = queue.isObserved() ? OBSERVED_FACTOR * bytesMax : bytesMax / UNOBSERVED_SHARE;
+    long most = queue.isObserved() ? observedBytesMax : bytesMax / UNOBSERVED_SHARE;
     boolean isTooLong = bytes > bytesMax && queue.bytes() > most;
-    if (isTooLong || (bytes > OBSERVED_FACTOR * bytesMax && !makeRoom(0))) {
+    if (isTooLong || (bytes > observedBytesMax && !makeRoom(0))) {
       bytes -= queue.isDropped() ? 0 : queue.forgetKeys(most);
     }
   }

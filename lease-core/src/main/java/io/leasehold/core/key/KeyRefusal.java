@@ -19,6 +19,8 @@ public enum KeyRefusal {
   TOO_MUCH_AT_ONCE,
   /** The NOSPACE alarm is raised; deleting is still possible. */
   NO_SPACE,
+  /** The leader has no memory for another lease, and has not proposed the command. */
+  NO_LEASE_MEMORY,
   /** An alarm reports that members differ; all client requests are rejected. */
   CORRUPT,
   /** Permissions are enforced, and the command names no user. */

@@ -1,5 +1,6 @@
 package io.leasehold.core.lease;
 
+import io.leasehold.core.command.Description;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.function.Consumer;
@@ -23,6 +24,15 @@ public final class LeaseTable {
 
   /** In how many parts {@link #forEachIn} visits the table. */
   public static final int SEGMENTS = 1 << SEGMENT_BITS;
+
+  /** The heap of a lease, with its slot and its entry in the lessor's heap. */
+  private static final int LEASE_BYTES = 72;
+
+  /** The heap of a holder, with its user, host and contacts, but without its labels. */
+  private static final int HOLDER_BYTES = 540;
+
+  /** The heap of a label, without its characters. */
+  private static final int LABEL_BYTES = 128;
 
   private static final int SEGMENT_CAPACITY_MIN = 8;
 
@@ -48,6 +58,7 @@ public final class LeaseTable {
 
   private final Segment[] segments = new Segment[SEGMENTS];
   private volatile long size;
+  private volatile long holderBytes;
   private volatile long timeMillis;
   private volatile long ageing;
   private long deadlineGeneration;
@@ -68,6 +79,34 @@ public final class LeaseTable {
   /** Returns how many leases are alive. Any thread. */
   public long size() {
     return size;
+  }
+
+  /** Estimates the heap of the live leases and their holders. Any thread. */
+  public long heapBytes() {
+    return size * LEASE_BYTES + holderBytes;
+  }
+
+  /** Estimates the heap of one more lease, if it is the first of its holder. */
+  public static long heapBytesOfFirst(Description holder) {
+    return LEASE_BYTES + holderBytes(holder);
+  }
+
+  private static long holderBytes(Description holder) {
+    return HOLDER_BYTES
+        + (long) LABEL_BYTES * holder.labels().size()
+        + (long) Character.BYTES * holder.length();
+  }
+
+  /** Counts a holder that gets its first lease. Apply thread only. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+  public void holderAdded(Holder holder) {
+    holderBytes = holderBytes + holderBytes(holder.description());
+  }
+
+  /** Stops counting a holder whose last lease has ended. Apply thread only. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+  public void holderRemoved(Holder holder) {
+    holderBytes = holderBytes - holderBytes(holder.description());
   }
 
   /** Returns the number of slots, which is the table's memory overhead. */
@@ -106,6 +145,7 @@ public final class LeaseTable {
       segment.clear();
     }
     size = 0;
+    holderBytes = 0;
     ageing = 0;
     timeMillis = 0;
   }

@@ -30,6 +30,8 @@ public sealed interface ProposalResult {
     OVERLOADED,
     /** Too few members have disk space for what the command adds. */
     NO_SPACE,
+    /** The leases take all the memory that they may, and the command adds one. */
+    NO_LEASE_MEMORY,
     /** The member is stopping. */
     STOPPING
   }

@@ -36,13 +36,14 @@ final class AccessControl implements AccessRules.Leases {
   /** How many leases each user owns, by the user's ID. */
   private final Map<Long, Long> owned = new HashMap<>();
 
-  private final HolderInterner holders = new HolderInterner();
+  private final HolderInterner holders;
   private AuthState auth = AuthState.INITIAL;
 
   AccessControl(StateStore store, KeyStore keyStore, LeaseTable leases) {
     this.store = store;
     this.keyStore = keyStore;
     this.leases = leases;
+    this.holders = new HolderInterner(leases);
   }
 
   AuthState auth() {

@@ -1,6 +1,7 @@
 package io.leasehold.core.state;
 
 import io.leasehold.core.lease.Holder;
+import io.leasehold.core.lease.LeaseTable;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -19,6 +20,14 @@ final class HolderInterner {
   }
 
   private final Map<Holder, Shared> shared = new HashMap<>();
+  private final LeaseTable table;
+
+  /**
+   * @param table counts the memory of the holders, and is cleared together with this
+   */
+  HolderInterner(LeaseTable table) {
+    this.table = table;
+  }
 
   void clear() {
     shared.clear();
@@ -27,7 +36,9 @@ final class HolderInterner {
   /** Returns the shared instance of a holder, and increments its lease count. */
   Holder add(Holder holder) {
     Shared known = shared.computeIfAbsent(holder, Shared::new);
-    known.leases++;
+    if (known.leases++ == 0) {
+      table.holderAdded(holder);
+    }
     return known.holder;
   }
 
@@ -36,6 +47,7 @@ final class HolderInterner {
     Shared known = shared.get(holder);
     if (known != null && --known.leases == 0) {
       shared.remove(holder);
+      table.holderRemoved(holder);
     }
   }
 }

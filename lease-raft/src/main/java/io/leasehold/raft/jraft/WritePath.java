@@ -7,17 +7,25 @@ import io.leasehold.core.log.ProposalResult;
 import io.leasehold.raft.jraft.apply.EntryAppender;
 import io.leasehold.raft.jraft.health.DiskSpaceGuard;
 import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
+import io.leasehold.raft.memory.MemoryPlan;
+import io.leasehold.raft.propose.LeaseAdmission;
 import io.leasehold.raft.propose.ProposalBatcher;
 
-/** Proposes commands to JRaft's log in batches, unless disk space is short. Any thread. */
+/**
+ * Proposes commands to JRaft's log in batches, unless disk space or memory is short. Any thread.
+ */
 final class WritePath implements CommandLog {
   final EntryAppender appender = new EntryAppender();
   final ProposalBatcher proposals;
   final DiskSpaceGuard spaceGuard;
   final CommitIndexNotifier commitNotices;
+  private final LeaseAdmission admission;
 
   WritePath(ReplicaContext context, StateParts applied, NodeParts raft) {
     proposals = new ProposalBatcher(appender, context.environment().wallClock()::millis);
+    admission =
+        new LeaseAdmission(
+            proposals, applied.local.machine().leases(), MemoryPlan.CURRENT.leaseBytes());
     spaceGuard =
         new DiskSpaceGuard(
             context.directory().space(),
@@ -40,7 +48,7 @@ final class WritePath implements CommandLog {
     if (spaceGuard.refuses(command.command())) {
       callback.complete(new ProposalResult.Rejected(ProposalResult.Rejection.NO_SPACE));
     } else {
-      proposals.propose(command, term, callback);
+      admission.propose(command, term, callback);
     }
   }
 }

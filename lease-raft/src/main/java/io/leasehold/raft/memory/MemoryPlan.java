@@ -1,6 +1,7 @@
 package io.leasehold.raft.memory;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Derives all memory limits of a member from its heap size, and adds them up. Immutable.
@@ -12,7 +13,8 @@ import java.util.List;
  * <p>The sums count data where it waits. They leave out what resources.md lists as exceptions:
  *
  * <ul>
- *   <li>leases, held locks, watchers and open calls, which get the rest of the heap;
+ *   <li>what existing holders and waiters take beyond the limits on leases and locks;
+ *   <li>open calls other than watches and waiters, and the notes of priorities and hand-overs;
  *   <li>the one item by which each pool may exceed its limit;
  *   <li>copies of a message while it is read from disk, decoded or encoded;
  *   <li>the result of one log entry, and the events and previous values of one revision;
@@ -45,6 +47,9 @@ public record MemoryPlan(long heapBytes) {
   private static final long FIXED_BYTES = 42 * MIB;
 
   private static final long CONNECTION_HEAP_BYTES = 16 << 10;
+
+  /** The heap of an open gRPC call, without its messages. */
+  public static final int CALL_BYTES = 3 << 10;
 
   /** An ended lease, and its part of the reports of other members. */
   private static final long ENDED_LEASE_BYTES = 88;
@@ -89,10 +94,20 @@ public record MemoryPlan(long heapBytes) {
 
   /** Returns the memory of one kind that a member takes with all its limits reached at once. */
   public long sum(Area area) {
-    return parts(area).stream().mapToLong(Part::bytes).sum();
+    return sum(parts(area));
+  }
+
+  private static long sum(List<Part> parts) {
+    return parts.stream().mapToLong(Part::bytes).sum();
   }
 
   private List<Part> heapParts() {
+    return Stream.concat(
+            heapPartsBesideLeases().stream(), Stream.of(new Part("leases", leaseBytes())))
+        .toList();
+  }
+
+  private List<Part> heapPartsBesideLeases() {
     return List.of(
         new Part("the member itself, with its caches", FIXED_BYTES),
         new Part("connections", connections() * CONNECTION_HEAP_BYTES),
@@ -109,7 +124,10 @@ public record MemoryPlan(long heapBytes) {
         new Part("reads that wait for memory", waitingReadBytes()),
         new Part("ranges that are sent in parts", rangeTransfers() * 2L * RANGE_PART_BYTES),
         new Part("events for watchers", recentEventBytes() + WATCH_THREADS * watchBatchBytes()),
-        new Part("the last renewals of ended leases", endedLeases() * ENDED_LEASE_BYTES));
+        new Part("the last renewals of ended leases", endedLeases() * ENDED_LEASE_BYTES),
+        new Part("the queues in which clients wait", observedQueueBytes()),
+        new Part("watchers", watcherBytes()),
+        new Part("held locks and waiters", lockBytes()));
   }
 
   private List<Part> bufferParts() {
@@ -130,6 +148,32 @@ public record MemoryPlan(long heapBytes) {
   /** A heap below the supported minimum still gets limits with which a member runs. */
   private long workingBytes() {
     return Math.max(heapBytes - FIXED_BYTES, heapBytes / 3);
+  }
+
+  /* What clients keep. */
+
+  /**
+   * Limits the leases and their holders, which get what the other parts leave. On a large heap,
+   * part of that stays free for the garbage collector.
+   */
+  public long leaseBytes() {
+    long rest = heapBytes - sum(heapPartsBesideLeases());
+    return Math.max(workingBytes() / 24, Math.min(rest, heapBytes / 5 * 2));
+  }
+
+  /** Limits the held locks and the waiters that a member tracks for its clients. */
+  public long lockBytes() {
+    return workingBytes() / 14;
+  }
+
+  /** Returns what the queues of waiters may take beyond the cache of lock queues. */
+  public long observedQueueBytes() {
+    return Math.min(60 * MIB, workingBytes() / 64);
+  }
+
+  /** Limits the watchers of a member's clients, and their streams. */
+  public long watcherBytes() {
+    return workingBytes() / 10;
   }
 
   /* Requests. */
@@ -153,7 +197,7 @@ public record MemoryPlan(long heapBytes) {
    * Limits the decoded requests that wait for a leader, the log, or memory for a write's answer.
    */
   public long pendingRequestBytes() {
-    return Math.min(128 * MIB, workingBytes() / 5);
+    return Math.min(128 * MIB, workingBytes() / 7);
   }
 
   /** Limits the small commands among the pending requests that were sent to the leader. */
@@ -168,7 +212,7 @@ public record MemoryPlan(long heapBytes) {
 
   /** Limits the lock requests that are relayed to other members. */
   public long relayBytes() {
-    return Math.min(16 * MIB, workingBytes() / 24);
+    return Math.min(16 * MIB, workingBytes() / 48);
   }
 
   /* Replication. */
@@ -185,7 +229,7 @@ public record MemoryPlan(long heapBytes) {
 
   /** Limits the encoded log entries that JRaft keeps in memory. */
   public long logBytes() {
-    return Math.min(256 * MIB, workingBytes() / 8);
+    return Math.min(256 * MIB, workingBytes() / 16);
   }
 
   /** Limits the entries in flight to one follower. */
@@ -232,7 +276,7 @@ public record MemoryPlan(long heapBytes) {
 
   /** Limits the recent changes that are kept for watchers that lag. */
   public long recentEventBytes() {
-    return Math.min(32 * MIB, workingBytes() / 16);
+    return Math.min(32 * MIB, workingBytes() / 32);
   }
 
   /** Limits the messages that one thread builds for watchers in one pass. */
@@ -242,7 +286,7 @@ public record MemoryPlan(long heapBytes) {
 
   /** Returns of how many ended leases a member remembers the last renewal. */
   public int endedLeases() {
-    return (int) Math.min(1 << 17, workingBytes() / 2048);
+    return (int) Math.min(1 << 17, workingBytes() / 4096);
   }
 
   /* Answers that clients have not received yet. */

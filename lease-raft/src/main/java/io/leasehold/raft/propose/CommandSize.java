@@ -41,9 +41,17 @@ public record CommandSize(int weight, int bytes) {
       case CHECKPOINT -> ofIds(((Command.Checkpoint) command).leaseIds().size());
       case ACQUIRE -> {
         Command.Acquire acquire = (Command.Acquire) command;
+        Command.Grant grant = acquire.grant();
+        int holderBytes = grant == null ? 0 : grant.description().length();
         yield new CommandSize(
-            1, 3 * COMMAND_BYTES + acquire.rule().name().length() + acquire.value().length());
+            1,
+            3 * COMMAND_BYTES
+                + acquire.rule().name().length()
+                + acquire.value().length()
+                + holderBytes);
       }
+      case GRANT ->
+          new CommandSize(1, ONE_ID.bytes() + ((Command.Grant) command).description().length());
       case RELEASE ->
           new CommandSize(1, 2 * COMMAND_BYTES + ((Command.Release) command).key().length());
       case HAND_OVER -> {
@@ -58,8 +66,7 @@ public record CommandSize(int weight, int bytes) {
         yield new CommandSize(
             1 + parts(transact.txn()) / PARTS_PER_WEIGHT, COMMAND_BYTES + bytes(transact.txn()));
       }
-      case GRANT,
-          REGISTER_MEMBER,
+      case REGISTER_MEMBER,
           CHANGE_MEMBERS,
           COMPACT,
           SET_ALARM,

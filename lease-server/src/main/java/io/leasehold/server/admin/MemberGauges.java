@@ -7,6 +7,7 @@ import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.ReplicatedState;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.config.Version;
 import io.leasehold.server.lock.LockClaims;
@@ -71,6 +72,10 @@ public final class MemberGauges implements AutoCloseable {
         "Lock keys that this member tracks, to notify clients when they acquire or lose"
             + " a lock.",
         lockClaims::size);
+    MemoryPlan plan = MemoryPlan.CURRENT;
+    memory("leases", () -> state.leases().heapBytes(), plan.leaseBytes());
+    memory("locks", lockClaims.memory()::taken, plan.lockBytes());
+    memory("watchers", watchHub.memory()::taken, plan.watcherBytes());
     gauge(
         "watchers.slow",
         "Unsynced watchers: their client is slow, or they are catching up on history.",
@@ -144,6 +149,17 @@ public final class MemberGauges implements AutoCloseable {
     try (KeyReadTransaction keys = replica.state().openKeys()) {
       return keys.compactedRevision();
     }
+  }
+
+  private void memory(String kind, Supplier<Number> usedBytes, long limitBytes) {
+    Gauge.builder("leasehold.memory.used.bytes", usedBytes)
+        .description("Estimated heap of leases, of held locks and waiters, or of watchers.")
+        .tag("kind", kind)
+        .register(registry);
+    Gauge.builder("leasehold.memory.limit.bytes", () -> limitBytes)
+        .description("The estimated heap from which new ones are refused.")
+        .tag("kind", kind)
+        .register(registry);
   }
 
   private void gauge(String name, String help, Supplier<Number> value) {

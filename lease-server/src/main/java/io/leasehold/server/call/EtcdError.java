@@ -94,9 +94,15 @@ public enum EtcdError {
   LEASE_IN_USE(
       Code.FAILED_PRECONDITION,
       "leasehold: the lease came with another lock, or the lock's key has another lease"),
-  TOO_MANY_FOLLOWED(
+  NO_LEASE_MEMORY(
       Code.RESOURCE_EXHAUSTED,
-      "leasehold: this member cannot follow more locks; watch the key instead"),
+      "leasehold: the cluster has reached its memory limit for leases; look for a client that leaks them, or raise the heap size (-Xmx)"),
+  NO_LOCK_MEMORY(
+      Code.RESOURCE_EXHAUSTED,
+      "leasehold: this member has reached its memory limit for held locks and waiters; look for a client that leaks them, or raise the heap size (-Xmx)"),
+  NO_WATCHER_MEMORY(
+      Code.RESOURCE_EXHAUSTED,
+      "leasehold: this member has reached its memory limit for watchers; look for a client that leaks them, or raise the heap size (-Xmx)"),
   BAD_LOCK_REQUEST(Code.INVALID_ARGUMENT, "leasehold: invalid lock request"),
   NO_LOCK_STREAM(
       Code.FAILED_PRECONDITION,
@@ -159,6 +165,7 @@ public enum EtcdError {
       case TOO_LARGE -> REQUEST_TOO_LARGE;
       case TOO_MUCH_AT_ONCE -> TOO_MANY_REQUESTS;
       case NO_SPACE -> NO_SPACE;
+      case NO_LEASE_MEMORY -> NO_LEASE_MEMORY;
       case CORRUPT -> CORRUPT;
       case NO_USER -> EMPTY_USER_NAME;
       case NO_RIGHT -> PERMISSION_DENIED;

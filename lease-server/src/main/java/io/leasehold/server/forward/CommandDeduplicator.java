@@ -109,11 +109,14 @@ final class CommandDeduplicator {
     AnswerQueue<CommandRefusals> refusals = forget(request);
     if (refusals != null) {
       CommandRefusals.Builder refusal = CommandRefusals.newBuilder();
-      refusals.add(
-          (why == Rejection.NO_SPACE
-                  ? refusal.addNoSpace(request.number())
-                  : refusal.addNotNow(request.number()))
-              .build());
+      long number = request.number();
+      CommandRefusals.Builder filled =
+          switch (why) {
+            case NO_SPACE -> refusal.addNoSpace(number);
+            case NO_LEASE_MEMORY -> refusal.addNoSpace(number).addNoLeaseMemory(number);
+            case NOT_LEADER, OVERLOADED, STOPPING -> refusal.addNotNow(number);
+          };
+      refusals.add(filled.build());
     }
   }
 

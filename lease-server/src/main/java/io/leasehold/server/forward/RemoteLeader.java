@@ -211,6 +211,10 @@ final class RemoteLeader implements LeaderOperations {
     @Override
     public void onNext(CommandRefusals refusals) {
       refusals.getNotNowList().forEach(number -> pending.refused(number, Rejection.NOT_LEADER));
+      // First, because the next list repeats these numbers.
+      refusals
+          .getNoLeaseMemoryList()
+          .forEach(number -> pending.refused(number, Rejection.NO_LEASE_MEMORY));
       refusals.getNoSpaceList().forEach(number -> pending.refused(number, Rejection.NO_SPACE));
     }
 

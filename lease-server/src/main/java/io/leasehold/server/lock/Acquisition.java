@@ -33,7 +33,7 @@ final class Acquisition {
   private final LockContext context;
   private final Caller caller;
 
-  /** Has no value, since no limit counts the memory of a waiter. */
+  /** Has neither the value nor the labels, which would multiply the memory of a waiter. */
   private final Command.Acquire command;
 
   private volatile Command.@Nullable Acquire unproposed;
@@ -65,7 +65,7 @@ final class Acquisition {
     this.context = context;
     this.caller = caller;
     this.unproposed = command;
-    this.command = command.withoutValue();
+    this.command = command.withoutContent();
     this.key = command.key();
     this.waitMillis = request.getWaitMillis();
     this.priority =
@@ -84,9 +84,39 @@ final class Acquisition {
   void begin() {
     Command.Acquire whole = Objects.requireNonNull(unproposed);
     unproposed = null;
+    ClaimMemory memory = context.claims().memory();
+    long bytes = isRepeated(whole) ? 0 : bytesAtMost();
+    if (!memory.tryReserve(bytes)) {
+      fail(command.token(), EtcdError.NO_LOCK_MEMORY.status());
+      return;
+    }
     context
         .proposer()
-        .propose(caller, whole, this::decided, why -> fail(command.token(), why.status()));
+        .propose(
+            caller,
+            whole,
+            lock -> {
+              memory.endReservation(bytes);
+              decided(lock);
+            },
+            why -> {
+              memory.endReservation(bytes);
+              fail(command.token(), why.status());
+            });
+  }
+
+  /** Returns whether an earlier attempt is known to have created the key. */
+  private boolean isRepeated(Command.Acquire whole) {
+    return whole.token() != 0
+        || (whole.grant() != null && context.proposer().ttlOf(whole.leaseId()) != 0);
+  }
+
+  /** Returns the memory of the largest claim that this attempt may leave. */
+  private long bytesAtMost() {
+    if (waitMillis != 0) {
+      return ClaimMemory.ofWaiter(key, stream == null);
+    }
+    return stream == null ? 0 : ClaimMemory.ofHolder(key);
   }
 
   /**
@@ -247,6 +277,11 @@ final class Acquisition {
     Waiting(Outcome.LockDecided lock) {
       super(Acquisition.this.key, lock.token());
       this.lock = lock;
+    }
+
+    @Override
+    long heapBytes() {
+      return bytesAtMost();
     }
 
     /** Frees what the claim has taken, once it is removed. */

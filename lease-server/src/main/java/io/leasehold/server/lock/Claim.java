@@ -29,6 +29,9 @@ abstract class Claim {
     this.token = token;
   }
 
+  /** Estimates the heap of this claim and of what it keeps. The result never changes. */
+  abstract long heapBytes();
+
   /**
    * The key holds its lock. Apply thread.
    *

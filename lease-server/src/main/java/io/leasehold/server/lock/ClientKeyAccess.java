@@ -201,7 +201,7 @@ public final class ClientKeyAccess implements KeyAccess {
     public void refused(WatchRefusal why, long revision) {
       watcher.ended(
           why == WatchRefusal.TOO_MANY_WATCHERS
-              ? Status.RESOURCE_EXHAUSTED.withDescription(EtcdError.TOO_MANY_REQUESTS.text())
+              ? EtcdError.NO_WATCHER_MEMORY.status()
               : Status.INTERNAL.withDescription("leasehold: cannot watch: " + why));
     }
 

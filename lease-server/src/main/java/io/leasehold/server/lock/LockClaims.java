@@ -11,6 +11,7 @@ import io.leasehold.core.key.KeyQueue;
 import io.leasehold.core.key.LockKey;
 import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.raft.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -37,12 +38,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread, unless a method says otherwise.
  */
 public final class LockClaims implements KeyListener {
-  /**
-   * Clients may follow keys up to this number of claims; those who acquire are bounded by their
-   * keys.
-   */
-  private static final int FOLLOWED_MAX = 1_000_000;
-
   private static final Comparator<Claim> OLDEST_FIRST =
       Comparator.<Claim>comparingLong(claim -> claim.token).thenComparingLong(claim -> claim.order);
 
@@ -65,6 +60,7 @@ public final class LockClaims implements KeyListener {
   private long added;
 
   private final AtomicInteger claims = new AtomicInteger();
+  private final ClaimMemory memory = new ClaimMemory(MemoryPlan.CURRENT.lockBytes());
 
   /** The waiters whose queues have lost a key. Apply thread. */
   private final Set<Waiters> changed = new LinkedHashSet<>();
@@ -176,7 +172,7 @@ public final class LockClaims implements KeyListener {
    * false if there are too many.
    */
   synchronized boolean follow(Claim claim) {
-    boolean hasRoom = claims.get() < FOLLOWED_MAX;
+    boolean hasRoom = memory.mayFollow();
     if (hasRoom) {
       link(claim, 0);
     }
@@ -204,6 +200,7 @@ public final class LockClaims implements KeyListener {
     claim.leaseId = leaseId;
     claim.order = ++added;
     claims.incrementAndGet();
+    memory.take(claim.heapBytes());
     claim.nextOfKey = byKey.put(claim.key, claim);
   }
 
@@ -235,6 +232,7 @@ public final class LockClaims implements KeyListener {
     }
     claim.order = 0;
     claims.decrementAndGet();
+    memory.release(claim.heapBytes());
     return true;
   }
 
@@ -274,6 +272,10 @@ public final class LockClaims implements KeyListener {
   /** Takes no lock, so it does not wait for the apply thread. */
   public boolean hasClaims() {
     return claims.get() > 0;
+  }
+
+  public ClaimMemory memory() {
+    return memory;
   }
 
   /** Returns how many keys have claims. */

@@ -295,7 +295,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
         followed.add(held);
       } else {
         held.uncount();
-        fail(held.status(), EtcdError.TOO_MANY_FOLLOWED.status());
+        fail(held.status(), EtcdError.NO_LOCK_MEMORY.status());
       }
     }
 
@@ -340,6 +340,11 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       super(key, token);
       this.id = id;
       this.attempt = attempt;
+    }
+
+    @Override
+    long heapBytes() {
+      return ClaimMemory.ofHolder(key);
     }
 
     LockStatus.Builder status() {

@@ -8,6 +8,7 @@ import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.TxnOpResult;
 import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.PendingCall;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -60,10 +61,23 @@ public final class LockWaiter {
 
   /** Joins the queue; completes once this waiter is first. */
   public CompletableFuture<QueueHead> enter() {
-    if (!first.isDone()) {
-      failOnError(keys.transact(GuardedTransactions.entering(key, leaseId, value), this::entered));
+    if (first.isDone()) {
+      return first;
+    }
+    ClaimMemory memory = keys.claims().memory();
+    if (memory.tryReserve(waitingBytes())) {
+      failOnError(
+          keys.transact(GuardedTransactions.entering(key, leaseId, value), this::entered)
+              .whenComplete((outcome, failure) -> memory.endReservation(waitingBytes())));
+    } else {
+      fail(EtcdError.NO_LOCK_MEMORY.status().asRuntimeException());
     }
     return first;
+  }
+
+  /** The call keeps the value too, in its request. */
+  private long waitingBytes() {
+    return ClaimMemory.ofWaiter(key, true) + 2L * value.length();
   }
 
   /** Leaves the queue, unless the wait is over. Deleting the entry is best effort. */
@@ -126,6 +140,11 @@ public final class LockWaiter {
     Waiting(long token, long written) {
       super(LockWaiter.this.key, token);
       this.written = written;
+    }
+
+    @Override
+    long heapBytes() {
+      return waitingBytes();
     }
 
     @Override

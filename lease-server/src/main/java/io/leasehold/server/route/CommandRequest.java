@@ -5,6 +5,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.KeyRefusal;
+import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.memory.SmallSizes;
 import io.leasehold.raft.propose.CommandSize;
 
@@ -97,9 +98,11 @@ final class CommandRequest extends RoutedRequest {
     }
   }
 
-  /** Answers as under the NOSPACE alarm. */
-  void answerNoSpace() {
-    answer(new Outcome.KeysRefused(KeyRefusal.NO_SPACE, router.revision()));
+  /** Answers that the leader lacks disk space, as under the NOSPACE alarm, or memory. */
+  void answerNoRoom(Rejection why) {
+    KeyRefusal refusal =
+        why == Rejection.NO_SPACE ? KeyRefusal.NO_SPACE : KeyRefusal.NO_LEASE_MEMORY;
+    answer(new Outcome.KeysRefused(refusal, router.revision()));
   }
 
   @Override

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * send         READY, ADMITTED          SENT      opens an attempt
  *              IN_DOUBT                 RESENT    under the same number, in the same term
  * streamEnded  SENT, RESENT             IN_DOUBT
- * refused      SENT                     READY     or DECIDED, if the leader has no space
+ * refused      SENT                     READY     or DECIDED, if the leader has no room
  *              RESENT                   IN_DOUBT
  * applied      SENT, IN_DOUBT, RESENT   DECIDED   the entry has its request ID
  * termReached  SENT, IN_DOUBT, RESENT   READY     or DECIDED, if a snapshot may contain its entry
@@ -206,12 +206,12 @@ public final class PendingCommands implements EntryListener {
       } else if (request.state == CommandState.RESENT) {
         request.state = CommandState.IN_DOUBT;
       } else {
-        isDecided = why == Rejection.NO_SPACE;
+        isDecided = why == Rejection.NO_SPACE || why == Rejection.NO_LEASE_MEMORY;
         closeAttempt(number, isDecided ? CommandState.DECIDED : CommandState.READY);
       }
     }
     if (isDecided) {
-      request.isolated(request::answerNoSpace);
+      request.isolated(() -> request.answerNoRoom(why));
     } else {
       request.park();
     }

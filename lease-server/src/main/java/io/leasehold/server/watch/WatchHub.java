@@ -2,6 +2,7 @@ package io.leasehold.server.watch;
 
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
+import io.leasehold.raft.memory.MemoryPlan;
 import io.leasehold.server.watch.StreamWatcher.State;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -29,16 +30,13 @@ import org.slf4j.LoggerFactory;
  * between scans, so no change falls between the two or is delivered twice.
  *
  * <p>What is held in memory: the recent changes ({@code recentBytesMax} and one change); for each
- * watcher its options and a revision, some 500 bytes, for at most {@link #WATCHERS_MAX} of them;
- * for each stream what its sink takes until it is not ready; and the messages of at most three
- * scans. A watcher whose stream is not ready falls behind at the first undelivered revision, and
- * its collected events are dropped.
+ * watcher its options and a revision, which {@link WatcherMemory} limits; for each stream what its
+ * sink takes until it is not ready; and the messages of at most three scans. A watcher whose stream
+ * is not ready falls behind at the first undelivered revision, and its collected events are
+ * dropped.
  */
 public final class WatchHub implements KeyListener {
   private static final Logger log = LoggerFactory.getLogger(WatchHub.class);
-
-  /** Watchers of one member. */
-  static final int WATCHERS_MAX = 1_000_000;
 
   /** Watchers of one stream that are served at a time: the rest would find it not ready. */
   static final int SERVED_PER_STREAM_MAX = 256;
@@ -54,6 +52,7 @@ public final class WatchHub implements KeyListener {
   private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final AtomicLong compactedRevision = new AtomicLong();
+  private final WatcherMemory memory = new WatcherMemory(MemoryPlan.CURRENT.watcherBytes());
 
   /* Confined to the dispatcher thread; some are read by other threads for metrics. */
 
@@ -132,8 +131,13 @@ public final class WatchHub implements KeyListener {
   /** Begins a stream. */
   public WatchSubscriber open(WatchSink sink) {
     WatchSubscriber subscriber = new WatchSubscriber(this, sink);
+    memory.streamOpened();
     submit(() -> subscribers.add(subscriber));
     return subscriber;
+  }
+
+  public WatcherMemory memory() {
+    return memory;
   }
 
   /** Evicts the changes from before the previous call; watchers then read them from disk. */
@@ -335,6 +339,7 @@ public final class WatchHub implements KeyListener {
     subscriber.watchers.remove(watcher.id);
     subscriber.nextLookRevision = 0;
     watchers.decrementAndGet();
+    memory.removed(watcher.spec);
     if (!subscriber.isClosed) {
       serve(subscriber); // its turn is another's now
     }
@@ -366,7 +371,7 @@ public final class WatchHub implements KeyListener {
       sink.refused(WatchRefusal.EMPTY_RANGE, current);
     } else if (watchId != 0 && subscriber.watchers.containsKey(watchId)) {
       sink.refused(WatchRefusal.DUPLICATE_ID, current);
-    } else if (watchers.get() >= WATCHERS_MAX) {
+    } else if (!memory.hasRoomFor(spec)) {
       sink.refused(WatchRefusal.TOO_MANY_WATCHERS, current);
     } else {
       long id = watchId == 0 ? subscriber.freeId() : watchId;
@@ -391,6 +396,7 @@ public final class WatchHub implements KeyListener {
   private void add(StreamWatcher watcher) {
     watcher.subscriber.watchers.put(watcher.id, watcher);
     watchers.incrementAndGet();
+    memory.added(watcher.spec);
     if (watcher.nextRevision > dispatchedRevision) {
       sync(watcher);
     } else {
@@ -419,7 +425,9 @@ public final class WatchHub implements KeyListener {
   void close(WatchSubscriber subscriber) {
     subscriber.isClosed = true;
     List.copyOf(subscriber.watchers.values()).forEach(this::remove);
-    subscribers.remove(subscriber);
+    if (subscribers.remove(subscriber)) {
+      memory.streamClosed();
+    }
     progress.forget(subscriber);
   }
 

@@ -8,7 +8,7 @@ public enum WatchRefusal {
   DUPLICATE_ID,
   /** No key can be in the range. */
   EMPTY_RANGE,
-  /** This member has reached its watcher limit. */
+  /** This member has reached its memory limit for watchers. */
   TOO_MANY_WATCHERS,
   /** The client has not logged in. */
   NO_USER,

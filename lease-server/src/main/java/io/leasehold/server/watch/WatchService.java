@@ -7,6 +7,7 @@ import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.server.auth.Caller;
+import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.config.ServiceSettings;
@@ -34,6 +35,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
 
   @Override
   public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> observer) {
+    if (!shared.hub().memory().hasRoomForStream()) {
+      observer.onError(EtcdError.NO_WATCHER_MEMORY.status().asRuntimeException());
+      return new RefusedStream();
+    }
     long jitterMillis =
         Math.floorMod(random.nextLong(), progressIntervalMillis / JITTER_FRACTION + 1);
     WatchStream stream =
@@ -45,5 +50,17 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
             progressIntervalMillis + jitterMillis);
     stream.open(RequireLeader.isRequired());
     return stream;
+  }
+
+  /** Ignores the requests that arrive after a refusal. */
+  private static final class RefusedStream implements StreamObserver<WatchRequest> {
+    @Override
+    public void onNext(WatchRequest request) {}
+
+    @Override
+    public void onError(Throwable cause) {}
+
+    @Override
+    public void onCompleted() {}
   }
 }

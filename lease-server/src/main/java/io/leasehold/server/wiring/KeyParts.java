@@ -84,6 +84,7 @@ final class KeyParts {
             threads.watchDispatch,
             threads.watchReads);
     LockTable locks = replica.state().locks();
+    locks.queues().limitObserved(MemoryPlan.CURRENT.observedQueueBytes());
     lockClaims =
         new LockClaims(locks.queues(), locks::admits, locks::wasReleased, locks::attemptOf);
     quota =

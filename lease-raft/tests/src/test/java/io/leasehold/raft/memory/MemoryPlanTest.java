@@ -2,6 +2,8 @@ package io.leasehold.raft.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.raft.memory.MemoryPlan.Area;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +48,15 @@ final class MemoryPlanTest {
   }
 
   @Test
+  void leasesOfTheSizingGuideFit() {
+    LeaseTable one = new LeaseTable();
+    one.put(new Lease(1, 1000, 0));
+    assertThat(ALL).allMatch(plan -> plan.leaseBytes() > 20_000 * one.heapBytes());
+    assertThat(new MemoryPlan(410 * MIB).leaseBytes()).isGreaterThan(2 * 300_000 * one.heapBytes());
+    assertThat(new MemoryPlan(2048 * MIB).leaseBytes()).isGreaterThan(10_000_000 * one.heapBytes());
+  }
+
+  @Test
   void singleCallsFollowTheWholeHeap() {
     assertThat(ALL)
         .allMatch(plan -> plan.singleReadBytes() == plan.heapBytes() / 8)
@@ -54,7 +65,7 @@ final class MemoryPlanTest {
 
   @Test
   void entriesInMemoryLeaveRoomInASmallHeap() {
-    assertThat(new MemoryPlan(256 * MIB).logBytes()).isEqualTo(214 * MIB / 8);
+    assertThat(new MemoryPlan(256 * MIB).logBytes()).isEqualTo(214 * MIB / 16);
     assertThat(new MemoryPlan(16L << 30).logBytes()).isEqualTo(256 * MIB);
   }
 
@@ -77,8 +88,6 @@ final class MemoryPlanTest {
       }
       assertThat(page).contains(row("**sum**", plan -> plan.sum(area)));
     }
-    assertThat(page)
-        .contains(row("**the rest of the heap**", plan -> plan.heapBytes() - plan.sum(Area.HEAP)));
   }
 
   private static String row(String name, ToLongFunction<MemoryPlan> bytes) {

@@ -80,6 +80,15 @@ final class CommandDeduplicatorTest {
             CommandRefusals.newBuilder().addNoSpace(6).build());
   }
 
+  /** A member of 0.6 knows only the first list, and would wait for its deadline without it. */
+  @Test
+  void lackOfMemoryIsAlsoSentAsLackOfSpace() {
+    send(first, 1, 5, 5);
+    commands.refused(command(1, 5).request(), Rejection.NO_LEASE_MEMORY);
+    assertThat(first.sent)
+        .containsExactly(CommandRefusals.newBuilder().addNoSpace(5).addNoLeaseMemory(5).build());
+  }
+
   @Test
   void eachProcessOfAMemberHasItsOwnSequence() {
     assertThat(send(first, 1, 1, 1, 2)).containsExactly(1L, 2L);

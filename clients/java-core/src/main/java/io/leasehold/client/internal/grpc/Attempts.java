@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -52,6 +53,7 @@ final class Attempts<Q, A> {
 
   private final Function<CallFailure, RuntimeException> exception;
   private Calls.OnClose onClose = Calls.OnClose.FAIL;
+  private HolderHeaders holder;
   private long deadlineNanos;
   private int failures;
   private volatile boolean mayHaveTakenEffect;
@@ -82,6 +84,14 @@ final class Attempts<Q, A> {
     this.request = request;
     this.repeat = repeat;
     this.whenGone = whenGone;
+    this.holder = calls.holder;
+  }
+
+  /** Replaces the client's description in a grant. Call before {@link #start}. */
+  @CanIgnoreReturnValue
+  Attempts<Q, A> describedAs(HolderHeaders other) {
+    holder = other;
+    return this;
   }
 
   CompletableFuture<Answered<A>> start(Calls.OnClose onClose) {
@@ -126,7 +136,7 @@ final class Attempts<Q, A> {
                 method, platform.network().within(attemptNanos).withStreamTracerFactory(departure));
     boolean isGrant = method.equals(LeaseGrpc.getLeaseGrantMethod());
     Answer attempt = new Answer(call, endpoint, departure);
-    call.start(attempt, isGrant ? calls.holder.metadata() : new Metadata());
+    call.start(attempt, isGrant ? holder.metadata() : new Metadata());
     call.request(2);
     call.sendMessage(request);
     if (isUnary()) {

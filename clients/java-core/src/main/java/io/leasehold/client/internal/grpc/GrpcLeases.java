@@ -55,10 +55,17 @@ public final class GrpcLeases implements Leases {
   }
 
   private CompletableFuture<GrantedLease> granted(Duration ttl, long id, Repeat repeat) {
+    return granted(ttl, id, repeat, calls.holder);
+  }
+
+  private CompletableFuture<GrantedLease> granted(
+      Duration ttl, long id, Repeat repeat, HolderHeaders holder) {
     LeaseGrantRequest request =
         LeaseGrantRequest.newBuilder().setTTL(secondsUp(ttl)).setID(id).build();
-    return calls
-        .call(LeaseGrpc.getLeaseGrantMethod(), request, repeat)
+    return new Attempts<>(
+            calls, LeaseGrpc.getLeaseGrantMethod(), request, repeat, null, Failures::exception)
+        .describedAs(holder)
+        .start(Calls.OnClose.FAIL)
         .thenApply(a -> granted(a.answer().getID(), a.answer().getTTL(), a.sentNanos(), rule));
   }
 
@@ -84,6 +91,11 @@ public final class GrpcLeases implements Leases {
   /** Returns a direct future. */
   public CompletableFuture<GrantedLease> granted(Duration ttl) {
     return granted(ttl, 0, Repeat.SAFE);
+  }
+
+  /** Grants the lease that keeps the key of a closed hold; a direct future. */
+  public CompletableFuture<GrantedLease> grantedForClosedHold(Duration ttl) {
+    return granted(ttl, 0, Repeat.SAFE, calls.holder.ofClosedHold());
   }
 
   /**

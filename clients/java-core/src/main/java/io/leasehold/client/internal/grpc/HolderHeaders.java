@@ -24,17 +24,14 @@ public final class HolderHeaders {
   private static final Path HOST_FILE = Path.of("/etc/hostname");
 
   /** Describes no process, for a lease that another one will hold. */
-  public static final HolderHeaders NONE = new HolderHeaders("", Map.of());
+  public static final HolderHeaders NONE = new HolderHeaders("", "");
 
   private final String name;
   private final String labels;
 
-  private HolderHeaders(String name, Map<String, String> labels) {
-    this.name = encoded(name);
-    this.labels =
-        labels.entrySet().stream()
-            .map(label -> encoded(label.getKey()) + "=" + encoded(label.getValue()))
-            .collect(Collectors.joining(","));
+  private HolderHeaders(String name, String labels) {
+    this.name = name;
+    this.labels = labels;
   }
 
   /**
@@ -54,7 +51,16 @@ public final class HolderHeaders {
     if (!service.isBlank()) {
       labels.put("service", service);
     }
-    return new HolderHeaders(name, labels);
+    return new HolderHeaders(
+        encoded(name),
+        labels.entrySet().stream()
+            .map(label -> encoded(label.getKey()) + "=" + encoded(label.getValue()))
+            .collect(Collectors.joining(",")));
+  }
+
+  /** Adds the label with which a lease is granted even at the cluster's memory limit for leases. */
+  HolderHeaders ofClosedHold() {
+    return new HolderHeaders(name, "hold=closed," + labels);
   }
 
   /** Returns the name of this machine; empty if it is unknown. */

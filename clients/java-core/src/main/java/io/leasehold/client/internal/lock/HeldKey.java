@@ -481,7 +481,7 @@ public final class HeldKey {
     return context
         .leasing()
         .leases()
-        .granted(Duration.ofNanos(Math.max(restNanos, leftToStopNanos())))
+        .grantedForClosedHold(Duration.ofNanos(Math.max(restNanos, leftToStopNanos())))
         .thenCompose(
             last ->
                 context
