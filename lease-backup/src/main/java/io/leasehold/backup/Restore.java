@@ -1,18 +1,18 @@
 package io.leasehold.backup;
 
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
-import io.leasehold.raft.storage.backup.DefaultLockDelay;
-import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.start.QuorumLossRecovery;
 import io.leasehold.raft.start.RestoredMember;
+import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.raft.state.StateCopy;
+import io.leasehold.raft.storage.backup.DefaultLockDelay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the data directories of a new cluster from a backup. Stateless. */
 public final class Restore {

@@ -1,6 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.core.lessor.ExpiryMargins;
+
 /**
  * Holds the settings of Raft and of the lessor.
  *

@@ -1,6 +1,5 @@
 package io.leasehold.cli;
 
-import io.leasehold.raft.state.RestoreSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,13 +15,13 @@ import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.start.RestoredMember;
+import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.raft.state.StateSource;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -324,7 +323,8 @@ final class SnapshotTest {
 
   private CommandResult restore(String directory, String... flags) throws InterruptedException {
     Stream<String> words =
-        Stream.of("snapshot", "restore", OF_ETCD.toString(), "--data-dir=" + temp.resolve(directory));
+        Stream.of(
+            "snapshot", "restore", OF_ETCD.toString(), "--data-dir=" + temp.resolve(directory));
     return run(Stream.concat(words, Stream.of(flags)).toArray(String[]::new));
   }
 }

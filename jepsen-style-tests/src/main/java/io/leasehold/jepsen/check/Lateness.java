@@ -79,7 +79,8 @@ final class Lateness implements Checker {
               / 1e6;
       long marginNanos = life.marginNanos(survived(leaderChanges, last, endNanos));
       double allowed =
-          (allowedNanos(evidence.trace(), leaderChanges, parameters, last, endNanos) + marginNanos) / 1e6;
+          (allowedNanos(evidence.trace(), leaderChanges, parameters, last, endNanos) + marginNanos)
+              / 1e6;
       ends.add(new LeaseEnd(life.leaseId(), last.op(), dueNanos, endNanos, late, allowed));
       if (late > allowed) {
         findings.violated(

@@ -59,7 +59,9 @@ final class LeaderChangeLateness implements Checker {
               - evidence.trace().stalledNanos(startNanos, endNanos);
       steepestNanos = Math.max(steepestNanos, lateNanos / survived);
       long allowedNanos =
-          parameters.latenessNanosMax() + survived * parameters.leaderChangeNanosMax() + life.marginNanos(survived);
+          parameters.latenessNanosMax()
+              + survived * parameters.leaderChangeNanosMax()
+              + life.marginNanos(survived);
       if (lateNanos > allowedNanos) {
         findings.violated(
             String.format(

@@ -1,11 +1,11 @@
 package io.leasehold.jepsen.check;
 
-import java.util.concurrent.TimeUnit;
 import io.leasehold.jepsen.trace.Answer;
 import io.leasehold.jepsen.trace.Entry;
 import io.leasehold.jepsen.trace.Op;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**

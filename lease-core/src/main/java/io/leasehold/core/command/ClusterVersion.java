@@ -26,8 +26,8 @@ public final class ClusterVersion {
   public static final int REQUIRED = 5;
 
   /**
-   * From this version on, all kinds of lock share the queue of their name, and no other key does.
-   * A restore may delay locks.
+   * From this version on, all kinds of lock share the queue of their name, and no other key does. A
+   * restore may delay locks.
    */
   public static final int ONE_QUEUE = 6;
 

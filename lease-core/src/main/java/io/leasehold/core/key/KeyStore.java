@@ -2,7 +2,6 @@ package io.leasehold.core.key;
 
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
 
 /**
  * Stores the keys and their history, the part of the replicated state that may be larger than

@@ -62,7 +62,9 @@ public record LessorConfig(
         ExpiryMargins.DEFAULT);
   }
 
-  /** Returns the same settings with other margins, and a limit on the rate of expiry; 0 for none. */
+  /**
+   * Returns the same settings with other margins, and a limit on the rate of expiry; 0 for none.
+   */
   public LessorConfig withExpiry(long perSecond, ExpiryMargins newMargins) {
     return new LessorConfig(
         electionTimeoutNanos,

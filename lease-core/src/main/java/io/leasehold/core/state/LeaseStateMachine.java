@@ -1,7 +1,5 @@
 package io.leasehold.core.state;
 
-import io.leasehold.core.key.LockKey;
-import io.leasehold.core.key.Attachment;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.Alarm;
@@ -11,10 +9,12 @@ import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.EventRecorder;
+import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.KeySpace;
 import io.leasehold.core.key.KeyStore;
+import io.leasehold.core.key.LockKey;
 import io.leasehold.core.key.PrefixLimits;
 import io.leasehold.core.key.PrefixLimits.PrefixLimit;
 import io.leasehold.core.key.TxnOutcome;

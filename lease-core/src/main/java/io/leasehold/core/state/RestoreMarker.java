@@ -54,6 +54,8 @@ public record RestoreMarker(long savedMillis, long bump) {
     }
     long ageSeconds = Math.max(0, millis - savedMillis) / 1000 + 1;
     long reached = savedRevision + BUMP_PER_SECOND * ageSeconds;
-    return nowMillis >= savedMillis && clock > reached ? clock : Math.max(clock, reached + BUMP_MIN);
+    return nowMillis >= savedMillis && clock > reached
+        ? clock
+        : Math.max(clock, reached + BUMP_MIN);
   }
 }

@@ -1,12 +1,5 @@
 package io.leasehold.core.lessor;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.leasehold.core.key.TxnOp;
-import io.leasehold.core.key.Transaction;
-import java.util.stream.LongStream;
-import java.util.TreeMap;
-import io.leasehold.core.command.Description;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.AcquireOptions;
@@ -16,13 +9,18 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.QueueRule;
+import io.leasehold.core.key.Transaction;
+import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.lease.Renewer;
 import io.leasehold.core.lessor.LessorFixture.SlowRenewal;
 import io.leasehold.core.log.ProposalResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests lease deadlines, the proposal of expiries, and promotion and demotion. */
 class LessorTest {
@@ -245,7 +243,8 @@ class LessorTest {
 
   private static Command put(String key, long leaseId) {
     return new Command.Transact(
-        Transaction.of(new TxnOp.Put(ByteArray.utf8(key), ByteArray.EMPTY, leaseId, false, false, false)));
+        Transaction.of(
+            new TxnOp.Put(ByteArray.utf8(key), ByteArray.EMPTY, leaseId, false, false, false)));
   }
 
   @Test

@@ -1,8 +1,5 @@
 package io.leasehold.raft.join;
 
-import io.leasehold.raft.proto.v1.HelloReply;
-import java.util.TreeMap;
-import java.util.Map;
 import io.leasehold.core.member.Membership;
 import io.leasehold.raft.FatalError;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
@@ -10,10 +7,13 @@ import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.MemberIdentity;
 import io.leasehold.raft.member.MembershipService;
+import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.KnownMember;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Decides whether a member with a new directory takes the identity of the cluster that refused it.
@@ -87,7 +87,9 @@ record Adoption(JoinContext join) {
         answers.put(peer, its);
       }
     }
-    String doubt = new ClusterPoll(join.config.name(), join.cluster, answers).doubtAbout(identity, join.config.ownAddress());
+    String doubt =
+        new ClusterPoll(join.config.name(), join.cluster, answers)
+            .doubtAbout(identity, join.config.ownAddress());
     if (doubt != null) {
       join.peers().forEach(join.calls::reconnect);
       join.warn("member " + join.config.name() + " is waiting, because " + doubt);

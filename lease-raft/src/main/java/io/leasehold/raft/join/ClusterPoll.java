@@ -1,7 +1,5 @@
 package io.leasehold.raft.join;
 
-import java.util.regex.Pattern;
-import java.util.Objects;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.directory.ClusterIdentity;
@@ -10,6 +8,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,8 @@ record ClusterPoll(String name, ClusterIdentity configured, Map<String, ClusterI
         "cluster %016x has no member at %s, and only %s answered for that cluster; check the addresses in --initial-cluster. If they are right, announce this address: leasectl member update %s --peer-urls=%s",
         cluster.id(),
         ownAddress,
-        String.join(", ", peers().stream().filter(peer -> cluster.equals(answers.get(peer))).toList()),
+        String.join(
+            ", ", peers().stream().filter(peer -> cluster.equals(answers.get(peer))).toList()),
         name,
         ownAddress.url());
   }
@@ -62,7 +63,8 @@ record ClusterPoll(String name, ClusterIdentity configured, Map<String, ClusterI
     // In a tie, any of them may be the wrong one.
     boolean isTie =
         answers.values().stream()
-            .anyMatch(other -> !other.equals(likeliest) && likelihood.compare(other, likeliest) == 0);
+            .anyMatch(
+                other -> !other.equals(likeliest) && likelihood.compare(other, likeliest) == 0);
     List<String> differing =
         answers.keySet().stream()
             .filter(peer -> isTie || !likeliest.equals(answers.get(peer)))
@@ -76,8 +78,7 @@ record ClusterPoll(String name, ClusterIdentity configured, Map<String, ClusterI
   }
 
   private List<String> peers() {
-    return configured.raftAddresses().keySet().stream().filter(peer -> !peer.equals(name))
-        .toList();
+    return configured.raftAddresses().keySet().stream().filter(peer -> !peer.equals(name)).toList();
   }
 
   private int votesFor(ClusterIdentity cluster) {

@@ -1,7 +1,5 @@
 package io.leasehold.raft.join;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.RaftMemberConfig;
@@ -11,7 +9,9 @@ import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.proto.v1.RegisterReply;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

@@ -12,7 +12,6 @@ import io.leasehold.raft.jraft.node.NodeInternals;
 import io.leasehold.raft.jraft.voters.ClusterVersionRaiser;
 import io.leasehold.raft.jraft.voters.RaftMembership;
 import io.leasehold.raft.time.WallClock;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the parts that propose commands of their own while this member leads. */
@@ -83,9 +82,7 @@ final class LeaderParts {
   private static LessorConfig lessorConfig(ReplicaContext context) {
     RaftMemberConfig config = context.config();
     return LessorConfig.of(context.electionNanos(), checkpointEveryNanos(config))
-        .withExpiry(
-            config.engine().revokeRatePerSecond(),
-            config.engine().expiryMargins());
+        .withExpiry(config.engine().revokeRatePerSecond(), config.engine().expiryMargins());
   }
 
   /**

@@ -1,8 +1,6 @@
 package io.leasehold.raft.start;
 
-import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.core.state.MemberRecord;
-import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.net.PeerAddress;
@@ -17,6 +15,7 @@ import io.leasehold.raft.directory.RestoredFolder;
 import io.leasehold.raft.directory.VotingRight;
 import io.leasehold.raft.jraft.LogInspection;
 import io.leasehold.raft.jraft.OfflineLogReplay;
+import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.RocksStateStore;

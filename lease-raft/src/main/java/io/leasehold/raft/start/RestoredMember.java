@@ -1,8 +1,5 @@
 package io.leasehold.raft.start;
 
-import io.leasehold.raft.state.RestoreSettings;
-import io.leasehold.core.command.ClusterVersion;
-import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.net.PeerAddress;
@@ -16,6 +13,7 @@ import io.leasehold.raft.directory.MemberIdentity;
 import io.leasehold.raft.directory.RestoredFolder;
 import io.leasehold.raft.directory.UnfinishedRestore;
 import io.leasehold.raft.jraft.RestoredRaftFiles;
+import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.backup.RestoredStateWriter;
 import java.io.IOException;

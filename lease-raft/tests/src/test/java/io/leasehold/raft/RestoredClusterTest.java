@@ -1,6 +1,5 @@
 package io.leasehold.raft;
 
-import io.leasehold.raft.state.RestoreSettings;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +17,7 @@ import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.start.QuorumLossRecovery;
 import io.leasehold.raft.start.RestoredMember;
+import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.raft.state.StateCopy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,7 +67,8 @@ class RestoredClusterTest {
   }
 
   private static RestoreSettings now() {
-    return new RestoreSettings(new RestoreMarker(Environment.ofProcess().wallClock().millis(), 0), Duration.ZERO);
+    return new RestoreSettings(
+        new RestoreMarker(Environment.ofProcess().wallClock().millis(), 0), Duration.ZERO);
   }
 
   @Test

@@ -1,13 +1,13 @@
 package io.leasehold.server.config;
 
-import java.time.Duration;
-import io.leasehold.core.lessor.ExpiryMargins;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.lease.TtlBounds;
+import io.leasehold.core.lessor.ExpiryMargins;
 import io.leasehold.raft.EngineSettings;
 import io.leasehold.server.config.AddressReader.Addresses;
 import io.leasehold.server.config.Settings.Setting;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

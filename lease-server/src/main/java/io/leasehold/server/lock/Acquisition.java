@@ -1,6 +1,5 @@
 package io.leasehold.server.lock;
 
-import io.leasehold.core.state.LockDelay;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Status;
 import io.leasehold.api.v1.AcquireRequest;
@@ -11,6 +10,7 @@ import io.leasehold.core.command.Outcome.LockState;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.core.state.LockDelay;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;

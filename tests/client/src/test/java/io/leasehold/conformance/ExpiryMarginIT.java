@@ -39,8 +39,7 @@ final class ExpiryMarginIT {
   private long overlaps(String... flags) {
     Etcdctl.assumeInstalled();
     List<ChildProcess> holders = new ArrayList<>();
-    try (LoopbackCluster cluster =
-            LoopbackCluster.start(home, "256m", 1, flags);
+    try (LoopbackCluster cluster = LoopbackCluster.start(home, "256m", 1, flags);
         Network network = new Network(List.of(cluster.members()));
         LeaseClient successor = LeaseClient.connect(cluster.endpoints())) {
       List<CompletableFuture<Boolean>> overlaps = new ArrayList<>();

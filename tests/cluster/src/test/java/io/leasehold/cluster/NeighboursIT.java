@@ -101,7 +101,8 @@ final class NeighboursIT {
     List<MemberProcess> theirs = found("theirs", 20);
     theirs.forEach(MemberProcess::kill);
     try (QuorumLossRecovery survivor = QuorumLossRecovery.open(theirs.get(2).dataDirectory())) {
-      assertThat(Restore.survivor(survivor, null, 0, new SecureRandomSource()).nextRevision()).isPositive();
+      assertThat(Restore.survivor(survivor, null, 0, new SecureRandomSource()).nextRevision())
+          .isPositive();
     }
     List<MemberProcess> ours = found("ours", 10);
     ours.remove(2).kill();

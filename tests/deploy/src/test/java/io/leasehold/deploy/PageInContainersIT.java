@@ -45,8 +45,7 @@ final class PageInContainersIT {
     String script =
         String.join("\n", commands)
             .replace(
-                "cd " + home,
-                "cd " + home + "\nsed -i 's/127.0.0.1/" + ADDRESS + "/' compose.yaml")
+                "cd " + home, "cd " + home + "\nsed -i 's/127.0.0.1/" + ADDRESS + "/' compose.yaml")
             // The engine may have the volumes of other clusters.
             .replace("leasehold-compose init", "leasehold-compose init --new");
     try {

@@ -1,6 +1,5 @@
 package io.leasehold.cli.command;
 
-import java.time.Duration;
 import static io.leasehold.cli.command.CommandException.failed;
 
 import io.leasehold.api.v1.LogRequest;
@@ -19,6 +18,7 @@ import io.leasehold.raft.time.SecureRandomSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -157,7 +157,8 @@ final class RecoverCommand {
         Every member needs --initial-cluster-token %s, as before.
         The old data is in %s; delete it once the cluster is healthy.
         %s"""
-            .formatted(name, survivor.token(), survivor.former(), NewClusterStart.describe(result)));
+            .formatted(
+                name, survivor.token(), survivor.former(), NewClusterStart.describe(result)));
   }
 
   /** Returns what would be kept, and what lost. */

@@ -5,7 +5,6 @@ import io.leasehold.backup.EtcdDatabase;
 import io.leasehold.backup.Restore;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.flag.Flags;
-import io.leasehold.core.text.Words;
 import io.leasehold.net.Address;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftStartException;

@@ -1,12 +1,12 @@
 package io.leasehold.raft.jraft.lead;
 
-import io.leasehold.core.state.LockDelay;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.lessor.LessorConfig;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
+import io.leasehold.core.state.LockDelay;
 import io.leasehold.core.text.Words;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.FatalErrorHandler;

@@ -1,6 +1,5 @@
 package io.leasehold.raft.storage.backup;
 
-import org.jspecify.annotations.Nullable;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.LockKey;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the longest TTL of a lock in a backup, which is the default of a {@link LockDelay}. */
 public final class DefaultLockDelay {

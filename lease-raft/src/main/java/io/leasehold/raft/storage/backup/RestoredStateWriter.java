@@ -1,16 +1,14 @@
 package io.leasehold.raft.storage.backup;
 
-import java.time.Duration;
-import io.leasehold.raft.state.RestoreSettings;
-import io.leasehold.core.state.LockDelay;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.core.state.LockDelay;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.db.DamagedValueException;
 import io.leasehold.raft.storage.db.Database;
@@ -25,6 +23,7 @@ import io.leasehold.raft.storage.rows.AuthRows;
 import io.leasehold.raft.storage.rows.StateCodec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * Writes the state with which the members of a restored cluster begin. It is the same on each of
@@ -180,9 +179,7 @@ public final class RestoredStateWriter {
     }
   }
 
-  /**
-   * There is no history: everything before the revision counts as compacted.
-   */
+  /** There is no history: everything before the revision counts as compacted. */
   private void end(StateSource.Summary summary, RestoreSettings settings, long index, long term) {
     long revision = summary.revision();
     put(

@@ -1,6 +1,5 @@
 package io.leasehold.raft.cluster;
 
-import io.leasehold.core.lessor.ExpiryMargins;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
+import io.leasehold.core.lessor.ExpiryMargins;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.state.MemberRecord;

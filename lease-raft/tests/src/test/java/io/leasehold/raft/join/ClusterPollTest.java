@@ -27,7 +27,8 @@ class ClusterPollTest {
   /** Returns the doubt of the member n3 at a site, with a token. */
   private static @Nullable String doubt(
       String site, String token, ClusterIdentity cluster, Map<String, ClusterIdentity> answers) {
-    return new ClusterPoll("n3", ClusterIdentity.ofNew(token, members(site)), new TreeMap<>(answers))
+    return new ClusterPoll(
+            "n3", ClusterIdentity.ofNew(token, members(site)), new TreeMap<>(answers))
         .doubtAbout(MemberIdentity.ofInitialMember(cluster, "n3"), new PeerAddress(site + 3, 2380));
   }
 
@@ -54,7 +55,9 @@ class ClusterPollTest {
   void aSinglePeerIsNoMajority() {
     ClusterIdentity configured = ClusterIdentity.ofNew(DEFAULT_TOKEN, members("a").headMap("n3"));
     var poll = new ClusterPoll("n2", configured, Map.of("n1", THEIRS));
-    assertThat(poll.doubtAbout(MemberIdentity.ofInitialMember(THEIRS, "n2"), new PeerAddress("a2", 2380)))
+    assertThat(
+            poll.doubtAbout(
+                MemberIdentity.ofInitialMember(THEIRS, "n2"), new PeerAddress("a2", 2380)))
         .isNotNull();
   }
 

@@ -1,8 +1,6 @@
 package io.leasehold.cli.it;
 
-import io.leasehold.harness.Background;
 import static io.leasehold.cli.it.Operator.NO_LOCK_DELAY;
-import java.util.concurrent.CompletableFuture;
 import static io.leasehold.cli.it.Operator.output;
 import static io.leasehold.cli.it.Operator.refusal;
 import static io.leasehold.cli.it.Operator.restore;
@@ -15,6 +13,7 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
+import io.leasehold.harness.Background;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
@@ -26,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

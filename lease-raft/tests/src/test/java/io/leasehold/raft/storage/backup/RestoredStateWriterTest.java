@@ -1,7 +1,5 @@
 package io.leasehold.raft.storage.backup;
 
-import java.time.Duration;
-import io.leasehold.raft.state.RestoreSettings;
 import static io.leasehold.raft.storage.Stores.ALL;
 import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,6 +38,7 @@ import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.RestoreMarker;
+import io.leasehold.raft.state.RestoreSettings;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.RocksStateStore;
@@ -49,6 +48,7 @@ import io.leasehold.raft.storage.keys.RevokedKeyCleaner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -101,7 +101,8 @@ class RestoredStateWriterTest {
     return restored(name, source, new RestoreSettings(RESTORATION, Duration.ZERO));
   }
 
-  private Path restored(String name, StateSource source, RestoreSettings settings) throws IOException {
+  private Path restored(String name, StateSource source, RestoreSettings settings)
+      throws IOException {
     Path dir = temp.resolve(name);
     RestoredStateWriter.write(dir, temp.resolve(name + "-snapshot"), source, settings, 1, 1);
     return dir;
