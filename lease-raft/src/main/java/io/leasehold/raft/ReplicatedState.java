@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import io.leasehold.core.member.Membership;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.StoredEvents;
@@ -82,6 +83,9 @@ public interface ReplicatedState {
 
   /** Returns the member records as applied here, sorted by name. */
   List<MemberRecord> members();
+
+  /** Returns the present and removed members as applied here; empty until they are on record. */
+  List<Membership> memberships();
 
   /** Returns the alarms that are raised, in order, as applied here. */
   List<AlarmRecord> alarms();

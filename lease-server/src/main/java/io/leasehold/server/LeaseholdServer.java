@@ -1,5 +1,6 @@
 package io.leasehold.server;
 
+import io.leasehold.server.wiring.FirstStart;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.Exceptions;
@@ -100,6 +101,7 @@ public final class LeaseholdServer implements AutoCloseable {
         addresses("--listen-client-urls", config.clientPort().listenUrls());
     List<SocketAddress> adminAddresses =
         addresses("--listen-metrics-urls", config.metricsPort().listenUrls());
+    FirstStart firstStart = new FirstStart(config);
     MemberTls tls = MemberTls.start(config, environment.clock());
     ServerTransportLogs.quieten();
     StartupPages operatorPages = new StartupPages();
@@ -120,7 +122,7 @@ public final class LeaseholdServer implements AutoCloseable {
                 clientAddresses,
                 adminPort,
                 operatorPages);
-        server.startServices();
+        server.startServices(firstStart);
       }
       server.open(operatorPages);
       return server;
@@ -273,12 +275,12 @@ public final class LeaseholdServer implements AutoCloseable {
     };
   }
 
-  private void startServices() throws StartException {
+  private void startServices(FirstStart firstStart) throws StartException {
     engine.replica().log().onLeadershipChange(leadership -> notifier.changed());
     services.start(notifier::changed);
     // The services must know the leader before a change can be sent to it.
     notifier.changed();
-    services.applyRootPassword();
+    firstStart.finish(services.authBootstrap());
   }
 
   private void open(StartupPages adminPages) throws StartException {
@@ -357,6 +359,11 @@ public final class LeaseholdServer implements AutoCloseable {
 
   private void logReady(String leader, int port) {
     UnsecuredPorts.warn(config, services.checksPermissions());
+    if (config.auth().rootPassword() != null && !services.checksPermissions()) {
+      log.warn(
+          "authentication is off, and {} applies only to a new cluster; to enable authentication, see docs/run/users.md",
+          config.auth().rootPassword());
+    }
     if (config.clientPort().guessesAdvertisedHost()) {
       log.info(
           "advertising {} to clients; set --advertise-client-urls to change that",

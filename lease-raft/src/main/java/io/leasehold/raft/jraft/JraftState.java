@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft;
 
+import io.leasehold.core.member.Membership;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.StoredEvents;
@@ -65,6 +66,11 @@ record JraftState(
   @Override
   public void whenPurged(long revision, Consumer<Boolean> done) {
     local.store().whenPurged(revision, done);
+  }
+
+  @Override
+  public List<Membership> memberships() {
+    return local.memberships();
   }
 
   @Override

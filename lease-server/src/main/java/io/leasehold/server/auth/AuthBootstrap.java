@@ -1,5 +1,6 @@
 package io.leasehold.server.auth;
 
+import java.util.function.BooleanSupplier;
 import io.leasehold.core.auth.AuthChange;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.Role;
@@ -17,12 +18,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adds the user root and enables authentication in a cluster that no client has used yet. Several
- * members may do so at once, since each change takes effect only once. Single-use; one step at a
- * time, on any thread.
+ * members may do so at once, since each change takes effect only once. One step at a time, on any
+ * thread.
  */
 public final class AuthBootstrap {
-  private static final Logger LOG = LoggerFactory.getLogger(AuthBootstrap.class);
-
   private static final long EMPTY_REVISION = 1;
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -30,7 +29,6 @@ public final class AuthBootstrap {
   private final RequestRouter router;
   private final Environment environment;
   private final Passwords passwords;
-  private final CompletableFuture<Boolean> result = new CompletableFuture<>();
 
   /**
    * @param bcryptCost cost of the password's hash, as a power of two
@@ -45,34 +43,54 @@ public final class AuthBootstrap {
   }
 
   /**
-   * Blocks until authentication is enabled, however long the cluster has no leader.
+   * Blocks until authentication is enabled, however long the cluster has no leader. Leaves a
+   * cluster that is in use unchanged, since authentication would cut its clients off.
    *
-   * @return false if the cluster is in use without authentication, which would cut its clients off
+   * @return false if the user root exists with another password; nothing is changed then
    */
   public boolean enable(String rootPassword) {
-    if (isEnabled()) {
+    repeat(
+        List.of(new AuthChange.AddUser(User.ROOT, passwords.hashNow(rootPassword))),
+        () -> state.auth().user(User.ROOT) != null);
+    User root = state.auth().user(User.ROOT);
+    if (root == null) {
       return true;
     }
-    attempt(changes(rootPassword));
-    return result.join();
+    if (!passwords.isRight(root, rootPassword)) {
+      return false;
+    }
+    repeat(
+        List.of(
+            new AuthChange.AddRole(Role.ROOT),
+            new AuthChange.GrantRole(User.ROOT, Role.ROOT),
+            new AuthChange.Enable(AuthMode.ON, AuthService.newTokenKey(environment.random()))),
+        this::isEnabled);
+    return true;
   }
 
-  private void attempt(List<AuthChange> changes) {
-    Runnable retry = () -> router.later(() -> attempt(changes), RETRY_NANOS);
-    // Read before the barrier: clients may follow another member's bootstrap at once.
-    boolean wasUsed = isUsed();
+  /** Proposes the changes until they have taken effect, or the cluster is in use. Blocks. */
+  private void repeat(List<AuthChange> changes, BooleanSupplier isDone) {
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    attempt(changes, isDone, () -> end.complete(true));
+    end.join();
+  }
+
+  private void attempt(List<AuthChange> changes, BooleanSupplier isDone, Runnable end) {
+    Runnable retry = () -> router.later(() -> attempt(changes, isDone, end), RETRY_NANOS);
     router.readBarrier(
         () -> {
-          if (isEnabled() || wasUsed) {
-            result.complete(isEnabled());
-          } else if (isUsed()) {
-            retry.run();
+          if (isUsed() || isDone.getAsBoolean()) {
+            end.run();
           } else {
-            LOG.info("adding the user root, and enabling authentication");
             propose(changes, retry);
           }
         },
         failure -> retry.run());
+  }
+
+  /** Returns whether authentication is enabled, or a client has written to the cluster. */
+  public boolean isEnabledOrUsed() {
+    return isEnabled() || isUsed();
   }
 
   private boolean isEnabled() {
@@ -81,14 +99,6 @@ public final class AuthBootstrap {
 
   private boolean isUsed() {
     return state.revision() > EMPTY_REVISION || state.leases().size() > 0;
-  }
-
-  private List<AuthChange> changes(String rootPassword) {
-    return List.of(
-        new AuthChange.AddUser(User.ROOT, passwords.hashNow(rootPassword)),
-        new AuthChange.AddRole(Role.ROOT),
-        new AuthChange.GrantRole(User.ROOT, Role.ROOT),
-        new AuthChange.Enable(AuthMode.ON, AuthService.newTokenKey(environment.random())));
   }
 
   /** Ignores the outcomes: a lost change leaves authentication off, and all are repeated. */

@@ -137,7 +137,8 @@ final class Passwords {
     }
   }
 
-  private boolean isRight(@Nullable User user, String password) {
+  /** Verifies a password on the calling thread. */
+  boolean isRight(@Nullable User user, String password) {
     String stored = user == null ? "" : user.passwordHash();
     boolean hasPassword = !stored.isEmpty() && !stored.equals(User.PASSWORD_UNSET);
     byte[] hash = hasPassword ? bytes(stored) : dummyHash();

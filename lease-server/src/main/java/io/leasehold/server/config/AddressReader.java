@@ -22,6 +22,7 @@ final class AddressReader {
    * The URLs of a member.
    *
    * @param members the peer URLs of all members by name, this one among them
+   * @param isPeerPortTemporary whether the peer port was selected in place of port 0
    * @param isComplete false if a wrong URL was replaced by a substitute
    */
   record Addresses(
@@ -31,6 +32,7 @@ final class AddressReader {
       HttpUrl listenPeer,
       HttpUrl advertisedPeer,
       SortedMap<String, HttpUrl> members,
+      boolean isPeerPortTemporary,
       boolean isComplete) {}
 
   private final Settings settings;
@@ -59,7 +61,10 @@ final class AddressReader {
     HttpUrl listenPeer = listenPeer(listenPeers, advertisedPeer);
     checkPeerPort(listenPeers, listenPeer, advertisedPeers);
     SortedMap<String, HttpUrl> members = members(advertisedPeers, hasRun);
-    if (isComplete && listenPeer.port() == 0 && members.size() == 1 && !isJoining()) {
+    boolean isTemporary =
+        isComplete && listenPeer.port() == 0 && members.size() == 1 && !isJoining();
+    if (isTemporary) {
+      refuseFixedPort(advertisedPeer, members.getOrDefault(name, advertisedPeer));
       // A member also connects to its own peer URL, so that URL needs the real port.
       int port = freePort(listenPeer);
       listenPeer = listenPeer.withPort(port);
@@ -81,7 +86,7 @@ final class AddressReader {
       requirePortsApart(served, listenPeer, listenMetrics);
     }
     return new Addresses(
-        served, advertisedClient, listenMetrics, listenPeer, advertisedPeer, members, isComplete);
+        served, advertisedClient, listenMetrics, listenPeer, advertisedPeer, members, isTemporary, isComplete);
   }
 
   private List<HttpUrl> defaults(Option option) {
@@ -281,6 +286,21 @@ final class AddressReader {
               .given(Option.LISTEN_PEER_URLS)
               .wrong("cannot listen: " + e.getMessage(), "specify an address of this machine"));
       return 0;
+    }
+  }
+
+  /** The port that is selected for port 0 replaces the advertised one, so none may be specified. */
+  private void refuseFixedPort(HttpUrl advertised, HttpUrl listed) {
+    Setting source =
+        settings.get(
+            advertised.port() != 0 ? Option.INITIAL_ADVERTISE_PEER_URLS : Option.INITIAL_CLUSTER);
+    if (listed.port() != 0
+        && source != null
+        && !source.origin().startsWith(Variables.DEFAULT_PREFIX)) {
+      error(
+          source.wrong(
+              "has a fixed port, but the member listens on port 0",
+              "specify the same port in --listen-peer-urls"));
     }
   }
 

@@ -93,6 +93,7 @@ final class ConfigurationReader {
   private ClusterSettings cluster(Addresses urls) {
     return new ClusterSettings(
         urls.listenPeer(),
+        urls.isPeerPortTemporary(),
         urls.members(),
         values.oneOf(Option.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing"),
         token(),

@@ -20,6 +20,7 @@ public record DataLocation(Path directory, @Nullable Path etcdDirectory) {
   static final String VARIABLES_MARKER = DataDirectory.VARIABLES_MARKER;
 
   private static final String INSIDE_ETCD = "leasehold-data";
+  private static final int FILE_NAME_BYTES_MAX = 255;
 
   /**
    * One of these files exists in the data directory once the cluster has recorded the member. Until
@@ -33,8 +34,13 @@ public record DataLocation(Path directory, @Nullable Path etcdDirectory) {
   static DataLocation of(String name, @Nullable Setting given) throws ConfigurationException {
     try {
       if (given == null) {
+        String own = name + ".leasehold";
+        if (own.length() > FILE_NAME_BYTES_MAX) {
+          throw new Setting(name, "--name")
+              .wrong("too long for the name of the default data directory", "set --data-dir");
+        }
         Path etcd = Path.of(name + ".etcd");
-        return new DataLocation(Path.of(name + ".leasehold"), holdsEtcd(etcd) ? etcd : null);
+        return new DataLocation(Path.of(own), holdsEtcd(etcd) ? etcd : null);
       }
       if (given.value().isEmpty()) {
         throw given.wrong("is empty", "specify a directory");

@@ -34,6 +34,13 @@ public record RootPassword(String variable, String text) {
       throw new ConfigurationException(
           password.variable + ": the password is too long; use up to " + BYTES_MAX + " bytes");
     }
+    // The JVM decodes variables in the locale's encoding, and replaces what it cannot decode.
+    if (file.value().isEmpty() && password.text.contains("\uFFFD")) {
+      throw new ConfigurationException(
+          VARIABLE
+              + ": the password has characters that this locale cannot decode; put it into a UTF-8 file, and name that file in "
+              + FILE_VARIABLE);
+    }
     return password.text.isEmpty() ? null : password;
   }
 

@@ -208,7 +208,7 @@ final class SettingsFile {
           String flag = flags.containsValue(written) ? written : flags.get(written);
           if (flag != null) {
             put(flag, name + "." + key, value);
-          } else if (value != null) {
+          } else if (value != null || !written.equals("ca-file")) {
             String known = flags.keySet().stream().sorted().collect(Collectors.joining(", "));
             error("unknown key " + name + "." + key + "; valid keys are " + known);
           }

@@ -303,22 +303,10 @@ public final class ClientServices implements ClientPort.Services {
     auth.start(threads.spaceQuota);
   }
 
-  /**
-   * Ensures that authentication is enabled if the settings have a root password. Call after {@link
-   * #start} and before clients are served. Blocks.
-   */
-  public void applyRootPassword() throws StartException {
-    RootPassword password = config.auth().rootPassword();
-    if (password == null) {
-      return;
-    }
-    AuthBootstrap bootstrap =
-        new AuthBootstrap(replica.state(), routing.router, environment, config.auth().bcryptCost());
-    if (!bootstrap.enable(password.text())) {
-      throw new StartException(
-          password.variable()
-              + ": the cluster is already in use without authentication, and enabling it now would cut off its clients; unset the variable, and enable authentication as docs/run/users.md describes");
-    }
+  /** Returns the bootstrap of authentication, which works once {@link #start} has been called. */
+  public AuthBootstrap authBootstrap() {
+    return new AuthBootstrap(
+        replica.state(), routing.router, environment, config.auth().bcryptCost());
   }
 
   public void leadershipChanged(Leadership leadership) {

@@ -1,5 +1,6 @@
 package io.leasehold.server.wiring;
 
+import io.leasehold.core.member.Membership;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.leasehold.net.PeerAddress;
@@ -51,9 +52,23 @@ public final class RaftEngineStarter implements MemberEngine.Starter {
     PeerTls tls = peerTls(config);
     try {
       RaftMember member =
-          RaftMember.start(memberConfig, environment, tls, peerServices, observer, fatal);
+          RaftMember.start(
+              memberConfig,
+              environment,
+              tls,
+              replica -> peerServices.apply(checkPeerPort(config, replica)),
+              observer,
+              fatal);
       markVariables(config);
-      return new RaftEngine(member, tls);
+      ClusterMembers members =
+          config.cluster().isPeerPortTemporary()
+              ? new SingleMemberGuard(member.members())
+              : member.members();
+      return new RaftEngine(member, members, tls);
+    } catch (NotAloneException e) {
+      tls.close();
+      throw new StartException(
+          "--listen-peer-urls: has port 0, but the cluster has other members; specify the port that they connect to");
     } catch (RaftStartException e) {
       tls.close();
       throw new StartException(e.error());
@@ -61,6 +76,20 @@ public final class RaftEngineStarter implements MemberEngine.Starter {
       tls.close();
       throw e;
     }
+  }
+
+  /** Runs once the state is open, and before the member tells other members its address. */
+  private static Replica checkPeerPort(ServerConfig config, Replica replica) {
+    if (config.cluster().isPeerPortTemporary()
+        && replica.state().memberships().stream().filter(Membership::isPresent).count() > 1) {
+      throw new NotAloneException();
+    }
+    return replica;
+  }
+
+  /** Aborts the start of a member that has peer port 0 in a cluster of several members. */
+  private static final class NotAloneException extends RuntimeException {
+    private static final long serialVersionUID = 1;
   }
 
   /** Returns why the engine would refuse the data directory; null if not. Writes nothing. */
@@ -119,7 +148,7 @@ public final class RaftEngineStarter implements MemberEngine.Starter {
     return new PeerAddress(url.host(), url.port());
   }
 
-  private record RaftEngine(RaftMember member, PeerTls tls) implements MemberEngine {
+  private record RaftEngine(RaftMember member, ClusterMembers members, PeerTls tls) implements MemberEngine {
     @Override
     public Replica replica() {
       return member.replica();
@@ -138,11 +167,6 @@ public final class RaftEngineStarter implements MemberEngine.Starter {
     @Override
     public long memberId(String memberName) {
       return member.memberId(memberName);
-    }
-
-    @Override
-    public ClusterMembers members() {
-      return member.members();
     }
 
     @Override

@@ -1,5 +1,10 @@
 package io.leasehold.server;
 
+import io.leasehold.api.etcdserverpb.MemberAddRequest;
+import io.leasehold.api.etcdserverpb.ClusterGrpc;
+import io.leasehold.api.etcdserverpb.AuthUserAddRequest;
+import io.leasehold.api.etcdserverpb.AuthDisableRequest;
+import java.nio.file.Files;
 import static io.leasehold.server.fake.KeyCalls.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,6 +34,8 @@ final class SingleMemberStartTest {
   private static final String LONG_NAME = "node.".repeat(60) + "1a2b3c4d";
 
   @TempDir Path directory;
+  private int peerPort;
+  private int lastPeerPort;
 
   private void run(String rootPassword, Consumer<Channel> client) throws Exception {
     ServerConfig config =
@@ -37,10 +44,11 @@ final class SingleMemberStartTest {
                 "--name=" + LONG_NAME,
                 "--data-dir=" + directory,
                 "--listen-client-urls=http://127.0.0.1:0",
-                "--listen-peer-urls=http://127.0.0.1:0",
+                "--listen-peer-urls=http://127.0.0.1:" + peerPort,
                 "--listen-metrics-urls=",
                 "--bcrypt-cost=4"),
             Map.of("ETCD_ROOT_PASSWORD", rootPassword));
+    lastPeerPort = config.cluster().listenPeer().port();
     try (LeaseholdServer server =
         LeaseholdServer.start(
             config,
@@ -64,13 +72,16 @@ final class SingleMemberStartTest {
 
   private static void assertOnlyRootMayWrite(Channel channel, long revision) {
     assertThatThrownBy(() -> put(channel)).hasMessageContaining("user name is empty");
+    assertThat(put(asRoot(channel))).isEqualTo(revision);
+  }
+
+  private static Channel asRoot(Channel channel) {
     String token =
         AuthGrpc.newBlockingStub(channel)
             .authenticate(
                 AuthenticateRequest.newBuilder().setName("root").setPassword("first").build())
             .getToken();
-    assertThat(put(ClientInterceptors.intercept(channel, ClientStream.header("token", token))))
-        .isEqualTo(revision);
+    return ClientInterceptors.intercept(channel, ClientStream.header("token", token));
   }
 
   @Test
@@ -81,11 +92,53 @@ final class SingleMemberStartTest {
   }
 
   @Test
-  void rootPasswordIsRefusedByAClusterThatIsInUseWithoutAuthentication() throws Exception {
-    run("", channel -> assertThat(put(channel)).isEqualTo(2));
-    assertThatThrownBy(() -> run("late", channel -> {}))
+  void rootPasswordDoesNotApplyToADirectoryThatHasRunEvenIfItHasNoKeys() throws Exception {
+    run("", channel -> {});
+    run("late", channel -> assertThat(put(channel)).isEqualTo(2));
+  }
+
+  @Test
+  void memberRestartsAfterAuthenticationWasDisabled() throws Exception {
+    run(
+        "first",
+        channel ->
+            assertThat(
+                    AuthGrpc.newBlockingStub(asRoot(channel))
+                        .authDisable(AuthDisableRequest.getDefaultInstance()))
+                .isNotNull());
+    run("first", channel -> assertThat(put(channel)).isEqualTo(2));
+  }
+
+  @Test
+  void interruptedFirstStartIsFinishedOnlyWithThePasswordThatRootHas() throws Exception {
+    AuthUserAddRequest root =
+        AuthUserAddRequest.newBuilder().setName("root").setPassword("first").build();
+    run("", channel -> assertThat(AuthGrpc.newBlockingStub(channel).userAdd(root)).isNotNull());
+    Files.createFile(directory.resolve("root-password-pending"));
+    assertThatThrownBy(() -> run("other", channel -> {}))
         .isInstanceOf(StartException.class)
-        .hasMessageStartingWith("ETCD_ROOT_PASSWORD: the cluster is already in use");
-    run("", channel -> assertThat(put(channel)).isEqualTo(3));
+        .hasMessageStartingWith("ETCD_ROOT_PASSWORD: the user root already has another password");
+    run("first", channel -> assertOnlyRootMayWrite(channel, 2));
+  }
+
+  private static void addLearner(Channel channel) {
+    var unused =
+        ClusterGrpc.newBlockingStub(channel)
+            .memberAdd(
+                MemberAddRequest.newBuilder()
+                    .addPeerURLs("http://" + channel.authority())
+                    .setIsLearner(true)
+                    .build());
+  }
+
+  @Test
+  void peerPortZeroIsOnlyForAClusterOfOne() throws Exception {
+    run("", channel -> assertThatThrownBy(() -> addLearner(channel)).hasMessageContaining("is 0"));
+    peerPort = lastPeerPort;
+    run("", SingleMemberStartTest::addLearner);
+    peerPort = 0;
+    assertThatThrownBy(() -> run("", channel -> {}))
+        .isInstanceOf(StartException.class)
+        .hasMessageContaining("has port 0, but the cluster has other members");
   }
 }

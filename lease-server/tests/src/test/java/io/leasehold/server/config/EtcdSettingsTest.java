@@ -395,6 +395,42 @@ final class EtcdSettingsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "ETCD_ROOT_PASSWORD=p\uFFFDss | ETCD_ROOT_PASSWORD_FILE",
+        "--listen-peer-urls http://127.0.0.1:0 --initial-advertise-peer-urls http://a:1 | fixed port",
+        "--listen-peer-urls http://127.0.0.1:0 --initial-cluster default=http://a:1 | fixed port",
+        "--config-file DIR/misspelt.yaml | unknown key client-transport-security.trusted-ca-fil"
+      })
+  void valueThatWouldBeReplacedOrDroppedIsRefused(String line, String problem) throws IOException {
+    write("misspelt.yaml", "client-transport-security:\n  trusted-ca-fil:\n");
+    var unused = read(line);
+    assertThat(report.errors()).singleElement().asString().contains(problem);
+  }
+
+  @Test
+  void peerPortZeroReplacesTheImagesDefault() {
+    String image = "LEASEHOLD_DEFAULT_INITIAL_ADVERTISE_PEER_URLS=http://localhost:2380";
+    ServerConfig config = valid(image + " --listen-peer-urls http://127.0.0.1:0");
+    assertThat(config.cluster().isPeerPortTemporary()).isTrue();
+  }
+
+  @Test
+  void nameMustFitIntoTheDefaultDataDirectory() {
+    var unused = valid("--name " + "n".repeat(245));
+    unused = read("--name " + "n".repeat(246));
+    assertThat(report.errors()).singleElement().asString().endsWith("set --data-dir");
+  }
+
+  @Test
+  void refusalBesideANeighboursDirectoryOffersBothReadings() {
+    Path neighbour = Path.of("1.1.leasehold");
+    assertThat(new AmbiguousValue(Option.NAME, "name", "1.10", "1.1", neighbour, true).refusal())
+        .endsWith("name: \"1.1\"; for a new member, change it to name: \"1.10\"");
+  }
+
   @Test
   void keysFromTheSamplesOfOlderEtcdsAreAccepted() throws IOException {
     write(

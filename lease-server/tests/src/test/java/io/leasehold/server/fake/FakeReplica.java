@@ -1,5 +1,6 @@
 package io.leasehold.server.fake;
 
+import io.leasehold.core.member.Membership;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.Command;
@@ -476,6 +477,11 @@ public final class FakeReplica
                 second.run();
               });
     }
+  }
+
+  @Override
+  public List<Membership> memberships() {
+    return List.of();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.leasehold.tls.port;
 
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import javax.net.ssl.SSLEngine;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
@@ -65,13 +67,16 @@ final class HandshakeCompletionHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void startProtocol(ChannelHandlerContext ctx) {
-    SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
+    SSLEngine engine = ctx.pipeline().get(SslHandler.class).engine();
+    SSLSession session = engine.getSession();
     List<X509Certificate> chain = chain(session);
     Attributes attributes =
         Attributes.newBuilder().set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session).build();
     if (!chain.isEmpty()) {
       attributes = ClientCertificate.note(ctx.channel(), chain.get(0), attributes);
-      connections.add(ctx.channel(), chain);
+      if (!connections.add(ctx.channel(), chain, !engine.getUseClientMode())) {
+        return;
+      }
     }
     outcome.succeeded(ctx);
     if (start != null) {
@@ -81,6 +86,16 @@ final class HandshakeCompletionHandler extends ChannelInboundHandlerAdapter {
               start, known.toBuilder().setAll(attributes).build()));
     }
     ctx.pipeline().remove(this);
+  }
+
+  /** Drops the requests that a refused client sent together with its handshake. */
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    if (ctx.channel().isOpen()) {
+      ctx.fireChannelRead(message);
+    } else {
+      ReferenceCountUtil.release(message);
+    }
   }
 
   private static List<X509Certificate> chain(SSLSession session) {

@@ -68,7 +68,7 @@ public final class TlsPort implements AutoCloseable {
     this.plainPorts = Set.copyOf(plainPorts);
     this.log = new HandshakeLog(name + " port", nanoTime);
     this.connections =
-        new SecuredConnections(name + " port", live.current().material().revocations());
+        new SecuredConnections(name + " port", live.current().material().revocations(), wallClock);
     live.onChange(contexts -> connections.revoke(contexts.material().revocations()));
     this.watcher =
         Executors.newSingleThreadScheduledExecutor(
@@ -89,7 +89,7 @@ public final class TlsPort implements AutoCloseable {
     if (!settings.isPeer()) {
       var unused =
           watcher.scheduleWithFixedDelay(
-              () -> connections.closeExpired(wallClock.instant()),
+              connections::closeExpired,
               EXPIRY_CHECK_SECONDS,
               EXPIRY_CHECK_SECONDS,
               TimeUnit.SECONDS);

@@ -279,6 +279,25 @@ final class TlsPortTest {
     beside.shutdownNow();
   }
 
+  /** Only the port's clock is ahead, so the handshake passes, as that of a resumed session does. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void expiredCertificateThatPassesTheHandshakeIsNotServed(boolean isPeer) throws Exception {
+    serve(isPeer ? files.peerSettings(List.of(), List.of()) : files.settings(), false);
+    clockAhead = Duration.ofDays(2);
+    assertThatThrownBy(() -> callAs(files.issue("n2", Usage.MEMBER), files.authority()))
+        .hasMessageContaining("UNAVAILABLE");
+    assertThat(caller.get()).isEmpty();
+  }
+
+  @Test
+  void closedConnectionIsLoggedWithTheSubjectOfItsCertificate() {
+    var presented = SecuredConnections.Presented.of(files.issue("web", Usage.CLIENT).chain());
+    assertThat(presented.describe(presented.chain().get(0)))
+        .contains("CN=web")
+        .doesNotContain("test CA");
+  }
+
   @Test
   void peerPortWithoutAnAllowListRefusesCertificatesOfClients() throws Exception {
     serve(files.peerSettings(List.of(), List.of()), false);
