@@ -1,6 +1,5 @@
 package io.leasehold.raft;
 
-import io.leasehold.core.member.Membership;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.StoredEvents;
@@ -8,6 +7,7 @@ import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.HashSamples;
 import io.leasehold.core.state.Incarnation;

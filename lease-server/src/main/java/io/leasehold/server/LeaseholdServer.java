@@ -1,6 +1,5 @@
 package io.leasehold.server;
 
-import io.leasehold.server.wiring.FirstStart;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.Exceptions;
@@ -32,6 +31,7 @@ import io.leasehold.server.port.ServerTransportLogs;
 import io.leasehold.server.process.IdleCollector;
 import io.leasehold.server.process.StandardStreams;
 import io.leasehold.server.wiring.ClientServices;
+import io.leasehold.server.wiring.FirstStart;
 import io.leasehold.server.wiring.LeadershipNotifier;
 import io.leasehold.server.wiring.MemberEngine;
 import io.leasehold.server.wiring.MemberTls;

@@ -1,6 +1,5 @@
 package io.leasehold.server.auth;
 
-import java.util.function.BooleanSupplier;
 import io.leasehold.core.auth.AuthChange;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.Role;
@@ -13,8 +12,7 @@ import io.leasehold.server.route.RequestRouter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.BooleanSupplier;
 
 /**
  * Adds the user root and enables authentication in a cluster that no client has used yet. Several

@@ -86,7 +86,14 @@ final class AddressReader {
       requirePortsApart(served, listenPeer, listenMetrics);
     }
     return new Addresses(
-        served, advertisedClient, listenMetrics, listenPeer, advertisedPeer, members, isTemporary, isComplete);
+        served,
+        advertisedClient,
+        listenMetrics,
+        listenPeer,
+        advertisedPeer,
+        members,
+        isTemporary,
+        isComplete);
   }
 
   private List<HttpUrl> defaults(Option option) {

@@ -116,7 +116,14 @@ final class Settings {
     for (Option option : AmbiguousValue.OPTIONS) {
       Setting other = otherReading.given(option);
       if (data.hasRun() && !other.value().equals(given(option).value())) {
-        ambiguous.add(new AmbiguousValue(option, other.origin(), given(option).value(), other.value(), data.directory(), !data.directory().equals(location().directory())));
+        ambiguous.add(
+            new AmbiguousValue(
+                option,
+                other.origin(),
+                given(option).value(),
+                other.value(),
+                data.directory(),
+                !data.directory().equals(location().directory())));
       }
     }
   }

@@ -22,7 +22,6 @@ import io.leasehold.server.cluster.MaintenanceService;
 import io.leasehold.server.cluster.MemberService;
 import io.leasehold.server.cluster.MoveLeaderHandler;
 import io.leasehold.server.config.HttpUrl;
-import io.leasehold.server.config.RootPassword;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.contact.ClientProbers;
 import io.leasehold.server.contact.LastRenewals;

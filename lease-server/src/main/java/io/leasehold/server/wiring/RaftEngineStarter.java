@@ -1,8 +1,8 @@
 package io.leasehold.server.wiring;
 
-import io.leasehold.core.member.Membership;
 import io.grpc.BindableService;
 import io.grpc.Channel;
+import io.leasehold.core.member.Membership;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Environment;
@@ -148,7 +148,8 @@ public final class RaftEngineStarter implements MemberEngine.Starter {
     return new PeerAddress(url.host(), url.port());
   }
 
-  private record RaftEngine(RaftMember member, ClusterMembers members, PeerTls tls) implements MemberEngine {
+  private record RaftEngine(RaftMember member, ClusterMembers members, PeerTls tls)
+      implements MemberEngine {
     @Override
     public Replica replica() {
       return member.replica();

@@ -1,6 +1,5 @@
 package io.leasehold.server.fake;
 
-import io.leasehold.core.member.Membership;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.Command;
@@ -20,6 +19,7 @@ import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.lessor.LessorObserver;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
+import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.HashSamples;
 import io.leasehold.core.state.Incarnation;

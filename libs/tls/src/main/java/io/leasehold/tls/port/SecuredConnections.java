@@ -1,15 +1,15 @@
 package io.leasehold.tls.port;
 
-import java.util.Optional;
-import java.time.InstantSource;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.leasehold.tls.CertificateId;
 import io.leasehold.tls.RevocationList;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
