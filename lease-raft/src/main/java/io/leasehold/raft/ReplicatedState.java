@@ -7,6 +7,7 @@ import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.HashSamples;
 import io.leasehold.core.state.Incarnation;
@@ -82,6 +83,9 @@ public interface ReplicatedState {
 
   /** Returns the member records as applied here, sorted by name. */
   List<MemberRecord> members();
+
+  /** Returns the present and removed members as applied here; empty until they are on record. */
+  List<Membership> memberships();
 
   /** Returns the alarms that are raised, in order, as applied here. */
   List<AlarmRecord> alarms();

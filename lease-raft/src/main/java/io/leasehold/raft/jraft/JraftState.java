@@ -7,6 +7,7 @@ import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.HashSamples;
 import io.leasehold.core.state.Incarnation;
@@ -65,6 +66,11 @@ record JraftState(
   @Override
   public void whenPurged(long revision, Consumer<Boolean> done) {
     local.store().whenPurged(revision, done);
+  }
+
+  @Override
+  public List<Membership> memberships() {
+    return local.memberships();
   }
 
   @Override

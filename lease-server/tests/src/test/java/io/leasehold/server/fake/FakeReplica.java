@@ -19,6 +19,7 @@ import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.lessor.LessorObserver;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
+import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.HashSamples;
 import io.leasehold.core.state.Incarnation;
@@ -476,6 +477,11 @@ public final class FakeReplica
                 second.run();
               });
     }
+  }
+
+  @Override
+  public List<Membership> memberships() {
+    return List.of();
   }
 
   @Override
