@@ -253,7 +253,7 @@ final class ConfigurationReader {
   }
 
   private ExpiryMargins expiryMargins() {
-    if (settings.given(Option.LEASE_EXPIRY_MARGIN).value().isEmpty()) {
+    if (settings.given(Option.LEASE_EXPIRY_MARGIN).value().equals("auto")) {
       return ExpiryMargins.DEFAULT;
     }
     long millis = values.duration(Option.LEASE_EXPIRY_MARGIN);

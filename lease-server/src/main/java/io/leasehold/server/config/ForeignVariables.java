@@ -23,6 +23,7 @@ final class ForeignVariables {
           "LEASEHOLD_IMAGE",
           "LEASEHOLD_JAVA_OPTS",
           "LEASEHOLD_MAVEN_ARGS",
+          "LEASEHOLD_INITIALIZED",
           "LEASEHOLD_NETWORK",
           "LEASEHOLD_PROMETHEUS_IMAGE",
           "LEASEHOLD_RUNTIME_IMAGE",

@@ -118,8 +118,8 @@ public enum Option {
   LEASE_EXPIRY_MARGIN(
       "lease-expiry-margin",
       "DURATION",
-      "",
-      "Extra time after the TTL before an unrenewed lease expires. By default, it is 2s for leases"
+      "auto",
+      "Extra time after the TTL before an unrenewed lease expires. With auto, it is 2s for leases"
           + " that hold a lock of etcd's clients, which notice an expiry late, and 0s for others."),
   LEADER_LEASE(
       "leader-lease",
