@@ -233,6 +233,14 @@ final class LeasectlTest {
   }
 
   @Test
+  void passwordInTheUserIsRefusedBesideAFileAndNotPrinted(@TempDir Path folder) throws Exception {
+    assertThat(
+            run("--user root:hunter2 --password-file " + folder.resolve("none") + " get a").err())
+        .contains("give only the name in --user")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
   void aValueIsReadFromStandardInputAsItIs() throws Exception {
     assertThat(runIn(Map.of("ETCDCTL_ENDPOINTS", member.endpoint()), "x\n", "put", "a").code())
         .isZero();

@@ -207,6 +207,9 @@ public final class Invocation implements AutoCloseable {
       String file = flags.text("password-file");
       if (!file.isEmpty() && !password.isEmpty()) {
         throw new IllegalArgumentException("give either --password or --password-file");
+      } else if (!file.isEmpty() && colon >= 0) {
+        throw new IllegalArgumentException(
+            "with --password-file, give only the name in --user, without a colon and a password");
       } else if (!file.isEmpty()) {
         login = new Login(user, "", Path.of(file));
       } else if (!password.isEmpty()) {
