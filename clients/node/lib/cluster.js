@@ -27,6 +27,8 @@ const NO_STREAM = "no such Follow stream";
 
 const CALLS_MAX = 4;
 
+const LABELS = "grpc-metadata-leasehold-labels";
+
 // How often the client lists the members, and how often while no configured one works.
 const [LIST_SECONDS, RETURN_SECONDS] = [60, 5];
 
@@ -75,7 +77,7 @@ class Cluster {
     this.#headers = {
       "grpc-metadata-hasleader": "true",
       "grpc-metadata-leasehold-name": encodeURIComponent(settings.name),
-      "grpc-metadata-leasehold-labels": Object.entries(labels)
+      [LABELS]: Object.entries(labels)
         .flatMap(([name, value]) => (value ? [`${name}=${encodeURIComponent(value)}`] : []))
         .join(),
     };
@@ -108,12 +110,14 @@ class Cluster {
    * Sends a request that may run twice, to one member after the other, until one answers.
    * @param {string} path
    * @param {object} body
+   * @param {number} [seconds]
+   * @param {string} [label] is added to the labels of the client
    */
-  call(path, body, seconds = this.settings.timeout) {
+  call(path, body, seconds = this.settings.timeout, label) {
     const deadline = clock() + seconds;
     const attempts = async () => {
       for (; clock() < deadline; await this.members.pause()) {
-        const answer = await this.#tryCall(path, body, deadline).catch(expectUnavailable);
+        const answer = await this.#tryCall(path, body, deadline, label).catch(expectUnavailable);
         if (answer) return answer;
       }
       return this.giveUp();
@@ -125,10 +129,11 @@ class Cluster {
    * @param {string} path
    * @param {object} body
    * @param {number} deadline
+   * @param {string} [label]
    */
-  #tryCall(path, body, deadline) {
+  #tryCall(path, body, deadline, label) {
     return this.slots.run(() =>
-      this.ask((target) => this.send(this.calls, target, path, body), { seconds: deadline - clock() }),
+      this.ask((target) => this.send(this.calls, target, path, body, label), { seconds: deadline - clock() }),
     );
   }
 
@@ -151,9 +156,11 @@ class Cluster {
    * @param {Target} target
    * @param {string} path
    * @param {object} body
+   * @param {string} [label]
    */
-  async send(pool, target, path, body) {
-    const headers = await this.#authorized();
+  async send(pool, target, path, body, label) {
+    const usual = await this.#authorized();
+    const headers = label ? { ...usual, [LABELS]: `${label},${this.#headers[LABELS]}` } : usual;
     try {
       const [message] = await pool.call(target, path, headers, body);
       return this.#result(headers, message);

@@ -107,10 +107,11 @@ class Lease {
    * Asks the cluster for a lease that no acquire grants.
    * @param {import("./cluster.js").Cluster} cluster
    * @param {number} [seconds]
+   * @param {string} [label] is added to the labels of the client
    */
-  async grant(cluster, seconds) {
+  async grant(cluster, seconds, label) {
     const request = { ID: `${this.id}`, TTL: this.ttl };
-    const answer = await cluster.call("/v3/lease/grant", request, seconds).catch((error) => {
+    const answer = await cluster.call("/v3/lease/grant", request, seconds, label).catch((error) => {
       // An earlier attempt has granted it.
       if (!String(error).includes("lease already exists")) throw error;
     });

@@ -15,6 +15,9 @@ const { scheduleOf } = require("./schedule.js");
 // The list keeps this many lines, and this many of each job.
 const LINES_MAX = 64;
 
+// The work is done, so the record needs its lease even at the cluster's memory limit for leases.
+const RESERVE_LABEL = "reserve=true";
+
 /**
  * @param {string} text
  * @returns {Line}
@@ -163,7 +166,7 @@ class RunRecord {
    */
   async #grant(ttl) {
     this.#lease ??= new Lease(ttl);
-    await this.#lease.grant(this.#cluster);
+    await this.#lease.grant(this.#cluster, undefined, RESERVE_LABEL);
     return this.#lease.id;
   }
 }

@@ -1,6 +1,7 @@
 // Tests which runs the record keeps, and for how long.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Pool } from "../lib/http.js";
 import { runName } from "../lib/index.js";
 import { ttl, until, withSandbox } from "./support.js";
 
@@ -70,6 +71,16 @@ withSandbox("only a name for the present time counts as scheduled", async ({ cli
     (await linesOf(client)).map((fields) => fields[3]),
     ["3600s", "kept", "kept"],
   );
+});
+
+withSandbox("only the lease of a record asks for the reserve", async ({ client }, t) => {
+  const hold = await client.lock("job", { ttl });
+  const { mock } = t.mock.method(Pool.prototype, "post");
+  await perform(hold, "day", { keep: "24h" });
+  const paths = mock.calls
+    .filter((call) => call.arguments[2]["grpc-metadata-leasehold-labels"]?.startsWith("reserve=true,host="))
+    .map((call) => call.arguments[1]);
+  assert.deepEqual(paths, ["/v3/lease/grant"]);
 });
 
 withSandbox("a run with a time to keep is forgotten after that time", async ({ client }) => {

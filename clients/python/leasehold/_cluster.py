@@ -25,6 +25,7 @@ BATCH = "/leasehold/v1/locks/batch"
 NO_STREAM = "no such Follow stream"
 
 _CALLS_MAX = 4
+_LABELS = "grpc-metadata-leasehold-labels"
 
 # How often the client lists the members, and how often while no configured one works.
 _LIST_SECONDS, _RETURN_SECONDS = 60, 5
@@ -75,7 +76,7 @@ class Cluster:
         self._headers = {
             "grpc-metadata-hasleader": "true",
             "grpc-metadata-leasehold-name": quote(settings.name, ""),
-            "grpc-metadata-leasehold-labels": ",".join(f"{k}={quote(v, '')}" for k, v in labels.items() if v),
+            _LABELS: ",".join(f"{k}={quote(v, '')}" for k, v in labels.items() if v),
         }
 
     async def connect(self) -> None:
@@ -135,17 +136,17 @@ class Cluster:
     def unavailable(self) -> Unavailable:
         return Unavailable(f"no member answered in time: {self.members.problems()}".rstrip(": "))
 
-    async def call(self, path: str, body: Json) -> Json:
+    async def call(self, path: str, body: Json, label: str = "") -> Json:
         """Send a request that may run twice, to one member after the other, until one answers."""
         await self.connect()
         while True:
             with suppress(Unavailable):
-                return await self._try_call(path, body)
+                return await self._try_call(path, body, label)
             await self.members.pause()
 
-    async def _try_call(self, path: str, body: Json) -> Json:
+    async def _try_call(self, path: str, body: Json, label: str = "") -> Json:
         async with self.slots:
-            return await self.ask(lambda member: self.send(self.calls, member, path, body))
+            return await self.ask(lambda member: self.send(self.calls, member, path, body, label))
 
     async def ask(self, attempt: Attempt[T], first: Member | None = None) -> T:
         """Ask a member, and further ones while no answer comes. After Unavailable, the outcome is unknown."""
@@ -154,9 +155,11 @@ class Cluster:
         with closing(Attempts[T](self.members)) as attempts:
             return await attempts.first_answer(attempt, member=first)
 
-    async def send(self, pool: Pool, member: Member, path: str, body: Json) -> Json:
+    async def send(self, pool: Pool, member: Member, path: str, body: Json, label: str = "") -> Json:
         """Make one attempt, without a time limit. Unavailable has a cause if the member has failed."""
         headers = await self._authorized()
+        if label:
+            headers = {**headers, _LABELS: f"{label},{headers[_LABELS]}"}
         with self._using(member):
             _, message = await pool.post(member, path, headers, body)
             return self._result(headers, message)

@@ -136,10 +136,10 @@ class Leases:
         lease.start()
         lease.granted(await self.grant_unrenewed(lease.id, lease.ttl), incarnation)
 
-    async def grant_unrenewed(self, lease_id: int, ttl: int) -> int:
-        """Grant a lease unless it exists, and return its TTL."""
+    async def grant_unrenewed(self, lease_id: int, ttl: int, label: str = "") -> int:
+        """Grant a lease unless it exists, and return its TTL. The label is added to those of the client."""
         try:
-            return int((await self._cluster.call("/v3/lease/grant", {"ID": str(lease_id), "TTL": ttl}))["TTL"])
+            return int((await self._cluster.call("/v3/lease/grant", {"ID": str(lease_id), "TTL": ttl}, label))["TTL"])
         except Refused as e:
             # An earlier attempt has granted it.
             if "lease already exists" not in str(e):

@@ -25,6 +25,9 @@ _RETRY_SECONDS = 0.25
 _DENIED = "permission denied"
 _CONTROL = re.compile(r"[\x00-\x1f\x7f]")
 
+# The work is done, so the record needs its lease even at the cluster's memory limit for leases.
+_RESERVE_LABEL = "reserve=true"
+
 # The longest TTL that the cluster grants.
 _KEEP_SECONDS_MAX = 9_000_000_000
 
@@ -120,7 +123,7 @@ class NamedRun:
     async def _add(self, run: RecordedRun, lease_id: int, record: Record) -> list[Json]:
         if not self._keep:
             return record.add(run, self._scheduled)
-        await self._claim.locks.leases.grant_unrenewed(lease_id, self._keep)
+        await self._claim.locks.leases.grant_unrenewed(lease_id, self._keep, _RESERVE_LABEL)
         return record.add_on_lease(run, lease_id)
 
     async def _change_despite_refusals(self, change: _Change) -> RecordedRun | None:

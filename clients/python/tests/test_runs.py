@@ -100,6 +100,14 @@ def test_a_run_with_a_time_to_keep_has_only_a_key_that_expires(client, hold, unt
     assert hold._core.call("/v3/lease/timetolive", {"ID": stored["kvs"][0]["lease"]}).get()["grantedTTL"] == "86400"
 
 
+def test_only_the_lease_of_a_record_asks_for_the_reserve(client, hold):
+    calls = hold._core.cluster.calls
+    with mock.patch.object(calls, "post", wraps=calls.post) as post:
+        assert has_run(hold, "day", keep="1d")
+    labels = [(it.args[1], it.args[2].get("grpc-metadata-leasehold-labels", "")) for it in post.call_args_list]
+    assert [path for path, text in labels if text.startswith("reserve=true,host=")] == ["/v3/lease/grant"]
+
+
 @pytest.mark.parametrize("keep", [0, -1, float("inf"), 10**10])
 def test_a_wrong_time_to_keep_starts_no_work(hold, keep):
     with pytest.raises(ValueError, match="keep must be"):

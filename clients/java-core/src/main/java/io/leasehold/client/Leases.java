@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Grants, renews and ends leases.
  *
- * <p>Each request has an asynchronous and a blocking form. On failure, the future completes with a
- * {@link LeaseholdException} and the blocking form throws it.
+ * <p>Most requests have an asynchronous and a blocking form. On failure, the future completes with
+ * a {@link LeaseholdException} and the blocking form throws it.
  *
  * <p>Only the client implements this: methods will be added.
  */
@@ -25,6 +25,13 @@ public interface Leases {
    * LeaseListener)}, or use {@link LeaseClient#openSession(Duration)}, which does both.
    */
   GrantedLease grant(Duration ttl);
+
+  /**
+   * Grants a lease like {@link #grant(Duration)}, but may use the cluster's small reserve beyond
+   * its memory limit for leases. Use it only to finish work under a lock that is already held, for
+   * example to record that a job has run.
+   */
+  GrantedLease grantFromReserve(Duration ttl);
 
   /**
    * Grants a lease with an ID of the caller's choice, not 0. Rejected if the ID is in use; retried

@@ -240,7 +240,7 @@ public final class NamedRun {
           new Put(
               ownKey,
               Bytes.of(Line.of(own).text()),
-              held.context().leasing().leases().grant(keep).id()));
+              held.context().leasing().leases().grantFromReserve(keep).id()));
     }
     Line line =
         origin

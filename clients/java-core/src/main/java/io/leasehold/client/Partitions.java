@@ -222,7 +222,7 @@ public final class Partitions implements AutoCloseable {
    */
   private boolean reserve(List<PartitionWorker> holding) {
     LockContext context = session.context();
-    GrantedLease away = context.leasing().leases().grant(grace);
+    GrantedLease away = context.leasing().leases().grantFromReserve(grace);
     try {
       return Waits.await(all(holding, PartitionWorker::returned), away.ttl())
           && key.write(session.leaseId(), true, key.targets(key.map(cache.list())), away.id());

@@ -49,11 +49,9 @@ public record Description(String name, SortedMap<String, String> labels) {
     return length;
   }
 
-  /**
-   * Returns whether the lease takes over the key of a hold that was closed before its minimum time.
-   */
-  public boolean isOfClosedHold() {
-    return "closed".equals(labels.get("hold"));
+  /** Returns whether the lease may use the reserve for the work of existing lock holders. */
+  public boolean mayUseReserve() {
+    return "true".equals(labels.get("reserve"));
   }
 
   /** Returns whether there is neither a name nor a label. */

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * member's heap (rule S10). Any thread.
  */
 public final class LeaseAdmission implements CommandLog {
-  /** The leases of closed holds may exceed the limit by this fraction of it. */
+  /**
+   * The leases that lock holders need to finish their work may exceed the limit by this fraction of
+   * it.
+   */
   private static final int RESERVE_FRACTION = 8;
 
   /** The leases in flight may exceed the limit by this fraction of it. */
@@ -48,7 +51,7 @@ public final class LeaseAdmission implements CommandLog {
       log.propose(command, term, callback);
       return;
     }
-    long reserve = grant.description().isOfClosedHold() ? bytesMax / RESERVE_FRACTION : 0;
+    long reserve = grant.description().mayUseReserve() ? bytesMax / RESERVE_FRACTION : 0;
     long room = bytesMax + reserve - leases.heapBytes();
     long bytes = LeaseTable.heapBytesOfFirst(grant.description());
     if (room <= 0) {

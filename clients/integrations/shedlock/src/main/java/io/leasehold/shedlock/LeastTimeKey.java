@@ -35,7 +35,7 @@ final class LeastTimeKey {
     leaseId = 0;
     try {
       if (!least.isZero()) {
-        leaseId = client.leases().grant(least).id();
+        leaseId = client.leases().grantFromReserve(least).id();
         Put put = new Put(Bytes.of(queue + Long.toHexString(leaseId)), Bytes.empty(), leaseId);
         var unused = client.keys().commit(Txn.when().then(put).repeatable());
       }

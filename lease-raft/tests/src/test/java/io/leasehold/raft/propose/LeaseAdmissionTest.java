@@ -76,10 +76,10 @@ final class LeaseAdmissionTest {
   }
 
   @Test
-  void closedHoldsHaveABoundedReserve() {
+  void holdersHaveABoundedReserve() {
     Command grant =
         new Command.Grant(
-            NEW_LEASE, 1000, new Description("", new TreeMap<>(Map.of("hold", "closed"))));
+            NEW_LEASE, 1000, new Description("", new TreeMap<>(Map.of("reserve", "true"))));
     fillTo(LIMIT + LIMIT / 16);
     propose(grant);
     assertThat(proposed).hasSize(1);

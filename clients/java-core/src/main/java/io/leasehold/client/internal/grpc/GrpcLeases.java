@@ -93,9 +93,14 @@ public final class GrpcLeases implements Leases {
     return granted(ttl, 0, Repeat.SAFE);
   }
 
-  /** Grants the lease that keeps the key of a closed hold; a direct future. */
-  public CompletableFuture<GrantedLease> grantedForClosedHold(Duration ttl) {
-    return granted(ttl, 0, Repeat.SAFE, calls.holder.ofClosedHold());
+  /** Implements {@link #grantFromReserve}; a direct future. */
+  public CompletableFuture<GrantedLease> grantedFromReserve(Duration ttl) {
+    return granted(ttl, 0, Repeat.SAFE, calls.holder.withReserve());
+  }
+
+  @Override
+  public GrantedLease grantFromReserve(Duration ttl) {
+    return CallFutures.await(grantedFromReserve(ttl));
   }
 
   /**

@@ -59,8 +59,8 @@ public final class HolderHeaders {
   }
 
   /** Adds the label with which a lease is granted even at the cluster's memory limit for leases. */
-  HolderHeaders ofClosedHold() {
-    return new HolderHeaders(name, "hold=closed," + labels);
+  HolderHeaders withReserve() {
+    return new HolderHeaders(name, "reserve=true," + labels);
   }
 
   /** Returns the name of this machine; empty if it is unknown. */

@@ -481,7 +481,7 @@ public final class HeldKey {
     return context
         .leasing()
         .leases()
-        .grantedForClosedHold(Duration.ofNanos(Math.max(restNanos, leftToStopNanos())))
+        .grantedFromReserve(Duration.ofNanos(Math.max(restNanos, leftToStopNanos())))
         .thenCompose(
             last ->
                 context
