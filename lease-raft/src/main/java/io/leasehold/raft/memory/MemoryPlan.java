@@ -127,6 +127,7 @@ public record MemoryPlan(long heapBytes) {
         new Part("the last renewals of ended leases", endedLeases() * ENDED_LEASE_BYTES),
         new Part("the queues in which clients wait", observedQueueBytes()),
         new Part("watchers", watcherBytes()),
+        new Part("the reserve for watchers that resume", watcherReserveBytes()),
         new Part("held locks and waiters", lockBytes()));
   }
 
@@ -173,7 +174,12 @@ public record MemoryPlan(long heapBytes) {
 
   /** Limits the watchers of a member's clients, and their streams. */
   public long watcherBytes() {
-    return workingBytes() / 10;
+    return workingBytes() / 10 - watcherReserveBytes();
+  }
+
+  /** Returns what watchers with a start revision may take beyond {@link #watcherBytes}. */
+  public long watcherReserveBytes() {
+    return workingBytes() / 50;
   }
 
   /* Requests. */

@@ -91,10 +91,25 @@ final class Acquisition {
     unproposed = null;
     ClaimMemory memory = context.claims().memory();
     long bytes = isRepeated(whole) ? 0 : bytesAtMost();
-    if (!memory.tryReserve(bytes)) {
-      fail(command.token(), EtcdError.NO_LOCK_MEMORY.status());
+    if (memory.tryReserve(bytes)) {
+      propose(whole, bytes);
       return;
     }
+    var unused =
+        memory
+            .reserveIfQueued(bytes, context.keysOf().apply(caller), key)
+            .whenComplete(
+                (reserved, failure) -> {
+                  if (failure == null) {
+                    propose(whole, bytes);
+                  } else {
+                    fail(command.token(), Status.fromThrowable(failure));
+                  }
+                });
+  }
+
+  private void propose(Command.Acquire whole, long bytes) {
+    ClaimMemory memory = context.claims().memory();
     context
         .proposer()
         .propose(

@@ -200,7 +200,7 @@ public final class ClientKeyAccess implements KeyAccess {
     @Override
     public void refused(WatchRefusal why, long revision) {
       watcher.ended(
-          why == WatchRefusal.TOO_MANY_WATCHERS
+          why == WatchRefusal.TOO_MANY_WATCHERS || why == WatchRefusal.TOO_MANY_STREAMS
               ? EtcdError.NO_WATCHER_MEMORY.status()
               : Status.INTERNAL.withDescription("leasehold: cannot watch: " + why));
     }

@@ -8,7 +8,6 @@ import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.TxnOpResult;
 import io.leasehold.core.key.VersionedKeyValue;
-import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.PendingCall;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -66,13 +65,19 @@ public final class LockWaiter {
     }
     ClaimMemory memory = keys.claims().memory();
     if (memory.tryReserve(waitingBytes())) {
-      failOnError(
-          keys.transact(GuardedTransactions.entering(key, leaseId, value), this::entered)
-              .whenComplete((outcome, failure) -> memory.endReservation(waitingBytes())));
+      failOnError(writeKey(memory));
     } else {
-      fail(EtcdError.NO_LOCK_MEMORY.status().asRuntimeException());
+      failOnError(
+          memory
+              .reserveIfQueued(waitingBytes(), keys, key)
+              .thenCompose(reserved -> writeKey(memory)));
     }
     return first;
+  }
+
+  private CompletableFuture<Outcome.Transacted> writeKey(ClaimMemory memory) {
+    return keys.transact(GuardedTransactions.entering(key, leaseId, value), this::entered)
+        .whenComplete((outcome, failure) -> memory.endReservation(waitingBytes()));
   }
 
   /** The call keeps the value too, in its request. */

@@ -191,7 +191,8 @@ final class WatchGuard implements WatchSink {
     boolean isByHub =
         switch (why) {
           case NO_USER, NO_PERMISSION, USER_LIMIT -> false;
-          case NEGATIVE_START, DUPLICATE_ID, EMPTY_RANGE, TOO_MANY_WATCHERS -> true;
+          case NEGATIVE_START, DUPLICATE_ID, EMPTY_RANGE, TOO_MANY_WATCHERS, TOO_MANY_STREAMS ->
+              true;
         };
     if (isByHub && asked.poll() != null) {
       forget(1);

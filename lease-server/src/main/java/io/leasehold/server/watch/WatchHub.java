@@ -52,7 +52,9 @@ public final class WatchHub implements KeyListener {
   private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final AtomicLong compactedRevision = new AtomicLong();
-  private final WatcherMemory memory = new WatcherMemory(MemoryPlan.CURRENT.watcherBytes());
+  private final WatcherMemory memory =
+      new WatcherMemory(
+          MemoryPlan.CURRENT.watcherBytes(), MemoryPlan.CURRENT.watcherReserveBytes());
 
   /* Confined to the dispatcher thread; some are read by other threads for metrics. */
 
@@ -372,7 +374,11 @@ public final class WatchHub implements KeyListener {
     } else if (watchId != 0 && subscriber.watchers.containsKey(watchId)) {
       sink.refused(WatchRefusal.DUPLICATE_ID, current);
     } else if (!memory.hasRoomFor(spec)) {
-      sink.refused(WatchRefusal.TOO_MANY_WATCHERS, current);
+      sink.refused(
+          subscriber.watchers.isEmpty()
+              ? WatchRefusal.TOO_MANY_STREAMS
+              : WatchRefusal.TOO_MANY_WATCHERS,
+          current);
     } else {
       long id = watchId == 0 ? subscriber.freeId() : watchId;
       sink.created(id, current);

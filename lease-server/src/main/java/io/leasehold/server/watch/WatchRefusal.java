@@ -10,6 +10,8 @@ public enum WatchRefusal {
   EMPTY_RANGE,
   /** This member has reached its memory limit for watchers. */
   TOO_MANY_WATCHERS,
+  /** The same on a stream without watchers, which must end so that it does not fill the reserve. */
+  TOO_MANY_STREAMS,
   /** The client has not logged in. */
   NO_USER,
   /** The user has no permission to read all of the keys. */

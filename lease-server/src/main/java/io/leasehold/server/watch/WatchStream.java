@@ -224,6 +224,10 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
   }
 
   void refused(WatchRefusal why, long revision) {
+    if (why == WatchRefusal.TOO_MANY_STREAMS) {
+      cut(EtcdError.NO_WATCHER_MEMORY);
+      return;
+    }
     sender.send(
         message(WatchSink.NO_WATCHER, revision)
             .setCreated(true)
@@ -238,7 +242,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
       case NEGATIVE_START -> EtcdError.COMPACTED.text();
       case DUPLICATE_ID -> "mvcc: duplicate watch ID provided on the WatchStream";
       case EMPTY_RANGE -> "mvcc: watcher range is empty";
-      case TOO_MANY_WATCHERS -> EtcdError.NO_WATCHER_MEMORY.text();
+      case TOO_MANY_WATCHERS, TOO_MANY_STREAMS -> EtcdError.NO_WATCHER_MEMORY.text();
       case NO_USER -> EtcdError.EMPTY_USER_NAME.text();
       case NO_PERMISSION -> EtcdError.PERMISSION_DENIED.text();
       case USER_LIMIT -> EtcdError.WATCHER_LIMIT.text();

@@ -4,7 +4,12 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.raft.memory.BytePool;
 import io.leasehold.raft.memory.MemoryPlan;
 
-/** Estimates and limits the memory of this member's watchers and their streams. Any thread. */
+/**
+ * Estimates and limits the memory of this member's watchers and their streams.
+ *
+ * <p>A watcher with a start revision may use a reserve, because it may resume an earlier watch or
+ * wait for a lock. Any thread.
+ */
 public final class WatcherMemory {
   private static final int WATCHER_BYTES = 560;
   private static final int STREAM_BYTES = MemoryPlan.CALL_BYTES + 1024;
@@ -13,11 +18,14 @@ public final class WatcherMemory {
   private static final int FIRST_WATCHER_BYTES = 2 * WATCHER_BYTES;
 
   private final BytePool pool;
+  private final long newWatcherBytesMax;
 
-  WatcherMemory(long bytesMax) {
-    this.pool = new BytePool(bytesMax);
+  WatcherMemory(long bytesMax, long reserveBytes) {
+    this.pool = new BytePool(bytesMax + reserveBytes);
+    this.newWatcherBytesMax = bytesMax;
   }
 
+  /** A stream may use the reserve, since only its first request shows whether it resumes. */
   boolean hasRoomForStream() {
     return pool.taken() + STREAM_BYTES + FIRST_WATCHER_BYTES <= pool.bytesMax();
   }
@@ -31,7 +39,8 @@ public final class WatcherMemory {
   }
 
   boolean hasRoomFor(WatchSpec watcher) {
-    return pool.taken() + bytesOf(watcher) <= pool.bytesMax();
+    long bytesMax = watcher.startRevision() > 0 ? pool.bytesMax() : newWatcherBytesMax;
+    return pool.taken() + bytesOf(watcher) <= bytesMax;
   }
 
   void added(WatchSpec watcher) {
@@ -44,7 +53,9 @@ public final class WatcherMemory {
 
   private static long bytesOf(WatchSpec watcher) {
     ByteArray end = watcher.range().end();
-    return WATCHER_BYTES + watcher.range().first().length() + (end == null ? 0 : end.length());
+    return (long) WATCHER_BYTES
+        + watcher.range().first().length()
+        + (end == null ? 0 : end.length());
   }
 
   public long taken() {

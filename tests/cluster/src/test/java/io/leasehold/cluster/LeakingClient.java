@@ -144,13 +144,25 @@ final class LeakingClient implements AutoCloseable {
     return MetricsPage.value(member, "leasehold_lock_claims");
   }
 
-  String watchersOfOneStream() throws InterruptedException {
+  String watchersOfOneStream(long startRevision) throws InterruptedException {
     StreamObserver<WatchRequest> stream = watchStream();
-    return leak(number -> stream.onNext(watch(number)));
+    return leak(number -> stream.onNext(watch(number, startRevision)));
   }
 
-  String watchersWithAStreamEach() throws InterruptedException {
-    return leak(number -> watchStream().onNext(watch(number)));
+  String watchersWithAStreamEach(long startRevision) throws InterruptedException {
+    return leak(number -> watchStream().onNext(watch(number, startRevision)));
+  }
+
+  /**
+   * Opens streams with one watcher each, whatever the answers. Returns the first refusal, if any.
+   */
+  String watchStreams(int count, long startRevision) throws InterruptedException {
+    for (int number = 1; number <= count; number++) {
+      awaitWindow(1);
+      watchStream().onNext(watch(number, startRevision));
+    }
+    awaitAllAnswers();
+    return refusal;
   }
 
   private StreamObserver<WatchRequest> watchStream() {
@@ -158,9 +170,12 @@ final class LeakingClient implements AutoCloseable {
         .watch(new Answers<WatchResponse>(created -> List.of(created.getCancelReason())));
   }
 
-  private static WatchRequest watch(int number) {
+  private static WatchRequest watch(int number, long startRevision) {
     return WatchRequest.newBuilder()
-        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(copyFromUtf8("watched/" + number)))
+        .setCreateRequest(
+            WatchCreateRequest.newBuilder()
+                .setKey(copyFromUtf8("watched/" + number))
+                .setStartRevision(startRevision))
         .build();
   }
 

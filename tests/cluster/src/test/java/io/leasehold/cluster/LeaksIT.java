@@ -10,7 +10,10 @@ import io.leasehold.api.v1.FollowedLock;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.client.Hold;
+import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.client.Operation.Read;
+import io.leasehold.client.Partitions;
 import io.leasehold.client.RefusedException;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
@@ -20,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,24 +78,62 @@ final class LeaksIT {
       Hold released = hold(client, "released");
       Hold closedEarly = hold(client, "closed-early");
 
-      leakAndFree(member, "watchers", LeakingClient::watchersOfOneStream, WATCHERS);
-      assertThat(watchers.watchersWithAStreamEach()).contains(WATCHERS);
+      Partitions partitions =
+          client.partitions(
+              "parts",
+              1,
+              TTL,
+              "one",
+              Duration.ofHours(1),
+              (number, hold) -> new CountDownLatch(1).await());
+      Conditions.await("the partition is owned", PATIENCE, () -> !partitions.owned().isEmpty());
+      AcquireRequest.Builder onSession =
+          AcquireRequest.newBuilder()
+              .setName(copyFromUtf8("on-session"))
+              .setLease(LoopbackCluster.grant(member, 3600))
+              .setWaitMillis(-1);
+      long token = locksOf(member).acquire(onSession.setAttempt(1).build()).getToken();
+
+      assertWatchersResumeDespiteALeak(member);
+      leakAndFree(member, "watchers", leaking -> leaking.watchersOfOneStream(1), WATCHERS);
+      assertThat(watchers.watchersWithAStreamEach(1)).contains(WATCHERS);
       leakAndFree(member, "locks", leaking -> leaking.waiters("kept"), LOCKS);
       leakAndFree(member, "leases", LeakingClient::leasesWithLabels, LEASES);
       leakAndFree(member, "locks", leaking -> leaking.waitingCalls("kept"), LOCKS);
       assertThat(locks.heldLocks()).contains(LOCKS);
       assertRefused(client, LOCKS);
+      assertThat(locksOf(member).acquire(onSession.setAttempt(2).build()).getToken())
+          .as("an acquire whose first answer was lost")
+          .isEqualTo(token);
       assertThat(leases.leases()).contains(LEASES);
 
       assertHolderReconnects(member, "kept", kept);
       closedEarly.closeNotBefore(Duration.ofHours(1)).close();
       long moved = Keys.get(member, closedEarly.key().text()).getLease();
       assertThat(member.timeToLive(moved, false).getGrantedTTL()).isGreaterThan(3000);
+      assertThat(kept.once("run", Duration.ofHours(1), same -> {})).isEmpty();
+      assertThat(kept.once("run", Duration.ofHours(1), same -> {})).isPresent();
+      partitions.close();
+      assertThat(client.keys().read(Read.of(KeyRange.prefix("parts/"))).entries())
+          .anyMatch(entry -> entry.value().text().contains("away reserved=0"));
       assertThat(released.release()).isTrue();
       assertThat(kept.confirmHeld()).isTrue();
       assertThat(atRisk).isNotDone();
       cluster.assertAllRun();
     }
+  }
+
+  /** The refused streams would fill the reserve if they stayed open. */
+  private static void assertWatchersResumeDespiteALeak(MemberProcess member) throws Exception {
+    try (LeakingClient leaking = new LeakingClient(member);
+        LeakingClient resuming = new LeakingClient(member)) {
+      assertThat(leaking.watchersOfOneStream(0)).contains(WATCHERS);
+      assertThat(leaking.watchStreams(500, 0)).contains(WATCHERS);
+      Conditions.await("the refused streams end", PATIENCE, () -> fill(member, "watchers") <= 1);
+      assertThat(resuming.watchStreams(100, 1)).isEmpty();
+      assertThat(fill(member, "watchers")).isGreaterThan(1);
+    }
+    awaitFree(member, "watchers");
   }
 
   private interface Leak {
@@ -105,6 +147,10 @@ final class LeaksIT {
       assertThat(fill(member, kind)).as("the alert's measure").isBetween(0.9, 1.5);
       client.revokeLeases();
     }
+    awaitFree(member, kind);
+  }
+
+  private static void awaitFree(MemberProcess member, String kind) throws IOException {
     Conditions.await(
         "the memory of " + kind + " is free", PATIENCE, () -> fill(member, kind) < 0.01);
   }
@@ -127,11 +173,14 @@ final class LeaksIT {
         .hasMessageContaining(refusal);
   }
 
+  private static LocksGrpc.LocksBlockingStub locksOf(MemberProcess member) {
+    return LocksGrpc.newBlockingStub(member.channel())
+        .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+  }
+
   /** The Java client follows its key on a new stream. Python and Node repeat the acquire there. */
   private static void assertHolderReconnects(MemberProcess member, String lock, Hold hold) {
-    var locks =
-        LocksGrpc.newBlockingStub(member.channel())
-            .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    var locks = locksOf(member);
     FollowedLock.Builder key =
         FollowedLock.newBuilder()
             .setKey(copyFromUtf8(hold.key().text()))

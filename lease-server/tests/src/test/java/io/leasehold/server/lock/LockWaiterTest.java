@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.leasehold.core.key.ByteArray;
+import io.leasehold.raft.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -39,6 +40,31 @@ class LockWaiterTest {
     QueueHead first = settled(enter(1)).join();
     QueueHead again = settled(enter(1)).join();
     assertThat(again.createRevision()).isEqualTo(first.createRevision());
+  }
+
+  @Test
+  void atTheMemoryLimitOnlyACallWhoseKeyIsQueuedIsAdmitted() {
+    join(1);
+    keys.lease(2);
+    keys.put("lock/2", "", 2);
+    keys.claims().memory().take(MemoryPlan.CURRENT.lockBytes());
+
+    assertThatThrownBy(settled(enter(3))::join).hasMessageContaining("memory limit");
+    assertThat(keys.get("lock/3")).isNull();
+    CompletableFuture<QueueHead> repeated = settled(enter(2));
+    assertThat(repeated).isNotDone();
+    keys.delete("lock/1");
+    assertThat(settled(repeated)).isCompleted();
+  }
+
+  @Test
+  void repeatedCallsAreRefusedAtTwiceTheMemoryLimit() {
+    join(1);
+    join(2);
+    keys.claims().memory().take(2 * MemoryPlan.CURRENT.lockBytes());
+
+    assertThatThrownBy(settled(enter(2))::join).hasMessageContaining("memory limit");
+    assertThat(keys.get("lock/2")).isNotNull();
   }
 
   @Test
