@@ -163,7 +163,8 @@ final class Values {
     return defaultDuration(option);
   }
 
+  /** Returns 0 if the default is a word, such as auto. */
   static long defaultDuration(Option option) {
-    return Quantities.millis(option.defaultValue()).orElseThrow();
+    return Quantities.millis(option.defaultValue()).orElse(0);
   }
 }
