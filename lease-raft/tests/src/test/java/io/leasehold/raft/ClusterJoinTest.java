@@ -48,6 +48,7 @@ class ClusterJoinTest {
   @Test
   void aLateMemberOfANewClusterJoinsOnceTheOthersHaveBootstrappedIt() {
     try (LocalCluster cluster = new LocalCluster(root, 3, 100_000)) {
+      cluster.bootstrapWithMajority();
       CompletableFuture<Void> first = cluster.startInBackground("n1", ClusterState.NEW, false);
       CompletableFuture<Void> second = cluster.startInBackground("n2", ClusterState.NEW, false);
       resultOf(first);
@@ -87,6 +88,7 @@ class ClusterJoinTest {
   @Test
   void oneMemberAloneDoesNotFoundAClusterOfThree() {
     try (LocalCluster cluster = new LocalCluster(root, 3, 100_000)) {
+      cluster.bootstrapWithMajority();
       CompletableFuture<Void> first = cluster.startInBackground("n1", ClusterState.NEW, false);
       assertThatThrownBy(() -> first.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
       CompletableFuture<Void> second = cluster.startInBackground("n2", ClusterState.NEW, false);
