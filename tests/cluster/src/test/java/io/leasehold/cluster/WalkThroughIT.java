@@ -10,6 +10,7 @@ import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
+import io.leasehold.harness.Server;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,9 @@ final class WalkThroughIT extends OnEachServer {
 
   /** How much later than its TTL the end of a lease may be felt. */
   private static final Duration LATE_MAX = Duration.ofSeconds(1);
+
+  /** What Leasehold adds for a lock of etcd's clients (rule S2). */
+  private static final Duration EXPIRY_MARGIN = Duration.ofSeconds(2);
 
   private static final Duration SETTLED_MAX = Duration.ofSeconds(10);
 
@@ -137,7 +141,8 @@ final class WalkThroughIT extends OnEachServer {
             took.toMillis(),
             second.getCreateRevision(),
             first.getCreateRevision());
-        assertThat(took).isLessThan(TTL.plus(LATE_MAX));
+        Duration margin = server == Server.ETCD ? Duration.ZERO : EXPIRY_MARGIN;
+        assertThat(took).isBetween(margin, TTL.plus(margin).plus(LATE_MAX));
         assertThat(second.getCreateRevision()).isGreaterThan(first.getCreateRevision());
         assertThat(Keys.get(cluster.member(2), held)).isNull();
       }
