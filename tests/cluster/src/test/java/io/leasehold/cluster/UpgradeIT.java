@@ -176,7 +176,7 @@ final class UpgradeIT {
   void twoOfThreeMembersThatWereRestoredFromEtcdTakeLocksAndReplaceTheThird() {
     assumeEtcd();
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
-      MemberProcess absent = restoreFromEtcd(cluster, Distribution.ROOT);
+      MemberProcess absent = restoreFromEtcd(cluster, Distribution.ROOT, "--lock-delay=0s");
       for (MemberProcess member : cluster.running()) {
         assertThat(acquire(member, member.name()).getState()).isEqualTo(State.HELD);
       }
@@ -232,7 +232,7 @@ final class UpgradeIT {
   }
 
   /** Restores all members with a build's leasectl, and returns the one that it does not start. */
-  private MemberProcess restoreFromEtcd(LoopbackCluster cluster, Path build) {
+  private MemberProcess restoreFromEtcd(LoopbackCluster cluster, Path build, String... flags) {
     cluster.members().forEach(MemberProcess::kill);
     String file = home.resolve("etcd.db").toString();
     try (LoopbackCluster etcd =
@@ -243,6 +243,7 @@ final class UpgradeIT {
     for (MemberProcess member : cluster.members()) {
       member.wipe();
       List<String> words = new ArrayList<>(List.of("snapshot", "restore", file));
+      words.addAll(List.of(flags));
       for (String flag : RESTORE_FLAGS) {
         words.add(flag + "=" + member.setting(flag));
       }

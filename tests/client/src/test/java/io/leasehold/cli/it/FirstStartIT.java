@@ -34,6 +34,7 @@ final class FirstStartIT {
                 "--name=n" + number,
                 "--data-dir=" + home.resolve("n" + number),
                 "--listen-metrics-urls=",
+                "--bootstrap-with-majority=true",
                 "--listen-client-urls=" + urls + (port + number - 1),
                 "--listen-peer-urls=" + urls + (port + 2 + number),
                 "--initial-cluster=n1="
