@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -144,10 +143,11 @@ final class BackupIT {
                   "--lock-delay=4s"))
           .contains("start " + survivor.name() + " with its usual settings", "first 4 seconds");
       survivor.start();
-      Conditions.await("the survivor serves", SOON, () -> count(client, "kept") == 1);
+      Conditions.await("it delays locks", SOON, () -> survivor.logText().contains("no lock is"));
       survivor.kill();
       long restartedNanos = System.nanoTime();
       survivor.start();
+      Conditions.await("the survivor serves", SOON, () -> count(client, "kept") == 1);
       client.tryHold("first", SOON, SOON).orElseThrow().close();
       assertThat(Duration.ofNanos(System.nanoTime() - restartedNanos))
           .isGreaterThan(Duration.ofSeconds(4));
@@ -160,19 +160,13 @@ final class BackupIT {
       assertThat(former.logText()).contains("belongs to cluster");
       for (MemberProcess member : others) {
         member.wipe();
-        int logged = member.logText().length();
         member.start("--replace-member", "true");
-        // It follows the leader before it counts for the majority.
-        Conditions.await(member.name() + " votes", SOON, () -> votes(member, logged));
+        // Until the change is complete, the former voters must agree too.
+        Conditions.await("it votes", SOON, () -> member.logText().contains("is a voter again"));
       }
       survivor.kill();
       Conditions.await("the others serve without it", SOON, () -> count(client, "kept") == 1);
     }
-  }
-
-  private static boolean votes(MemberProcess member, int from) {
-    Pattern voters = Pattern.compile("voters are \\[[^]]*\\b" + member.name() + "\\b");
-    return voters.matcher(member.logText().substring(from)).find();
   }
 
   private static void assumeEtcd() {
