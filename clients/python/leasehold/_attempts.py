@@ -7,7 +7,7 @@ from typing import Generic, TypeVar
 from ._errors import Unavailable
 from ._http import Member
 from ._members import Members
-from ._tasks import clock, spawn
+from ._tasks import Signal, clock, spawn_quietly
 
 T = TypeVar("T")
 
@@ -34,6 +34,7 @@ class Attempts(Generic[T]):
         self._members = members
         # The oldest first.
         self._open: dict[asyncio.Task[T], Member] = {}
+        self._changed = Signal()
 
     async def first_answer(
         self, attempt: Attempt[T], patience: float = SILENCE_SECONDS, member: Member | None = None
@@ -50,9 +51,7 @@ class Attempts(Generic[T]):
             awaited = awaited.intersection(self._open) | {latest}
             while True:
                 change = members.next_change()
-                events: list[asyncio.Future[T] | asyncio.Future[None]] = [*awaited, change]
-                await asyncio.wait(events, timeout=due - clock(), return_when=asyncio.FIRST_COMPLETED)
-                done = [task for task in awaited if task.done()]
+                done = await self._wait(awaited, change, due)
                 if not done and not change.done():
                     if not latest.done():
                         members.fell_silent(member, f"no answer within {seconds:.1f} s")
@@ -71,14 +70,34 @@ class Attempts(Generic[T]):
             member, repeats = None, repeats + 1
         raise Unavailable from TimeoutError()
 
+    async def _wait(
+        self, awaited: "set[asyncio.Task[T]]", change: "asyncio.Future[None]", due: float
+    ) -> "list[asyncio.Task[T]]":
+        """Return the attempts that have ended; none if the addresses change or the time passes first."""
+        change.add_done_callback(self._notify)
+        try:
+            while not (done := [task for task in awaited if task.done()]) and not change.done() and clock() < due:
+                await self._changed.wait(due - clock())
+            return done
+        finally:
+            change.remove_done_callback(self._notify)
+
+    def _notify(self, _change: object) -> None:
+        self._changed.notify()
+
+    async def _run(self, attempt: Attempt[T], member: Member) -> T:
+        try:
+            return await attempt(member)
+        finally:
+            # A callback of the task would take a further step of the loop.
+            self._changed.notify()
+
     def _start(self, attempt: Attempt[T], member: Member) -> "asyncio.Task[T]":
         if len(self._open) >= _OPEN_MAX:
             # The oldest stays: if all members are slow, it is answered first.
             oldest, second, *_ = self._open
             self._cancel(oldest if oldest.done() else second)
-        task = spawn(attempt(member))
-        # Keeps asyncio from logging a failure that comes too late to matter.
-        task.add_done_callback(lambda _: task.cancelled() or task.exception())
+        task = spawn_quietly(self._run(attempt, member))
         self._open[task] = member
         return task
 

@@ -14,6 +14,9 @@ Kind = Literal["acquire", "release"]
 
 _REQUESTS_MAX = 128
 
+# How many batches are on their way at once. They never wait for the client's other calls.
+_SENDERS_MAX = 4
+
 
 class _Request(NamedTuple):
     kind: Kind
@@ -34,30 +37,37 @@ class Batches:
         self._cluster = cluster
         self._stream_member = stream_member
         self._queue: deque[_Request] = deque()
-        self._draining: asyncio.Task[None] | None = None
+        self._senders = 0
+        self._is_sender_starting = False
 
     async def send(self, kind: Kind, body: Callable[[], Json | None]) -> Json:
         """Send a request as Cluster.ask does. The body is made for each attempt; None withdraws the request."""
         request = _Request(kind, body, asyncio.get_running_loop().create_future())
         self._queue.append(request)
-        self._drain_soon()
+        self._add_sender()
         if isinstance(answer := await request.answer, Exception):
             raise answer.with_traceback(None)
         return answer
 
-    def _drain_soon(self) -> None:
-        if not self._draining or self._draining.done():
-            self._draining = spawn(self._drain())
+    def _add_sender(self) -> None:
+        """Start a sender after the steps that are ready, so that their requests share its batch."""
+        if self._queue and not self._is_sender_starting and self._senders < _SENDERS_MAX:
+            self._senders += 1
+            self._is_sender_starting = True
+            spawn(self._drain())
 
     async def _drain(self) -> None:
-        queue, slots = self._queue, self._cluster.slots
-        while queue:
-            await slots.acquire()
-            size = 1 if self._to_resend else _REQUESTS_MAX
-            batch = [queue.popleft() for _ in range(min(size, len(queue)))]
-            if self._to_resend:
-                self._to_resend, self.resent_at = self._to_resend - 1, clock()
-            spawn(self._answer(batch)).add_done_callback(lambda _: slots.release())
+        queue, self._is_sender_starting = self._queue, False
+        try:
+            while queue:
+                size = 1 if self._to_resend else _REQUESTS_MAX
+                batch = [queue.popleft() for _ in range(min(size, len(queue)))]
+                if self._to_resend:
+                    self._to_resend, self.resent_at = self._to_resend - 1, clock()
+                self._add_sender()
+                await self._answer(batch)
+        finally:
+            self._senders -= 1
 
     async def _answer(self, batch: list[_Request]) -> None:
         # Any other member would have to relay an acquire to the member of the stream.
@@ -67,7 +77,6 @@ class Batches:
             if not await self._cluster.ask(lambda member: self._attempt(member, batch), first):
                 self._to_resend += len(batch)
                 self._queue.extendleft(reversed(batch))
-                self._drain_soon()
         except Error as error:
             for request in batch:
                 request.finish(error)

@@ -271,14 +271,6 @@ class BaseClaim(ABC):
         if self._lease:
             self._lease.end(reason)
 
-    async def _guard(self, lease: Lease) -> None:
-        try:
-            while lease.state != "lost":
-                self._notify()
-                await lease.wait()
-        finally:
-            self._notify()
-
     def _notify(self) -> None:
         """Deliver its own stop, if it has one."""
         if stop := self.own_stop():
@@ -298,12 +290,15 @@ class BaseClaim(ABC):
 
     async def release(self) -> None:
         """End the lease. Wait for that only briefly; it goes on in the background."""
+        await asyncio.wait([self.start_release()], timeout=SILENCE_SECONDS)
+
+    def start_release(self) -> asyncio.Task[None]:
         self.begin_release()
         for scope in self.enclosing:
             scope.listeners.discard(self._wake)
         self.enclosing = []
         self._release = self._release or spawn(self._leave())
-        await asyncio.wait([self._release], timeout=SILENCE_SECONDS)
+        return self._release
 
     @abstractmethod
     async def _leave(self) -> None:

@@ -17,6 +17,7 @@ from ._members import Members
 from ._probes import INCARNATION
 from ._settings import Settings, parse_endpoints
 from ._tasks import clock, spawn, within
+from ._turns import Turn, Turns
 
 T = TypeVar("T")
 
@@ -24,7 +25,9 @@ BATCH = "/leasehold/v1/locks/batch"
 
 NO_STREAM = "no such Follow stream"
 
-_CALLS_MAX = 4
+# How many calls run at once. Lock requests, revocations and renewals each have limits of their own.
+_CALLS_MAX = 8
+_IDLE_CONNECTIONS_MAX = 12
 _LABELS = "grpc-metadata-leasehold-labels"
 
 # How often the client lists the members, and how often while no configured one works.
@@ -60,16 +63,15 @@ class Cluster:
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self.members = Members(settings)
-        # A call takes one of the slots first.
-        self.slots = asyncio.Semaphore(_CALLS_MAX)
+        self.turns = Turns(_CALLS_MAX, settings.timeout)
         # Keeps connections to both the usual member and the leader.
-        self.calls = Pool(settings, 2 * _CALLS_MAX)
+        self.calls = Pool(settings, _IDLE_CONNECTIONS_MAX)
         self.renewals = Pool(settings, 2)
         self._logins = Pool(settings, 1)
         self._connecting: asyncio.Task[Error | None] | None = None
         self.is_connected = False
-        # The open registrations of each key.
-        self.kept_keys: dict[bytes, set[object]] = {}
+        # The keys of the open registrations.
+        self.kept_keys: set[bytes] = set()
         self.login = Login(settings, self.members, self._authenticate)
         service = os.getenv("OTEL_SERVICE_NAME", "").strip()
         labels = {"host": socket.gethostname(), "process": str(os.getpid()), "service": service}
@@ -122,8 +124,8 @@ class Cluster:
         """Fail for a put that would detach a kept key from its lease, so that the key would outlast this process."""
         if self.key(key) in self.kept_keys:
             raise ValueError(
-                f"this client keeps the key {key}, and a put would detach it from its lease; "
-                "to change the value, close the kept key or registration, and keep the key again"
+                f"this client keeps the key {key} under a lease, so it refuses other writes of that key; "
+                "to change the value, call update on its registration"
             )
 
     async def in_time(self, work: Awaitable[T]) -> T:
@@ -133,11 +135,26 @@ class Cluster:
         except TimeoutError:
             raise self.unavailable() from None
 
+    async def in_turn(self, work: Callable[[Turn], Awaitable[T]]) -> T:
+        """Wait in the client's queue, and then run work that retries without end, until its turn times out."""
+        await self.connect()
+        try:
+            with await self.turns.take() as turn:
+                return await within(turn.deadline - clock(), work(turn))
+        except TimeoutError:
+            raise self.unavailable() from None
+
+    async def call_in_turn(self, path: str, body: Json) -> Json:
+        return await self.in_turn(lambda _: self.call(path, body))
+
     def unavailable(self) -> Unavailable:
         return Unavailable(f"no member answered in time: {self.members.problems()}".rstrip(": "))
 
     async def call(self, path: str, body: Json, label: str = "") -> Json:
-        """Send a request that may run twice, to one member after the other, until one answers."""
+        """Send a request that may run twice, to one member after the other, until one answers.
+
+        A caller of which there may be many must have a turn.
+        """
         await self.connect()
         while True:
             with suppress(Unavailable):
@@ -145,8 +162,7 @@ class Cluster:
             await self.members.pause()
 
     async def _try_call(self, path: str, body: Json, label: str = "") -> Json:
-        async with self.slots:
-            return await self.ask(lambda member: self.send(self.calls, member, path, body, label))
+        return await self.ask(lambda member: self.send(self.calls, member, path, body, label))
 
     async def ask(self, attempt: Attempt[T], first: Member | None = None) -> T:
         """Ask a member, and further ones while no answer comes. After Unavailable, the outcome is unknown."""
@@ -199,9 +215,10 @@ class Cluster:
         opened = await self._open_stream(path, new_request, first, *further)
         with closing(opened.connection), self._using(opened.origin.member):
             yield opened.origin, opened.first
+            opened.connection.limit_silence(seconds)
             with suppress(TimeoutError):
                 while True:
-                    yield opened.origin, self._result(opened.headers, await within(seconds, _next(opened.later)))
+                    yield opened.origin, self._result(opened.headers, await _next(opened.later))
 
     async def _open_stream(
         self, path: str, new_request: Callable[[], Json], first_member: Member | None, *further: Json

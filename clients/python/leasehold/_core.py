@@ -13,14 +13,18 @@ from ._claims import BaseClaim, leave_scopes, open_scopes
 from ._cluster import Cluster
 from ._errors import Error
 from ._http import Json
+from ._kept_keys import KeptKeys, Registrar
 from ._leases import Leases
 from ._locks import Locks
+from ._reads import Entry, Selection, instances_of
 from ._settings import Duration, Options, Settings, namespace_of
-from ._tasks import clock, spawn
-from ._threads import Inbox, Loop, Result, is_last_thread, require_background, start_thread
-from ._views import KeyFilter, Observer, Registrar, service_prefix
+from ._tasks import call_later, clock, spawn, spawn_quietly
+from ._threads import Inbox, Result, is_last_thread, new_loop, require_background, start_thread
+from ._views import Observer
+from ._writes import Write, check_read
 
 T = TypeVar("T")
+V = TypeVar("V")
 
 # The longest wait for a release or close. The wait needs a limit, because a finalizer may hold a mutex that the
 # client's thread needs, such as that of a log handler.
@@ -28,6 +32,9 @@ END_SECONDS = SILENCE_SECONDS + 1
 
 # How long a close waits for with blocks, and the exit for callbacks.
 _BLOCKS_SECONDS = 1
+
+# How often a close checks whether the leases of many registrations have been revoked.
+_REVOCATIONS_CHECK_SECONDS = 0.05
 
 # A forked child also keeps its parent's cores here, because their finalizers would close the parent's connections.
 _cores: set["Core"] = set()
@@ -48,13 +55,15 @@ class Core:
     def __init__(self, settings: Settings, is_lazy: bool) -> None:
         self.cluster = Cluster(settings)
         self.locks = Locks(self.cluster, Leases(self.cluster))
+        self.kept_keys = KeptKeys(self.cluster, self.locks.leases)
         self.is_lazy = is_lazy
         self.is_closing = False
         self.is_stopped = False
         self._resources: set[Resource] = set()
         self._closed: Result[None] | None = None
         self._process = os.getpid()
-        self._inbox = Inbox(Loop())
+        self._loop = new_loop()
+        self._inbox = Inbox(self._loop)
         _cores.add(self)
         start_thread("leasehold", self._run)
         # A child of multiprocessing exits without running the handlers of atexit.
@@ -65,8 +74,13 @@ class Core:
     def is_inherited(self) -> bool:
         return self._process != os.getpid()
 
+    @property
+    def is_working(self) -> bool:
+        """Whether its thread has run lately, and so is not blocked."""
+        return clock() - self._loop.ran_at < END_SECONDS
+
     def _run(self) -> None:
-        loop = self._inbox.loop
+        loop = self._loop
         loop.run_forever()
         # Work that was submitted last must start before it can be cancelled.
         loop.call_soon(self._inbox.run)
@@ -92,37 +106,66 @@ class Core:
         tasks: list[asyncio.Task[T]] = []
 
         def start() -> None:
-            # The inbox runs in the context of any one of its callers.
-            leave_scopes()
-            tasks.append(spawn(work()))
-            tasks[0].add_done_callback(finish)
+            tasks.append(spawn_quietly(work()))
+            tasks[0].add_done_callback(lambda task: result.finish(closed if task.cancelled() else task.result))
 
-        def finish(task: asyncio.Task[T]) -> None:
-            if not task.cancelled():
-                # Keeps asyncio from logging a failure whose caller has left.
-                task.exception()
-            result.finish(closed if task.cancelled() else task.result)
-
-        if self.is_stopped or self.is_inherited or sys.is_finalizing():
-            result.finish(closed)
-            return result
-        if not is_end:
+        if self._send(start, result, closed) and not is_end:
             result.cancel = lambda: self._inbox.put(lambda: tasks[0].cancel())
-        self._inbox.put(start)
-        if self.is_stopped:
-            # The thread may have ended without seeing it.
-            result.finish(closed)
         return result
 
+    def _send(self, start: Callable[[], None], result: Result[T], closed: Callable[[], T]) -> bool:
+        """Pass a function to the client's thread. Return False if that has ended, with the result of ``closed``."""
+
+        def start_outside_work() -> None:
+            # The inbox runs in the context of any one of its callers.
+            leave_scopes()
+            start()
+
+        if not (self.is_stopped or self.is_inherited or sys.is_finalizing()):
+            self._inbox.put(start_outside_work)
+            # Otherwise the thread may have ended without seeing it.
+            if not self.is_stopped:
+                return True
+        result.finish(closed)
+        return False
+
     def call(self, path: str, body: Json) -> Result[Json]:
-        return self.submit(lambda: self.cluster.in_time(self.cluster.call(path, body)))
+        return self.submit(lambda: self.cluster.call_in_turn(path, body))
+
+    def _write(self, key: str, run: Callable[[Write], Coroutine[object, None, bool]]) -> Result[bool]:
+        write = Write(self.cluster, self.locks.leases, key)
+        return self.submit(lambda: run(write), write.outcome_at_close)
+
+    def put(self, key: str, value: str, ttl: Duration | None, revision: int | None = None) -> Result[bool]:
+        return self._write(key, lambda write: write.put(value, ttl, revision))
+
+    def put_if_unchanged(self, entry: Entry, value: str, ttl: Duration | None) -> Result[bool]:
+        return self.put(check_read(entry).key, value, ttl, entry.revision)
+
+    def delete(self, key: str) -> Result[bool]:
+        return self._write(key, Write.delete)
+
+    def delete_if_unchanged(self, entry: Entry) -> Result[bool]:
+        return self._write(check_read(entry).key, lambda write: write.delete_if(entry.revision))
 
     def _end(self, work: Callable[[], Coroutine[object, None, None]]) -> Result[None]:
         return self.submit(work, lambda: None, is_end=True)
 
     def release(self, claim: BaseClaim) -> Result[None]:
+        """Do what ``claim.release`` does, without a task that only waits."""
+        result: Result[None] = Result()
+
+        def start() -> None:
+            def finish(_task: object = None) -> None:
+                timer.cancel()
+                result.finish(lambda: None)
+
+            timer = call_later(SILENCE_SECONDS, finish)
+            claim.start_release().add_done_callback(finish)
+
         claim.begin_release()
-        return self._end(claim.release)
+        self._send(start, result, lambda: None)
+        return result
 
     @contextmanager
     def taking(self, claim: BaseClaim) -> Iterator[None]:
@@ -154,7 +197,6 @@ class Core:
         async def open_() -> None:
             try:
                 self.require_open()
-                await self.cluster.connect()
                 await resource.open()
             except BaseException:
                 self.end(resource)
@@ -188,7 +230,7 @@ class Core:
     def registrar(self, service: str, instance: str, value: str, ttl: Duration) -> Registrar:
         if not instance:
             raise ValueError("an instance needs a name")
-        return Registrar(self.cluster, self.locks.leases, service_prefix(service) + instance, value, ttl)
+        return Registrar(self.kept_keys, instances_of(service).prefix + instance, value, ttl)
 
     def release_all(self) -> Result[None]:
         async def release() -> None:
@@ -206,13 +248,15 @@ class Core:
             resources = asyncio.gather(*(resource.close() for resource in list(self._resources)))
             busy = await self.locks.close()
             await resources
+            while self.locks.leases.revocations.is_advancing:  # noqa: ASYNC110
+                await asyncio.sleep(_REVOCATIONS_CHECK_SECONDS)
             await asyncio.wait([spawn(stop_after(busy))], timeout=deadline - clock())
 
         async def stop_after(busy: set[BaseClaim]) -> None:
             await self.locks.outlast(busy)
             if not self.is_stopped:
                 self.is_stopped = True
-                self._inbox.loop.stop()
+                self._loop.stop()
 
         # A second close must not stop the thread while the first is still releasing.
         self._closed = self._closed or self._end(close)
@@ -277,19 +321,15 @@ class Cores:
 class BaseView(Generic[T]):
     """Follows the keys under a prefix. In a forked child, its first use reads them again."""
 
-    def __init__(
-        self, cores: Cores, prefix: str, summarize: Callable[[Mapping[str, Json]], T], keeps: KeyFilter | None = None
-    ) -> None:
+    def __init__(self, cores: Cores, selection: Selection[V], summarize: Callable[[Mapping[str, V]], T]) -> None:
         self._cores = cores
-        self._prefix = prefix
-        self._summarize = summarize
-        self._keeps = keeps
+        self._observe: Callable[[Cluster], Observer[T]] = lambda cluster: Observer(cluster, selection, summarize)
         self._is_closed = False
         self._opened = self._new_observer()
 
     def _new_observer(self) -> tuple[Core, Observer[T]]:
         core = self._cores.get()
-        return core, Observer(core.cluster, self._prefix, self._summarize, self._keeps)
+        return core, self._observe(core.cluster)
 
     def _open(self) -> Result[None]:
         core, observer = self._opened

@@ -10,7 +10,7 @@ from ._leases import CLOSED, State
 from ._locks import Claim, Locks, wait_seconds
 from ._metrics import Meter
 from ._settings import Duration
-from ._tasks import clock, spawn
+from ._tasks import clock, spawn, spawn_quietly
 
 _WORST_FIRST = ("lost", "at_risk", "alive")
 
@@ -105,9 +105,7 @@ class GroupClaim(BaseClaim):
             for part in self.parts:
                 for scope in self.enclosing:
                     part.inherit(scope)
-                waiting = spawn(part.wait_until_held(limit, begun))
-                # Keeps asyncio from logging a failure that comes too late to matter.
-                waiting.add_done_callback(lambda task: task.cancelled() or task.exception())
+                waiting = spawn_quietly(part.wait_until_held(limit, begun))
                 try:
                     done, _ = await asyncio.wait([waiting, *losses], return_when=asyncio.FIRST_COMPLETED)
                 finally:
@@ -129,7 +127,7 @@ class GroupClaim(BaseClaim):
                 raise self.cluster.unavailable()
             raise NotAcquired(f"{self.subject} was not acquired within {limit:g} s: {self.risk_error()}")
         for part in self.parts:
-            spawn(part.release())
+            part.start_release()
         self.parts = self._new_parts()
 
     def _notify_soon(self) -> None:

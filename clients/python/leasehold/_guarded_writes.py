@@ -23,19 +23,23 @@ class WritingClaim(BaseClaim):
         check_entry(key, value)
         self._check_key(key)
         self.cluster.refuse_kept_key(key)
-        target = {"key": encode(self.cluster.key(key))}
+        target, turns = {"key": encode(self.cluster.key(key))}, self.cluster.turns
 
         async def write() -> None:
-            while True:
-                stored = (await self.cluster.call("/v3/kv/range", {**target, "keys_only": True})).get("kvs", [{}])[0]
-                # This comparison keeps a delayed attempt from overwriting a later put.
-                unchanged = {**target, "target": "MOD", "mod_revision": stored.get("mod_revision", "0")}
-                self._require_group()
-                if await self._put_if(unchanged, {**target, "value": encode(to_bytes(value))}):
-                    return
+            with await turns.take_eventually():
+                while not await try_write():
+                    pass
 
-        async with self._putting:
-            await self._until_lost(write)
+        async def try_write() -> bool:
+            stored = (await self.cluster.call("/v3/kv/range", {**target, "keys_only": True})).get("kvs", [{}])[0]
+            # This comparison keeps a delayed attempt from overwriting a later put.
+            unchanged = {**target, "target": "MOD", "mod_revision": stored.get("mod_revision", "0")}
+            self._require_group()
+            return await self._put_if(unchanged, {**target, "value": encode(to_bytes(value))})
+
+        with turns.counting():
+            async with self._putting:
+                await self._until_lost(write)
 
     def _check_key(self, key: str) -> None:
         """Fail for a key that this claim must not write."""

@@ -25,7 +25,7 @@ from ._members import log
 from ._settings import Duration, seconds_of
 from ._stops import TaskScope
 from ._tasks import clock, run_blocking, spawn, within
-from ._threads import Result, require_background
+from ._threads import Result, can_wait, require_background
 from ._work import await_finished, require_finished
 
 if TYPE_CHECKING:
@@ -249,6 +249,9 @@ async def close_client(cores: Cores, timeout: Duration | None, wait: Wait) -> No
         closed = core.close()
     if not own:
         await wait(closed, min(END_SECONDS, max(deadline - clock(), _RELEASE_SECONDS_MIN)))
+        # Thousands of leases take longer to revoke. The close itself ends once the cluster is silent.
+        while not closed.done() and core.is_working and clock() < deadline and can_wait():
+            await wait(closed, min(END_SECONDS, deadline - clock()))
         await wait(core.locks.callbacks.drain(), min(_DRAIN_SECONDS, max(deadline - clock(), _RELEASE_SECONDS_MIN)))
 
 

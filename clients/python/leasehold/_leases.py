@@ -1,9 +1,11 @@
 """Renews leases, and computes their state from the local clock."""
 
+import asyncio
 import math
 import os
 import random
-from contextlib import closing
+from collections.abc import Callable
+from contextlib import closing, suppress
 from functools import partial
 from typing import Literal
 
@@ -12,7 +14,8 @@ from ._cluster import Cluster
 from ._errors import Refused, Unavailable
 from ._http import Member
 from ._members import log
-from ._tasks import Signal, clock, spawn
+from ._tasks import Signal, call_later, clock, spawn, within
+from ._turns import Turns
 
 State = Literal["alive", "at_risk", "lost"]
 
@@ -21,7 +24,12 @@ RELEASED = "it was released"
 CLOSED = "the client is closed"
 MAX_HOLD_ENDED = "its max_hold has passed"
 
+LEASE_NOT_FOUND = "lease not found"
+
 _BATCH_MAX = 4096
+
+# How many leases of closed registrations and released plain leases are revoked at once.
+_REVOCATIONS_MAX = 8
 
 
 class Lease:
@@ -77,8 +85,29 @@ class Lease:
 
     async def wait(self, seconds: float = math.inf) -> None:
         """Wait for a notification, or until the state changes with time."""
-        age_at_change = self.ttl * 2 / 3 if self.state == "alive" else self._lifetime
-        await self.changed.wait(min(seconds, min(self._sent + age_at_change, self._deadline) - clock()))
+        await self.changed.wait(min(seconds, self._seconds_in(self.state)))
+
+    def _seconds_in(self, state: State) -> float:
+        """Return how long a state lasts without a renewal."""
+        age_at_change = self.ttl * 2 / 3 if state == "alive" else self._lifetime
+        return min(self._sent + age_at_change, self._deadline) - clock()
+
+    def observe(self, listener: Callable[[State], None]) -> None:
+        """Report the state now, and whenever ``wait`` would return. The last report is "lost"."""
+        timer: asyncio.TimerHandle | None = None
+
+        def report() -> None:
+            nonlocal timer
+            if timer:
+                timer.cancel()
+            if (state := self.state) == "lost":
+                self.changed.listener = None
+            else:
+                timer = call_later(self._seconds_in(state), self.changed.notify)
+            listener(state)
+
+        self.changed.listener = report
+        report()
 
     def granted(self, ttl: int, incarnation: str = "") -> None:
         """Note that the lease exists. The cluster may have raised its TTL."""
@@ -121,6 +150,8 @@ class Leases:
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         self._groups: list[_Group] = []
+        # A release must not wait behind the calls in the client's queue.
+        self.revocations = Turns(_REVOCATIONS_MAX, SILENCE_SECONDS)
         # Seeded by the system, whatever the program does with the module's generator.
         self._random = random.Random()
         cluster.login.has_live_leases = self._has_live_leases
@@ -145,6 +176,15 @@ class Leases:
             if "lease already exists" not in str(e):
                 raise
             return ttl
+
+    async def revoke(self, lease_id: int) -> None:
+        """Revoke a lease if it exists. Retry through outages."""
+        with await self.revocations.take_eventually(), suppress(Refused):
+            await self._cluster.call("/v3/lease/revoke", {"ID": str(lease_id)})
+
+    async def revoke_before_expiry(self, lease: Lease) -> None:
+        with suppress(TimeoutError):
+            await within(lease.ttl, self.revoke(lease.id))
 
     def group(self, ttl: int) -> _Group:
         group = next((group for group in self._groups if group.takes(ttl)), None)

@@ -7,6 +7,7 @@ from collections import deque
 from contextlib import aclosing, suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
+from functools import partial
 from typing import Literal
 from weakref import WeakValueDictionary
 
@@ -19,7 +20,7 @@ from ._errors import Error, NotAcquired, Refused, Unavailable
 from ._guarded_writes import WritingClaim
 from ._http import Json, Member
 from ._leader_search import LeaderSearch
-from ._leases import CLOSED, MAX_HOLD_ENDED, RELEASED, Lease, Leases
+from ._leases import CLOSED, MAX_HOLD_ENDED, RELEASED, Lease, Leases, State
 from ._members import log
 from ._metrics import Meter
 from ._settings import Duration, millis, seconds_of, ttl_seconds
@@ -449,7 +450,7 @@ class Claim(WritingClaim):
         """Start to count the maximum hold, and to deliver stops."""
         if self._lease:
             self._lease.limit(self._max_hold)
-            spawn(self._hold(self._lease, meter, self.mark()))
+            self._lease.observe(partial(self._observe_hold, self._lease, meter, self.mark()))
 
     def _answer_seconds(self, wait: float) -> float:
         """Return how long even a short wait allows for an answer. A client's first acquire also opens connections."""
@@ -477,15 +478,19 @@ class Claim(WritingClaim):
         self._lease = self._entry.lease
         return self._entry
 
-    async def _hold(self, lease: Lease, meter: Meter, mark: int) -> None:
-        await self._guard(lease)
-        was_safe = lease.loss in (RELEASED, CLOSED) and self.mark() == mark
-        meter.hold_ended(self.name, "released" if was_safe else "lost")
-        if lease.loss == MAX_HOLD_ENDED:
-            # The lease is no longer renewed, but an election in the cluster could extend it.
-            await asyncio.sleep(lease.ttl)
-            if self._entry and not self.is_released:
-                await self._entry.leave()
+    def _observe_hold(self, lease: Lease, meter: Meter, mark: int, state: State) -> None:
+        self._notify()
+        if state == "lost":
+            was_safe = lease.loss in (RELEASED, CLOSED) and self.mark() == mark
+            meter.hold_ended(self.name, "released" if was_safe else "lost")
+            if lease.loss == MAX_HOLD_ENDED:
+                spawn(self._leave_after_expiry(lease))
+
+    async def _leave_after_expiry(self, lease: Lease) -> None:
+        # The lease is no longer renewed, but an election in the cluster could extend it.
+        await asyncio.sleep(lease.ttl)
+        if self._entry and not self.is_released:
+            await self._entry.leave()
 
     def _notify(self) -> None:
         super()._notify()
@@ -556,8 +561,7 @@ class Locks:
     async def revoke(self, lease_ids: list[int]) -> None:
         """Revoke the leases that exist, one after the other, so that many clients do not flood a restored cluster."""
         for lease_id in lease_ids:
-            with suppress(Refused):
-                await self.cluster.call("/v3/lease/revoke", {"ID": str(lease_id)})
+            await self.leases.revoke(lease_id)
 
     async def stream(self) -> _Stream:
         if not self._stream or self._stream.ended.is_set():

@@ -1,15 +1,13 @@
 """Offers a lease without a lock, whose keys end with it."""
 
-from contextlib import suppress
-
 from ._errors import Error, Refused
 from ._guarded_writes import WritingClaim
 from ._guards import AsyncWriter, BlockingWriter, Guard
 from ._http import Json
+from ._leases import LEASE_NOT_FOUND
 from ._leases import Lease as RenewedLease
 from ._locks import Locks
 from ._settings import Duration, ttl_seconds
-from ._tasks import spawn, within
 
 
 class LeaseClaim(WritingClaim):
@@ -22,8 +20,8 @@ class LeaseClaim(WritingClaim):
 
     async def grant(self) -> None:
         """Grant the lease. If this fails or is cancelled, the caller must release."""
-        await self.cluster.connect()
-        spawn(self._guard(await self.cluster.in_time(self._grant())))
+        lease = await self.cluster.in_turn(lambda _: self._grant())
+        lease.observe(lambda _: self._notify())
 
     async def _grant(self) -> RenewedLease:
         while not self.locks.is_closed and not self.is_released:
@@ -42,7 +40,7 @@ class LeaseClaim(WritingClaim):
         try:
             return bool((await self.cluster.call("/v3/kv/txn", request)).get("succeeded"))
         except Refused as e:
-            if "lease not found" not in str(e):
+            if LEASE_NOT_FOUND not in str(e):
                 raise
             self.lose("it has ended")
             raise self.report() from None
@@ -51,8 +49,7 @@ class LeaseClaim(WritingClaim):
         if self._lease:
             self.lose("it was released")
             self.locks.ended_leases.appendleft(self.lease_id)
-            with suppress(TimeoutError):
-                await within(self.ttl, self.locks.revoke([self.lease_id]))
+            await self.locks.leases.revoke_before_expiry(self._lease)
         self.locks.forget(self)
 
 

@@ -139,7 +139,7 @@ class NamedRun:
     async def _change_unless_done(self, change: _Change) -> RecordedRun | None:
         while True:
             try:
-                return await self._cluster.in_time(self._try_change(change))
+                return await self._cluster.in_turn(lambda _: self._try_change(change))
             except Refused as e:
                 key = to_text(self._key)
                 advice = f"; the user must be allowed to read and write the prefix {key}" if _DENIED in str(e) else ""

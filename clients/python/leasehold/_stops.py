@@ -88,8 +88,7 @@ def stopped_task_scopes() -> list[TaskScope]:
 
 
 @contextmanager
-def _ending_at_stop(result: Result[T]) -> Iterator[None]:
-    scopes = open_scopes()
+def _ending_at_stop(result: Result[T], scopes: list[Scope]) -> Iterator[None]:
     stops: list[Stop] = []
 
     def end(stop: Stop) -> None:
@@ -114,14 +113,18 @@ def _ending_at_stop(result: Result[T]) -> Iterator[None]:
 
 def unless_stopped(result: Result[T]) -> T:
     """Wait for a result, but raise LockLost as soon as the enclosing work must stop."""
-    with _ending_at_stop(result):
+    if not (scopes := open_scopes()):
+        return result.get()
+    with _ending_at_stop(result, scopes):
         return result.get()
 
 
 async def unless_stopped_async(result: Result[T]) -> T:
     """Wait for a result until the enclosing work must stop. Then raise LockLost, or cancel a stopped task."""
+    if not (enclosing := open_scopes()):
+        return await result
     try:
-        with _ending_at_stop(result):
+        with _ending_at_stop(result, enclosing):
             return await result
     except LockLost:
         if not (scopes := stopped_task_scopes()):

@@ -1,6 +1,7 @@
 """Provides the clock, and the ways in which the client's tasks wait."""
 
 import asyncio
+import math
 import time
 from collections.abc import Awaitable, Callable, Coroutine
 from functools import partial
@@ -10,6 +11,8 @@ T = TypeVar("T")
 
 # These count the time that the machine is suspended, on Linux and macOS; time.monotonic() does so only on Windows.
 _CLOCK: int | None = getattr(time, "CLOCK_BOOTTIME", getattr(time, "CLOCK_MONOTONIC", None))
+
+_TIMER_SECONDS_MAX = 3600
 
 # The event loop keeps only weak references to its tasks.
 _tasks: set[object] = set()
@@ -26,6 +29,20 @@ def spawn(work: Coroutine[object, None, T]) -> "asyncio.Task[T]":
     return task
 
 
+def spawn_quietly(work: Coroutine[object, None, T]) -> "asyncio.Task[T]":
+    """Run work whose failure may come too late to matter, so that asyncio must not log it."""
+    task = asyncio.create_task(work)
+    _tasks.add(task)
+    task.add_done_callback(_forget)
+    return task
+
+
+def _forget(task: "asyncio.Future[T]") -> None:
+    _tasks.discard(task)
+    if not task.cancelled():
+        task.exception()
+
+
 def run_blocking(work: Coroutine[object, None, T]) -> T:
     """Run a coroutine that never suspends, without an event loop. So threads and tasks can share one algorithm."""
     try:
@@ -40,8 +57,7 @@ def run_blocking(work: Coroutine[object, None, T]) -> T:
 async def within(seconds: float, work: Awaitable[T]) -> T:
     """Await work or raise TimeoutError. Unlike asyncio.wait_for before Python 3.12, it never loses a cancellation."""
     task = asyncio.ensure_future(work)
-    # Keeps asyncio from logging a failure that comes too late to matter.
-    task.add_done_callback(lambda _: task.cancelled() or task.exception())
+    task.add_done_callback(_forget)
     try:
         done, _ = await asyncio.wait([task], timeout=seconds)
     finally:
@@ -51,22 +67,40 @@ async def within(seconds: float, work: Awaitable[T]) -> T:
     return task.result()
 
 
+def call_later(seconds: float, function: Callable[..., object], *arguments: object) -> asyncio.TimerHandle:
+    """Call a function after some time, but within an hour. The function checks whether it is due."""
+    return asyncio.get_running_loop().call_later(min(seconds, _TIMER_SECONDS_MAX), function, *arguments)
+
+
+def wake_waiter(waiter: "asyncio.Future[None]") -> None:
+    if not waiter.done():
+        waiter.set_result(None)
+
+
 class Signal:
-    """Wakes the tasks that wait for a change. A waiter checks its condition again."""
+    """Wakes the tasks that wait for a change. A waiter checks its condition again, and leaves in constant time."""
 
     def __init__(self) -> None:
-        self._event = asyncio.Event()
+        # Runs within each notification.
+        self.listener: Callable[[], None] | None = None
+        self._waiters: dict[asyncio.Future[None], None] = {}
 
     def notify(self) -> None:
-        self._event.set()
-        self._event.clear()
+        for waiter in self._waiters:
+            wake_waiter(waiter)
+        if self.listener:
+            self.listener()
 
-    async def wait(self, seconds: float = 3600) -> None:
-        timer = asyncio.get_running_loop().call_later(min(seconds, 3600), self.notify)
+    async def wait(self, seconds: float = math.inf) -> None:
+        waiter = asyncio.get_running_loop().create_future()
+        timer = None if seconds == math.inf else call_later(seconds, wake_waiter, waiter)
+        self._waiters[waiter] = None
         try:
-            await self._event.wait()
+            await waiter
         finally:
-            timer.cancel()
+            del self._waiters[waiter]
+            if timer:
+                timer.cancel()
 
 
 class Latch:
@@ -74,22 +108,15 @@ class Latch:
 
     def __init__(self) -> None:
         self._is_set = False
-        self._waiters: dict[asyncio.Future[None], None] = {}
+        self._changed = Signal()
 
     def is_set(self) -> bool:
         return self._is_set
 
     def set(self) -> None:
         self._is_set = True
-        for waiter in self._waiters:
-            if not waiter.done():
-                waiter.set_result(None)
+        self._changed.notify()
 
     async def wait(self) -> None:
         if not self._is_set:
-            waiter = asyncio.get_running_loop().create_future()
-            self._waiters[waiter] = None
-            try:
-                await waiter
-            finally:
-                del self._waiters[waiter]
+            await self._changed.wait()

@@ -11,11 +11,13 @@ import threading
 from collections import deque
 from collections.abc import Callable, Generator
 from contextlib import suppress
+from functools import partial
 from typing import Any, Generic, TypeVar
 
 from ._errors import Error
 from ._eventlet import GreenSelector, has_eventlet
-from ._tasks import clock
+from ._loop import Loop
+from ._tasks import wake_waiter
 
 T = TypeVar("T")
 
@@ -64,19 +66,13 @@ def is_last_thread() -> bool:
     return all(isinstance(it, _OwnThread) for it in others) and not (processes and processes.active_children())
 
 
-class Loop(asyncio.SelectorEventLoop):
-    """Runs a client, by a clock that the program's tests cannot stop."""
-
-    def __init__(self) -> None:
-        # A forked child would share the state of epoll with its parent.
-        selector = GreenSelector() if has_eventlet() else getattr(selectors, "PollSelector", selectors.SelectSelector)()
-        if _has_gevent():
-            # gevent's poll belongs to the thread that has created it.
-            vars(selector)["_selector"] = original("select", "poll")()
-        super().__init__(selector)
-
-    def time(self) -> float:
-        return clock()
+def new_loop() -> Loop:
+    # A forked child would share the state of epoll with its parent.
+    selector = GreenSelector() if has_eventlet() else getattr(selectors, "PollSelector", selectors.SelectSelector)()
+    if _has_gevent():
+        # gevent's poll belongs to the thread that has created it.
+        vars(selector)["_selector"] = original("select", "poll")()
+    return Loop(selector)
 
 
 def _is_own_thread() -> bool:
@@ -90,6 +86,11 @@ def _is_hub() -> bool:
     if _has_gevent():
         return sys.modules["gevent"].getcurrent() is sys.modules["gevent"].get_hub()
     return has_eventlet() and sys.modules["eventlet"].getcurrent() is sys.modules["eventlet.hubs"].get_hub().greenlet
+
+
+def can_wait() -> bool:
+    """Return False where a wait would never end, as in a finalizer on a client's own thread."""
+    return not (_is_own_thread() or _is_hub() or sys.is_finalizing())
 
 
 class Inbox:
@@ -152,8 +153,8 @@ class Result(Generic[T]):
                 self._waiters.pop()()
 
     def wait(self, seconds: float | None = None) -> bool:
-        """Return whether the work has ended in time. A finalizer on a client's own thread must not wait."""
-        if self.done() or _is_own_thread() or _is_hub() or sys.is_finalizing():
+        """Return whether the work has ended in time."""
+        if self.done() or not can_wait():
             return self.done()
         ended = threading.Lock()
         ended.acquire()
@@ -192,10 +193,10 @@ class Result(Generic[T]):
 
     def __await__(self) -> Generator[Any, None, T]:
         if not self.done():
-            ended = asyncio.Event()
-            withdraw = self.notify_loop(ended.set)
+            ended = asyncio.get_running_loop().create_future()
+            withdraw = self.notify_loop(partial(wake_waiter, ended))
             try:
-                yield from ended.wait().__await__()
+                yield from ended
             except BaseException:
                 withdraw()
                 self.cancel()

@@ -1,29 +1,20 @@
-"""Reads keys, reads and asks holders, observes prefixes, and registers instances."""
+"""Keeps the keys under a prefix in memory, and follows their changes."""
 
 import asyncio
-import base64
-import re
 from collections.abc import Callable, Mapping
 from contextlib import aclosing, suppress
-from dataclasses import dataclass
-from datetime import datetime
-from typing import Generic, TypeVar
+from typing import Any, Generic, TypeVar
 
-from ._attempts import SILENCE_SECONDS
-from ._cluster import Cluster, decode, encode, to_bytes, to_text, under
+from ._cluster import Cluster, to_text, under
 from ._errors import Refused, Unavailable
 from ._http import Json
-from ._leases import Lease, Leases
-from ._lock_keys import lock_key_of
 from ._members import log
-from ._settings import Duration, millis, ttl_seconds
-from ._tasks import Signal, spawn, within
-from ._writes import check_entry
+from ._reads import Selection, read_pages
+from ._snapshots import Snapshot
+from ._tasks import Signal, spawn
 
 T = TypeVar("T")
-
-# Decides whether a view keeps an entry, given the view's prefix.
-KeyFilter = Callable[[bytes, Json], bool]
+V = TypeVar("V")
 
 # A quiet watch looks the same as a member that hangs, so the watch is reopened after this long.
 _QUIET_SECONDS = 5
@@ -35,127 +26,21 @@ _CATCH_UP_SECONDS_MAX = 60
 _PROGRESS_ID = "-1"
 
 
-@dataclass(frozen=True)
-class Holder:
-    """Describes the holder of a lock: its client's name, when it requested the lock, and its fencing token."""
-
-    name: str
-    since: datetime | None
-    token: int
-
-
-@dataclass(frozen=True)
-class Leader:
-    """Describes the leader of an election: the value of its campaign, and its fencing token."""
-
-    value: str
-    token: int
-
-
-def _name(prefix: bytes, entry: Json) -> str:
-    return to_text(base64.b64decode(entry["key"]).removeprefix(prefix))
-
-
-async def read_value(cluster: Cluster, key: str) -> str | None:
-    if not key:
-        raise ValueError("the key must not be empty")
-    answer = await cluster.in_time(cluster.call("/v3/kv/range", {"key": encode(cluster.key(key))}))
-    return next((decode(entry.get("value", "")) for entry in answer.get("kvs", [])), None)
-
-
-async def read_prefix(cluster: Cluster, prefix: str, summarize: Callable[[Mapping[str, Json]], T]) -> T:
-    full = cluster.key(prefix)
-    answer = await cluster.in_time(cluster.call("/v3/kv/range", under(full)))
-    return summarize({_name(full, entry): entry for entry in answer.get("kvs", [])})
-
-
-def is_rival(prefix: bytes, entry: Json) -> bool:
-    """Return whether a key holds or awaits a lock. The prefix is that lock's name and a slash."""
-    key = lock_key_of(entry)
-    return bool(key and key.kind_in(prefix[:-1]))
-
-
-async def find_oldest_rival(cluster: Cluster, lock: str) -> Json | None:
-    prefix, limit = cluster.key(lock + "/"), 1
-    while True:
-        request = {**under(prefix), "sort_target": "CREATE", "sort_order": "ASCEND", "limit": limit}
-        answer = await cluster.in_time(cluster.call("/v3/kv/range", request))
-        oldest: Json | None = next((entry for entry in answer.get("kvs", []) if is_rival(prefix, entry)), None)
-        if oldest or not answer.get("more"):
-            return oldest
-        limit *= 64
-
-
-def refuse_key_in_doubt(entry: Json) -> None:
-    """Fail before a step that would delete a rival, if that key may be the user's own."""
-    if (key := lock_key_of(entry)) and key.is_in_doubt:
-        raise Refused(
-            f"the key {decode(entry['key'])} may not belong to a lock, so this call does not end it; "
-            "if it is a lock's key, delete it yourself"
-        )
-
-
-async def find_holder(cluster: Cluster, lock: str) -> Holder | None:
-    if not (entry := await find_oldest_rival(cluster, lock)):
-        return None
-    value, token = decode(entry.get("value", "")), int(entry["create_revision"])
-    if match := re.match(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)[.\d]*Z ", value):
-        with suppress(ValueError):
-            return Holder(value[match.end() :], datetime.fromisoformat(match[1] + "+00:00"), token)
-    return Holder(value, None, token)
-
-
-async def ask_holder(cluster: Cluster, lock: str, reason: str, to: str, within: Duration | None, token: int) -> bool:
-    request = {"reason": reason, "to": to, "within_millis": 0 if within is None else millis(within)}
-    # A retry of this call must not reach the next holder.
-    if not token:
-        if not (holder := await find_oldest_rival(cluster, lock)):
-            raise Refused(f"lock {lock} is not held")
-        if within is not None:
-            refuse_key_in_doubt(holder)
-        token = int(holder["create_revision"])
-    request.update(name=encode(cluster.key(lock)), token=str(token))
-    answer = await cluster.in_time(cluster.call("/leasehold/v1/locks/hand-over", request))
-    return bool(answer.get("is_told"))
-
-
-def leader_of(rivals: Mapping[str, Json]) -> Leader | None:
-    oldest = min(rivals.values(), key=lambda entry: int(entry["create_revision"]), default=None)
-    if oldest and (key := lock_key_of(oldest)) and key.kind == "EXCLUSIVE":
-        return Leader(decode(oldest.get("value", "")), int(oldest["create_revision"]))
-    return None
-
-
-def instances_of(entries: Mapping[str, Json]) -> Mapping[str, str]:
-    return {name: decode(entry.get("value", "")) for name, entry in entries.items()}
-
-
-def values_under(prefix: str) -> Callable[[Mapping[str, Json]], Mapping[str, str]]:
-    return lambda entries: {prefix + name: value for name, value in instances_of(entries).items()}
-
-
-def service_prefix(service: str) -> str:
-    if not service or "/" in service:
-        raise ValueError(f"a service needs a name without a slash: {service!r}")
-    return f"services/{service}/"
+def as_mapping(entries: Mapping[str, str]) -> Mapping[str, str]:
+    return entries
 
 
 class Observer(Generic[T]):
     """Keeps the keys under a prefix in memory. Any thread may read ``current``."""
 
-    def __init__(
-        self,
-        cluster: Cluster,
-        prefix: str,
-        summarize: Callable[[Mapping[str, Json]], T],
-        keeps: KeyFilter | None = None,
-    ) -> None:
+    def __init__(self, cluster: Cluster, selection: Selection[V], summarize: Callable[[Mapping[str, V]], T]) -> None:
         self._cluster = cluster
-        self._keeps: KeyFilter = keeps or (lambda _prefix, _entry: True)
-        self._prefix = cluster.key(prefix)
-        self._summarize = summarize
-        # Each change replaces the dictionary, because other threads may be reading it.
-        self._entries: dict[str, Json] = {}
+        self._selection: Selection[Any] = selection
+        self._prefix = cluster.key(selection.prefix)
+        self._summarize: Callable[[Mapping[str, Any]], T] = summarize
+        self._entries = Snapshot[Any]({})
+        # The latest value that was read, and the entries from which it was computed.
+        self._summary = self._entries, summarize(self._entries)
         # The entries include all changes up to this revision.
         self._revision = 0
         # The incarnation of that revision; empty if the keys must be read again.
@@ -166,10 +51,14 @@ class Observer(Generic[T]):
 
     @property
     def current(self) -> T:
-        return self._summarize(self._entries)
+        entries, (summarized, value) = self._entries, self._summary
+        if summarized is not entries:
+            value = self._summarize(entries)
+            self._summary = entries, value
+        return value
 
     async def open(self) -> None:
-        await self._cluster.in_time(self._read())
+        await self._cluster.in_turn(lambda _: self._read())
         self._task = spawn(self._follow())
         self._task.add_done_callback(lambda _: self._changed.notify())
 
@@ -190,10 +79,8 @@ class Observer(Generic[T]):
 
     async def _read(self) -> None:
         incarnation = self._cluster.members.incarnation
-        answer = await self._cluster.call("/v3/kv/range", under(self._prefix))
-        kept = (entry for entry in answer.get("kvs", []) if self._keeps(self._prefix, entry))
-        self._entries = {_name(self._prefix, entry): entry for entry in kept}
-        self._incarnation, self._revision = incarnation, int(answer["header"]["revision"])
+        entries, self._revision = await read_pages(self._cluster, self._selection)
+        self._entries, self._incarnation = Snapshot(entries), incarnation
         self._changed.notify()
 
     async def _follow(self) -> None:
@@ -201,7 +88,8 @@ class Observer(Generic[T]):
         while True:
             try:
                 if self._incarnation != members.incarnation:
-                    await self._read()
+                    with await self._cluster.turns.take_eventually():
+                        await self._read()
                 with suppress(Unavailable):
                     await self._watch()
                 await members.pause()
@@ -235,67 +123,12 @@ class Observer(Generic[T]):
             self._quiet_seconds = min(2 * self._quiet_seconds, _CATCH_UP_SECONDS_MAX)
 
     def _apply(self, events: list[Json]) -> None:
-        entries = dict(self._entries)
+        selection, prefix = self._selection, self._prefix
+        changes = {}
         for event in events:
-            name = _name(self._prefix, event["kv"])
-            if event.get("type") == "DELETE" or not self._keeps(self._prefix, event["kv"]):
-                entries.pop(name, None)
-            else:
-                entries[name] = event["kv"]
-        self._entries, self._revision = entries, int(events[-1]["kv"]["mod_revision"])
+            is_deletion = event.get("type") == "DELETE"
+            changes[selection.name(prefix, event["kv"])] = (
+                None if is_deletion else selection.decode(prefix, event["kv"])
+            )
+        self._entries, self._revision = self._entries._with(changes), int(events[-1]["kv"]["mod_revision"])
         self._changed.notify()
-
-
-class Registrar:
-    """Keeps a key under a lease. It writes the key again when that is deleted or the lease is lost."""
-
-    def __init__(self, cluster: Cluster, leases: Leases, key: str, value: str, ttl: Duration) -> None:
-        check_entry(key, value)
-        self._cluster = cluster
-        self._leases = leases
-        self._name = cluster.key(key)
-        self._key = {"key": encode(self._name)}
-        self._value = encode(to_bytes(value))
-        self._ttl = ttl_seconds(ttl)
-        self._lease: Lease | None = None
-        self._task: asyncio.Task[None] | None = None
-
-    async def open(self) -> None:
-        self._cluster.kept_keys.setdefault(self._name, set()).add(self)
-        await self._cluster.in_time(self._ensure())
-        self._task = spawn(self._keep())
-
-    async def _ensure(self) -> Lease:
-        call, lease = self._cluster.call, self._lease
-        if not lease or lease.state == "lost":
-            lease = self._lease = Lease(self._leases, self._ttl)
-            await self._leases.grant(lease)
-        elif (await call("/v3/kv/range", {**self._key, "count_only": True})).get("count"):
-            # A key that another instance has written stays, or the two would overwrite each other for ever.
-            return lease
-        await call("/v3/kv/put", {**self._key, "value": self._value, "lease": str(lease.id)})
-        return lease
-
-    async def _keep(self) -> None:
-        while True:
-            try:
-                lease = await self._ensure()
-                if lease.state != "lost":
-                    await lease.wait()
-            except Refused as e:
-                log.warning("the cluster refuses a registration: %s", e)
-                if self._lease:
-                    self._lease.end(str(e))
-                await asyncio.sleep(1)
-
-    async def close(self) -> None:
-        if self._task:
-            self._task.cancel()
-        keepers = self._cluster.kept_keys.pop(self._name, set()) - {self}
-        if keepers:
-            self._cluster.kept_keys[self._name] = keepers
-        lease, self._lease = self._lease, None
-        if lease:
-            lease.end("it was closed")
-            with suppress(TimeoutError, Refused):
-                await within(SILENCE_SECONDS, self._cluster.call("/v3/lease/revoke", {"ID": str(lease.id)}))

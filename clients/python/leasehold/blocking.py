@@ -10,28 +10,27 @@ from ._decorator import BaseClient
 from ._errors import LockLost, NotAcquired
 from ._group_holds import Holds
 from ._groups import GroupClaim
+from ._held_locks import (
+    HeldLock,
+    Holder,
+    Leader,
+    ask_holder,
+    break_lock,
+    find_held_locks,
+    find_holder,
+    leader_of,
+    rivals_of,
+)
 from ._holds import Hold, acquire, take
+from ._kept_keys import Registrar
 from ._leadership import Leadership, candidate, close_client, wait_in_thread
 from ._locks import Claim, Locks
 from ._plain_leases import Lease, LeaseClaim
+from ._reads import Entry, instances_of, read_entry, read_prefix, values_under
 from ._settings import Duration, Options
 from ._stops import unless_stopped
 from ._tasks import run_blocking
-from ._views import (
-    Holder,
-    Leader,
-    Registrar,
-    ask_holder,
-    find_holder,
-    instances_of,
-    is_rival,
-    leader_of,
-    read_prefix,
-    read_value,
-    service_prefix,
-    values_under,
-)
-from ._writes import Write
+from ._views import as_mapping
 
 if TYPE_CHECKING:
     from typing_extensions import Self, Unpack
@@ -76,6 +75,14 @@ class Registration(_Closing):
         self._core = core
         self._registrar = registrar
         core.open(registrar).get()
+
+    def update(self, value: str) -> None:
+        """Change the value, under the same lease. If the key has to be written again, it gets the newest value.
+
+        After OutcomeUnknown, the client keeps trying to write the value. After any other error, the value is unchanged.
+        If another client has written the key, the value is written when the key is free again.
+        """
+        self._core.submit(lambda: self._registrar.update(value)).get()
 
     def close(self) -> None:
         self._core.end(self._registrar).wait(END_SECONDS)
@@ -254,6 +261,20 @@ class Client(_Closing, BaseClient):
         core = self._cores.get()
         return core.submit(lambda: find_holder(core.cluster, name)).get()
 
+    def held_locks(self, prefix: str = "") -> list[HeldLock]:
+        """Read the holders and waiters of all locks and elections whose names start with a prefix, sorted by name."""
+        core = self._cores.get()
+        return core.submit(lambda: find_held_locks(core.cluster, prefix)).get()
+
+    def break_lock(self, name: str) -> bool:
+        """Take a lock from its oldest holder, and return whether it had one. The next waiter gets the lock at once.
+
+        Only the fencing token stops the former holder's writes. To let it finish its step, use :meth:`hand_over`.
+        Raise Refused if the oldest key may be one of your own instead of a lock's.
+        """
+        core = self._cores.get()
+        return core.submit(lambda: break_lock(core.cluster, name)).get()
+
     def hand_over(
         self, name: str, *, reason: str = "", to: str = "", within: Duration | None = None, token: int = 0
     ) -> bool:
@@ -279,44 +300,65 @@ class Client(_Closing, BaseClient):
 
     def get(self, key: str) -> str | None:
         """Return the value of a key, or None if the key does not exist."""
+        entry = self.get_entry(key)
+        return entry.value if entry else None
+
+    def get_entry(self, key: str) -> Entry | None:
+        """Return a key with its value and revision, for a conditional write. Return None if the key does not exist."""
         core = self._cores.get()
-        return core.submit(lambda: read_value(core.cluster, key)).get()
+        return core.submit(lambda: read_entry(core.cluster, key)).get()
 
     def get_prefix(self, prefix: str) -> Mapping[str, str]:
         """Read the keys that start with a prefix once. The result maps each full key to its value, in key order."""
         core = self._cores.get()
-        return core.submit(lambda: read_prefix(core.cluster, prefix, values_under(prefix))).get()
+        return core.submit(lambda: read_prefix(core.cluster, values_under(prefix))).get()
 
-    def put(self, key: str, value: str) -> None:
-        """Write a key that stays until it is deleted. No lock protects this write, unlike ``hold.put``.
+    def put(self, key: str, value: str, *, ttl: Duration | None = None) -> None:
+        """Write a key that stays until it is deleted, or until ``ttl`` has passed. It outlives this process.
 
-        Raise OutcomeUnknown if the write was sent but not confirmed. After Unavailable, it has had no effect.
+        No lock protects this write, unlike ``hold.put``. Raise OutcomeUnknown if the write was sent but not confirmed.
+        After Unavailable, it has had no effect.
         """
-        core = self._cores.get()
-        write = Write(core.cluster, key)
-        core.submit(lambda: write.put(value), write.fail_for_close).get()
+        self._cores.get().put(key, value, ttl).get()
+
+    def put_if_missing(self, key: str, value: str, *, ttl: Duration | None = None) -> bool:
+        """Write a key unless it exists, and return whether it was written. See :meth:`put` for the rest."""
+        return self._cores.get().put(key, value, ttl, revision=0).get()
+
+    def put_if_unchanged(self, entry: Entry, value: str, *, ttl: Duration | None = None) -> bool:
+        """Write a key unless it has changed since :meth:`get_entry`, and return whether it was written.
+
+        Without ``ttl``, the key no longer expires. The exceptions are those of :meth:`put`.
+        """
+        return self._cores.get().put_if_unchanged(entry, value, ttl).get()
 
     def delete(self, key: str) -> bool:
         """Delete a key, and return whether it existed. The exceptions are those of :meth:`put`."""
-        core = self._cores.get()
-        write = Write(core.cluster, key)
-        return core.submit(write.delete, write.fail_for_close).get()
+        return self._cores.get().delete(key).get()
+
+    def delete_if_unchanged(self, entry: Entry) -> bool:
+        """Delete a key unless it has changed since :meth:`get_entry`, and return whether it was deleted.
+
+        The exceptions are those of :meth:`put`.
+        """
+        return self._cores.get().delete_if_unchanged(entry).get()
 
     def keep_key(self, key: str, value: str, *, ttl: Duration = 10) -> Registration:
         """Write a key, and keep it until the result is closed. If this process dies, the key expires after ``ttl``.
 
-        If the key is deleted or expires during an outage, the client writes it again.
+        If the key is deleted or expires during an outage, the client writes it again. Raise ValueError if this
+        client already keeps the key; change its value with ``update`` instead.
         """
         core = self._cores.get()
-        return Registration(core, Registrar(core.cluster, core.locks.leases, key, value, ttl))
+        return Registration(core, Registrar(core.kept_keys, key, value, ttl))
 
     def view(self, prefix: str) -> View[Mapping[str, str]]:
         """Watch the keys that start with a prefix. The view maps each full key to its value."""
-        return View(self._cores, prefix, values_under(prefix))._started()
+        return View(self._cores, values_under(prefix), as_mapping)._started()
 
     def observe(self, name: str) -> View[Leader | None]:
         """Watch the leader of an election. The view's value is None while there is no leader."""
-        return View(self._cores, name + "/", leader_of, is_rival)._started()
+        return View(self._cores, rivals_of(name), leader_of)._started()
 
     def register(self, service: str, instance: str, value: str, *, ttl: Duration = 10) -> Registration:
         """Register an instance of a service, with a value such as its address.
@@ -328,12 +370,12 @@ class Client(_Closing, BaseClient):
 
     def instances(self, service: str) -> Mapping[str, str]:
         """Read the instances of a service once. The result maps each instance's name to its value."""
-        core, prefix = self._cores.get(), service_prefix(service)
-        return core.submit(lambda: read_prefix(core.cluster, prefix, instances_of)).get()
+        core, selection = self._cores.get(), instances_of(service)
+        return core.submit(lambda: read_prefix(core.cluster, selection)).get()
 
     def discover(self, service: str) -> View[Mapping[str, str]]:
         """Watch the instances of a service. The view maps each instance's name to its value."""
-        return View(self._cores, service_prefix(service), instances_of)._started()
+        return View(self._cores, instances_of(service), as_mapping)._started()
 
     def close(self, timeout: Duration | None = None) -> None:
         """Ask all work to stop, and end all locks, leases, leaderships, registrations and views.

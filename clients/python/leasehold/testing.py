@@ -15,8 +15,8 @@ from unittest import mock
 
 from ._core import END_SECONDS, Core, running_cores
 from ._errors import Error, Unavailable
+from ._held_locks import find_oldest_rival, refuse_key_in_doubt
 from ._tasks import clock
-from ._views import find_oldest_rival, refuse_key_in_doubt
 from .blocking import Client, connect
 
 __all__ = ["Sandbox", "cluster", "sandbox"]
@@ -80,8 +80,9 @@ class Sandbox:
         A holder in this process sees the loss before the call returns.
         """
         own = self.client._cores.get()
-        if not (entry := own.submit(lambda: find_oldest_rival(own.cluster, name)).get()):
+        if not (oldest := own.submit(lambda: find_oldest_rival(own.cluster, name)).get()):
             raise Error(f"lock {name} is not held in the namespace {self.namespace}")
+        _, entry = oldest
         refuse_key_in_doubt(entry)
         own.call("/v3/lease/revoke", {"ID": entry["lease"]}).get()
         for core in running_cores():

@@ -2,6 +2,7 @@
 
 import asyncio
 import functools
+import keyword
 import os
 import socket
 import sys
@@ -28,6 +29,8 @@ leaderships = {}
 endings = {}
 transactions = {}
 database = {}
+entries = {}
+registrations = {}
 client = functools.cache(lambda: leasehold.connect(**OPTIONS))
 observe = functools.cache(lambda name: client().observe(name))
 discover = functools.cache(lambda service: client().discover(service))
@@ -227,6 +230,53 @@ def get(key):
     return client().get(key) or ""
 
 
+def outcome(is_changed):
+    return "changed" if is_changed else "unchanged"
+
+
+def put_for(key, value, ttl):
+    client().put(key, value, ttl=int(ttl))
+
+
+def put_if_missing(key, value, ttl=None):
+    return outcome(client().put_if_missing(key, value, ttl=ttl and int(ttl)))
+
+
+def read(key):
+    entry = entries[key] = client().get_entry(key)
+    return entry.value if entry else ""
+
+
+def put_if_unchanged(key, value):
+    return outcome(client().put_if_unchanged(entries[key], value))
+
+
+def delete_if_unchanged(key):
+    return outcome(client().delete_if_unchanged(entries[key]))
+
+
+def keep(key, value, ttl):
+    registrations[key] = client().keep_key(key, value, ttl=int(ttl))
+
+
+def update(key, value):
+    registrations[key].update(value)
+
+
+def held(prefix=""):
+    def names(holders):
+        return ",".join(it.name for it in holders)
+
+    return "; ".join(
+        f"{it.name} holders={names(it.holders)} waiters={names(it.waiters)} permits={names(it.permits)}"
+        for it in client().held_locks(prefix)
+    )
+
+
+def break_(name):
+    return "broken" if client().break_lock(name) else "free"
+
+
 def holder(name):
     found = client().holder(name)
     return f"{found.name} {found.token}" if found else ""
@@ -244,7 +294,7 @@ def instances(service):
 for line in sys.stdin.buffer:
     command, *words = line.decode().split()
     try:
-        answer = globals()[command.replace("-", "_")](*words)
+        answer = globals()[command.replace("-", "_") + ("_" if keyword.iskeyword(command) else "")](*words)
     except Exception as e:
         answer = f"error {type(e).__name__}: {e}".replace("\n", " ")
     print("ok" if answer is None else answer, flush=True)

@@ -7,6 +7,7 @@ from unittest import mock
 import pytest
 
 from leasehold import _leases
+from leasehold._http import Pool
 
 collect_ignore = [] if os.getenv("LEASE_TEST_DATABASES") else ["databases"]
 
@@ -14,6 +15,20 @@ collect_ignore = [] if os.getenv("LEASE_TEST_DATABASES") else ["databases"]
 @pytest.fixture
 def client(leasehold_sandbox):
     return leasehold_sandbox.client
+
+
+@pytest.fixture
+def requests():
+    """Records the last segment of the path and the body of each call of all clients, except those on a timer."""
+    seen, post = [], Pool.post
+
+    def record(pool, member, path, headers, body):
+        if (call := path.rpartition("/")[2]) not in ("renewals", "list", "status"):
+            seen.append((call, body))
+        return post(pool, member, path, headers, body)
+
+    with mock.patch.object(Pool, "post", record):
+        yield seen
 
 
 @pytest.fixture

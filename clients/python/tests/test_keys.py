@@ -86,6 +86,8 @@ def test_keys_are_written_read_and_deleted_without_a_lock(client):
     assert (client.delete("é/a"), client.delete("é/a")) == (True, False)
     with client.register("web", "1", "here"):
         assert client.instances("web") == {"1": "here"}
+    with pytest.raises(ValueError, match="without a slash"):
+        client.instances("web/1")
     for call in lambda: client.put("a", 1), lambda: client.delete(""), lambda: client.keep_key("", "a"):
         with pytest.raises((TypeError, ValueError), match="the key"):
             call()
@@ -117,7 +119,8 @@ def test_bytes_that_are_not_utf_8_stay_distinct_and_are_written_back(client):
 def test_a_kept_key_takes_no_put_until_it_is_closed(client):
     with client.lock("job") as hold, client.lease() as lease:
         with client.keep_key("worker", "idle"):
-            client.keep_key("worker", "idle").close()
+            with pytest.raises(ValueError, match=r"already keeps the key worker.*update"):
+                client.keep_key("worker", "busy")
             for writer in client, hold, lease:
                 with pytest.raises(ValueError, match="keeps the key worker"):
                     writer.put("worker", "busy")

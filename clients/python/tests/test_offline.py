@@ -19,6 +19,7 @@ from leasehold._attempts import Attempts
 from leasehold._batches import Batches
 from leasehold._http import FAILURES, Connection, Member, Response
 from leasehold._settings import Settings
+from leasehold._threads import new_loop
 
 
 async def parse(data):
@@ -101,7 +102,6 @@ class SlowAnswersTest(unittest.IsolatedAsyncioTestCase):
 class BatchesTest(unittest.IsolatedAsyncioTestCase):
     async def test_only_the_requests_of_a_refused_batch_get_single_calls(self):
         cluster = mock.Mock(
-            slots=asyncio.Semaphore(4),
             ask=lambda attempt, member: attempt(member),
             send=mock.AsyncMock(return_value="single"),
             send_batch=mock.AsyncMock(side_effect=[leasehold.Refused("too large"), ["batched"] * 3]),
@@ -144,3 +144,20 @@ class TestingTest(unittest.TestCase):
         with mock.patch("sys.platform", "win32"), mock.patch.dict("os.environ", LEASE_TEST_ENDPOINTS="", PATH=""):
             start = leasehold.testing.cluster().__enter__
             self.assertRaisesRegex(leasehold.Error, "Windows.*Testcontainers.*LEASE_TEST_ENDPOINTS", start)
+
+
+class LoopTest(unittest.TestCase):
+    def test_a_chain_keeps_its_order_survives_a_failure_and_lets_timers_run(self):
+        loop, seen = new_loop(), []
+        self.addCleanup(loop.close)
+        loop.set_exception_handler(lambda _, context: seen.append(type(context["exception"])))
+
+        def spin():
+            loop.call_soon(spin)
+
+        loop.call_soon(lambda: loop.call_soon(seen.append, "last"))
+        loop.call_soon(seen.append, "cancelled").cancel()
+        loop.call_soon(int, "no number")
+        loop.call_soon(spin)
+        loop.run_until_complete(asyncio.sleep(0.01))
+        self.assertEqual(seen, [ValueError, "last"])

@@ -64,7 +64,7 @@ def test_a_key_in_doubt_holds_and_is_never_deleted(leasehold_sandbox, client):
         for _ in range(2):
             lease.put("x/694d8e2f1a3b5c07", "host-1")
         assert client.holder("x").name == "host-1"
-        for end in leasehold_sandbox.lose, lambda name: client.hand_over(name, within=1):
+        for end in leasehold_sandbox.lose, client.break_lock, lambda name: client.hand_over(name, within=1):
             with pytest.raises(leasehold.Refused, match="x/694d8e2f1a3b5c07 may not belong to a lock"):
                 end("x")
         assert client.get("x/694d8e2f1a3b5c07") == "host-1"
