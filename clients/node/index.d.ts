@@ -62,6 +62,16 @@ export interface LeaseOptions {
   ttl?: Duration | undefined;
 }
 
+export interface PutOptions {
+  /**
+   * After how many seconds the key expires, unless it is written again. Nothing renews the key, and it outlasts this
+   * client. Without a TTL, the key stays until it is deleted, even if it had a TTL before.
+   *
+   * A multiple of 1,000 looks like milliseconds, and is refused without a unit.
+   */
+  ttl?: Duration | undefined;
+}
+
 export interface HoldOptions extends LeaseOptions {
   /**
    * The longest time to hold the lock, in seconds. The hold then counts as lost, and its signal aborts. The lock is
@@ -174,19 +184,34 @@ export interface Client extends AsyncDisposable {
   lease(ttl?: Duration): Promise<Lease>;
   /** Returns the value of a key, or null if the key does not exist. */
   get(key: string): Promise<string | null>;
+  /** Returns a key with its value and revision, for a conditional write; or null if the key does not exist. */
+  getEntry(key: string): Promise<Entry | null>;
   /** Reads the keys that start with a prefix once. The result maps each full key to its value, in key order. */
   getPrefix(prefix: string): Promise<Map<string, string>>;
   /**
-   * Writes a key that stays until it is deleted. No lock protects this write, unlike {@link Hold.put}. Rejects with
-   * OutcomeUnknown if the write was sent but not confirmed. After Unavailable, it has had no effect. Refuses a key
-   * that this client keeps, as all puts do.
+   * Writes a key that stays until it is deleted, or until its TTL has passed. No lock protects this write, unlike
+   * {@link Hold.put}. Rejects with OutcomeUnknown if the write was sent but not confirmed. After Unavailable, it has
+   * had no effect. Refuses a key that this client keeps, as all puts do.
    */
-  put(key: string, value: string): Promise<void>;
+  put(key: string, value: string, options?: PutOptions): Promise<void>;
+  /** Writes a key unless it exists, and returns whether it has written. The errors are those of {@link Client.put}. */
+  putIfMissing(key: string, value: string, options?: PutOptions): Promise<boolean>;
+  /**
+   * Writes a key unless it was written or deleted since the entry was read, and returns whether it has written. The
+   * errors are those of {@link Client.put}.
+   */
+  putIfUnchanged(entry: Entry, value: string, options?: PutOptions): Promise<boolean>;
   /** Deletes a key, and returns whether it existed. The errors are those of {@link Client.put}. */
   delete(key: string): Promise<boolean>;
   /**
+   * Deletes a key unless it was written or deleted since the entry was read, and returns whether it has deleted. The
+   * errors are those of {@link Client.put}.
+   */
+  deleteIfUnchanged(entry: Entry): Promise<boolean>;
+  /**
    * Writes a key, and keeps it until the result is closed. If this process dies, the key expires after the TTL. If the
-   * key is deleted or expires during an outage, the client writes it again.
+   * key is deleted or expires during an outage, the client writes it again. A key that this client already keeps is
+   * refused: change its value with {@link Registration.update}.
    */
   keepKey(key: string, value: string, options?: LeaseOptions): Promise<Registration>;
   /** Watches the keys that start with a prefix. The view maps each full key to its value. */
@@ -219,6 +244,14 @@ export interface Client extends AsyncDisposable {
   handOver(name: string, options?: HandOverOptions): Promise<boolean>;
   /** Returns the oldest holder of a name under any kind of lock, or null if the name is free. */
   holder(name: string): Promise<Holder | null>;
+  /** Returns the locks and elections whose names start with a prefix, with their queues. They are sorted by name. */
+  heldLocks(prefix?: string): Promise<HeldLock[]>;
+  /**
+   * Takes a lock from its oldest holder and passes it to the next waiter. Returns whether there was a holder. The
+   * holder's writes in flight are not cancelled: only the fencing token protects against them. To let the holder finish
+   * its current step first, use {@link Client.handOver}. Rejects with Refused if the oldest key may be one of your own.
+   */
+  breakLock(name: string): Promise<boolean>;
   /** Watches the leader of an election without campaigning. The view's value is null while there is no leader. */
   observe(name: string): Promise<View<Leader | null>>;
   /** Registers an instance of a service, with a value such as its address. */
@@ -417,14 +450,37 @@ export function runName(period: Period, options?: ScheduleOptions): string;
 
 /** Keeps a local copy of watched data. `for await` yields the current value, and then each new value. */
 export interface View<T> extends AsyncIterable<T>, AsyncDisposable {
-  /** The last known value, which is stale while no member answers. */
+  /** The last known value, which is stale while no member answers. It is shared and read-only, and never changes. */
   readonly current: T;
   close(): Promise<void>;
 }
 
 /** Keeps an instance registered, or a key written, until it is closed. */
 export interface Registration extends AsyncDisposable {
+  /**
+   * Changes the value under the same lease. After Unavailable, the client still writes the value once it can. If
+   * another client has overwritten the key, the call resolves, and the value is written when the key is free again.
+   */
+  update(value: string): Promise<void>;
   close(): Promise<void>;
+}
+
+/** A key as it was read. */
+export interface Entry {
+  readonly key: string;
+  readonly value: string;
+  /** The revision of the key's last write. */
+  readonly revision: bigint;
+}
+
+/** The queue of a lock or election. Each list is in queue order. */
+export interface HeldLock {
+  readonly name: string;
+  /** The holder, or the readers that hold the lock together. It is empty if permits are first in the queue. */
+  readonly holders: readonly Holder[];
+  readonly waiters: readonly Holder[];
+  /** The permits at the head of the queue. The cluster does not know the semaphore's size N: the first N are held. */
+  readonly permits: readonly Holder[];
 }
 
 export interface Holder {

@@ -2,7 +2,8 @@
 "use strict";
 const { textOf } = require("./errors.js");
 const { dns, net } = require("./node.js");
-const { clock, sleep, Slots, within } = require("./time.js");
+const { clock, sleep, within } = require("./time.js");
+const { Slots } = require("./turns.js");
 
 /**
  * @typedef {import("./http.js").Member} Member

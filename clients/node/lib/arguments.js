@@ -67,6 +67,21 @@ function checkEntry(key, value) {
   if (typeof value !== "string") throw new TypeError(`the value of key ${key} must be a string`);
 }
 
+/** @param {string} prefix */
+function checkPrefix(prefix) {
+  if (typeof prefix !== "string") throw new TypeError("a prefix must be a string");
+}
+
+/**
+ * Throws for anything but an entry that was read. A missing key must not count as unchanged by accident.
+ * @param {import("../index.js").Entry} entry
+ */
+function checkReadEntry(entry) {
+  if (typeof entry?.revision !== "bigint" || entry.revision <= 0n)
+    throw new TypeError("expected an entry from getEntry; for a key that does not exist, call putIfMissing");
+  checkName(entry.key, "a key");
+}
+
 /**
  * Returns the last arguments of a call whose options may be left out.
  * @template {object} Options
@@ -106,6 +121,8 @@ module.exports = {
   checkName,
   checkInterpolation,
   checkEntry,
+  checkPrefix,
+  checkReadEntry,
   optionsAndWork,
   refuseOptions,
   refuseSurplus,

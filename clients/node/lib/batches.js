@@ -1,7 +1,9 @@
 // Sends the acquires and releases that are waiting in one call.
 "use strict";
+const { CALLS_MAX } = require("./cluster.js");
 const { LeaseholdError, Refused, Unavailable } = require("./errors.js");
 const { afterInput, clock } = require("./time.js");
+const { Slots } = require("./turns.js");
 
 /**
  * @typedef {import("./http.js").Target} Target
@@ -17,6 +19,8 @@ class Batches {
   resentAt = 0;
   /** How many requests at the head of the queue need single calls. */
   #toResend = 0;
+  /** Its own, so that locks and releases wait behind no other call. */
+  #slots = new Slots(CALLS_MAX);
   #cluster;
   #streamMember;
   /** @type {Waiting[]} */
@@ -43,16 +47,15 @@ class Batches {
   }
 
   async #drain() {
-    const { slots } = this.#cluster;
     this.#isDraining = true;
     for (await afterInput(); this.#queue.length;) {
-      await slots.take();
+      await this.#slots.take();
       const size = this.#toResend ? 1 : REQUESTS_MAX;
       if (this.#toResend) {
         this.#toResend--;
         this.resentAt = clock();
       }
-      void this.#answer(this.#queue.splice(0, size)).finally(() => slots.free());
+      void this.#answer(this.#queue.splice(0, size)).finally(() => this.#slots.free());
     }
     this.#isDraining = false;
   }

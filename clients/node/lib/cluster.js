@@ -8,7 +8,8 @@ const { Members } = require("./members.js");
 const { os } = require("./node.js");
 const { INCARNATION } = require("./probes.js");
 const { parseEndpoint } = require("./settings.js");
-const { clock, keepProcess, sleep, Slots, within } = require("./time.js");
+const { clock, keepProcess, sleep, within } = require("./time.js");
+const { Backlog, Turns } = require("./turns.js");
 
 /**
  * @typedef {import("./http.js").Headers} Headers
@@ -25,7 +26,11 @@ const BATCH = "/leasehold/v1/locks/batch";
 
 const NO_STREAM = "no such Follow stream";
 
+// How many requests are open at a time: this many each for locks, for revokes, and for all other calls.
 const CALLS_MAX = 4;
+
+// For this long after an answer, a member is assumed to work.
+const JUST_ANSWERED_SECONDS = 0.25;
 
 const LABELS = "grpc-metadata-leasehold-labels";
 
@@ -50,10 +55,13 @@ function expectUnavailable(error) {
 }
 
 class Cluster {
-  /** A call takes one of the slots first. */
-  slots = new Slots(CALLS_MAX);
-  /** @type {Map<string, number>} how many open registrations each key has, with its namespace */
-  keptKeys = new Map();
+  backlog = new Backlog();
+  turns = new Turns(CALLS_MAX, () => this.giveUp());
+  /** The release of a lease waits behind no other call. */
+  revokes = new Turns(CALLS_MAX, () => this.giveUp());
+  /** @type {Set<string>} the keys of the open registrations, with their namespace and in base64 */
+  keptKeys = new Set();
+  #lastAnswer = { member: "", time: -Infinity };
   #logins;
   #streams;
   /** @type {Headers} */
@@ -65,7 +73,7 @@ class Cluster {
     this.members = new Members(settings);
     this.login = new Login(settings, this.members, (target, password) => this.#authenticate(target, password));
     const { connector } = this.members;
-    this.calls = new Pool(connector, CALLS_MAX);
+    this.calls = new Pool(connector, 3 * CALLS_MAX);
     this.renewals = new Pool(connector, 2);
     this.#logins = new Pool(connector, 1);
     this.#streams = new Pool(connector, 1);
@@ -106,14 +114,43 @@ class Cluster {
     throw new Unavailable(`no member answered in time: ${this.members.problems()}`.replace(/: $/, ""));
   }
 
+  /** Whether a request that must not be repeated can go to the current member without a check. */
+  get hasJustAnswered() {
+    const { member, time } = this.#lastAnswer;
+    return !this.members.isFailing && member === this.members.current.text && clock() - time < JUST_ANSWERED_SECONDS;
+  }
+
   /**
-   * Sends a request that may run twice, to one member after the other, until one answers.
+   * Runs requests in one turn of the client's queue.
+   * @template T
+   * @param {(seconds: number) => Promise<T>} requests get the rest of the request timeout
+   */
+  inTurn(requests) {
+    return this.turns.run(this.settings.timeout, requests);
+  }
+
+  /**
+   * Waits for a turn, and sends a request that may run twice.
+   * @param {string} path
+   * @param {object} body
+   */
+  call(path, body) {
+    return this.inTurn((seconds) => this.request(path, body, seconds));
+  }
+
+  /** @param {bigint} leaseId */
+  revoke(leaseId, timeout = this.settings.timeout) {
+    return this.revokes.run(timeout, (seconds) => this.request("/v3/lease/revoke", { ID: `${leaseId}` }, seconds));
+  }
+
+  /**
+   * Sends a request that may run twice, to one member after the other, until one answers. The caller has a turn.
    * @param {string} path
    * @param {object} body
    * @param {number} [seconds]
    * @param {string} [label] is added to the labels of the client
    */
-  call(path, body, seconds = this.settings.timeout, label) {
+  request(path, body, seconds = this.settings.timeout, label) {
     const deadline = clock() + seconds;
     const attempts = async () => {
       for (; clock() < deadline; await this.members.pause()) {
@@ -132,9 +169,7 @@ class Cluster {
    * @param {string} [label]
    */
   #tryCall(path, body, deadline, label) {
-    return this.slots.run(() =>
-      this.ask((target) => this.send(this.calls, target, path, body, label), { seconds: deadline - clock() }),
-    );
+    return this.ask((target) => this.send(this.calls, target, path, body, label), { seconds: deadline - clock() });
   }
 
   /**
@@ -163,7 +198,10 @@ class Cluster {
     const headers = label ? { ...usual, [LABELS]: `${label},${this.#headers[LABELS]}` } : usual;
     try {
       const [message] = await pool.call(target, path, headers, body);
-      return this.#result(headers, message);
+      const result = this.#result(headers, message);
+      // An answer in another pool does not show that the idle connections of this one still work.
+      if (pool === this.calls) this.#lastAnswer = { member: target.member.text, time: clock() };
+      return result;
     } catch (error) {
       throw this.#failed(target, error);
     }
@@ -329,4 +367,4 @@ class Cluster {
   }
 }
 
-module.exports = { NO_STREAM, expectUnavailable, Cluster };
+module.exports = { CALLS_MAX, NO_STREAM, expectUnavailable, Cluster };

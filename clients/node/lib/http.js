@@ -15,11 +15,12 @@ const { timeout } = require("./time.js");
  * @typedef {LockStatus & Partial<{
  *   result: Message, error: string | {grpc_code?: number, message?: string}, code: number, leader: string,
  *   header: {revision: string, member_id?: string, raft_term?: string},
- *   responses: {status?: LockStatus, error?: string, error_code?: number, response_range?: {kvs?: Entry[]}}[],
+ *   responses: {status?: LockStatus, error?: string, error_code?: number, response_range?: {kvs?: Entry[]},
+ *     response_put?: {prev_kv?: Entry}, response_delete_range?: {prev_kvs?: Entry[]}}[],
  *   not_found: string[], undecided: string[],
  *   kvs: Entry[], count: string, more: boolean, canceled: boolean, events: {type?: string, kv: Entry}[],
  *   is_told: boolean, succeeded: boolean, TTL: string, members: {isLearner?: boolean, clientURLs?: string[]}[],
- *   watch_id: string, cancel_reason: string, compact_revision: string, deleted: string,
+ *   watch_id: string, cancel_reason: string, compact_revision: string, deleted: string, prev_kv: Entry, keys: string[],
  * }>} Message the fields that this client reads, of all responses
  */
 

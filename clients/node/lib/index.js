@@ -5,11 +5,14 @@ const {
   checkInterpolation,
   checkName,
   checkOptions,
+  checkPrefix,
+  checkReadEntry,
   optionsAndWork,
   refuseSurplus,
   timeoutOf,
 } = require("./arguments.js");
-const { decode, encode } = require("./bytes.js");
+const { SILENCE_SECONDS } = require("./attempts.js");
+const { encode } = require("./bytes.js");
 const { Cluster } = require("./cluster.js");
 const { millis, ttlSeconds } = require("./durations.js");
 const {
@@ -22,28 +25,23 @@ const {
   StaleSnapshot,
   Unavailable,
 } = require("./errors.js");
+const { askToHandOver, breakLock, findHolder, listHeldLocks } = require("./held-locks.js");
 const { Hold } = require("./hold.js");
 const { Holds, inLockOrder } = require("./holds.js");
+const { KeyChecks, Registration } = require("./kept-keys.js");
 const { PlainLease } = require("./keys.js");
 const { Leadership } = require("./leadership.js");
-const { CLOSED, Lease, Leases } = require("./leases.js");
+const { CLOSED, Leases } = require("./leases.js");
+const { candidateFields, lockOptions, requireNoTransaction } = require("./lock-options.js");
 const { os } = require("./node.js");
 const { Queues } = require("./queue.js");
+const { readEntry, readValues } = require("./reads.js");
 const { runName } = require("./schedule.js");
-const { isInTransaction, reportStops, requireNoStop, scopeOf, unlessStopped, warnIfStopped } = require("./scopes.js");
+const { reportStops, requireNoStop, scopeOf, unlessStopped, warnIfStopped } = require("./scopes.js");
 const { Settings } = require("./settings.js");
+const { Leader, Values } = require("./snapshots.js");
 const { clock, keepProcess, requireRealTimers, Signal, within } = require("./time.js");
-const {
-  findHolder,
-  findOldestRival,
-  isRival,
-  leaderOf,
-  readPrefix,
-  refuseKeyInDoubt,
-  valuesOf,
-  Registration,
-  View,
-} = require("./views.js");
+const { View } = require("./views.js");
 const { Write } = require("./writes.js");
 
 /**
@@ -77,43 +75,6 @@ async function connect(endpoints, options = {}, ...surplus) {
   return new Client(cluster);
 }
 
-/**
- * Returns the part of a request that only a candidate has.
- * @param {string} value
- * @param {number} [priority]
- * @param {number} [priorityAfter]
- */
-function candidateFields(value, priority = 0, priorityAfter) {
-  if (typeof value !== "string") throw new TypeError("the value of a candidate must be a string");
-  if (!Number.isInteger(priority) || priority < 0) throw new RangeError(`priority must be 0 or more: ${priority}`);
-  return { value: encode(value), priority, priority_after_millis: millis(priorityAfter) };
-}
-
-/**
- * Checks the options of a lock, and adds their defaults.
- * @param {import("../index.js").LockOptions} options
- */
-function lockOptions(options) {
-  checkOptions(options, ["ttl", "wait", "maxHold", "signal", "guardsDatabase"]);
-  const { ttl, wait = Infinity, maxHold = Infinity, signal, guardsDatabase = true } = options;
-  if (typeof guardsDatabase !== "boolean") throw new TypeError("guardsDatabase must be true or false");
-  if (typeof wait !== "number" || !(wait >= 0)) throw new RangeError(`wait must be 0 or more seconds: ${wait}`);
-  if (typeof maxHold !== "number" || !(maxHold > 0))
-    throw new RangeError(`maxHold must be more than 0 seconds: ${maxHold}`);
-  signal?.throwIfAborted();
-  return { ttl: ttlSeconds(ttl), wait, maxHold, signal, guardsDatabase };
-}
-
-/** @param {string} name of a lock that guards a database */
-function requireNoTransaction(name) {
-  if (!isInTransaction()) return;
-  throw new TypeError(
-    `lock ${name} cannot be taken inside a transaction, which may have read old data and would commit after the ` +
-      "release. Take all locks first, with withLocks, and begin the transaction inside them. " +
-      "If the lock guards something other than this database, pass { guardsDatabase: false }",
-  );
-}
-
 /** @param {string} service */
 function servicePrefix(service) {
   if (!service || service.includes("/")) throw new TypeError(`a service needs a name without a slash: "${service}"`);
@@ -124,6 +85,7 @@ function servicePrefix(service) {
 class Client {
   #cluster;
   #queues;
+  #keyChecks;
   /** @type {Set<Guard>} of all holds and plain leases */
   #guards = new Set();
   /** @type {Set<Leadership>} */
@@ -138,6 +100,7 @@ class Client {
   constructor(cluster) {
     this.#cluster = cluster;
     this.#queues = new Queues(cluster, new Leases(cluster));
+    this.#keyChecks = new KeyChecks(cluster);
   }
 
   /**
@@ -205,43 +168,63 @@ class Client {
   /** @type {Api["get"]} */
   get = async (key, ...surplus) => {
     refuseSurplus("get", surplus);
+    return (await this.getEntry(key))?.value ?? null;
+  };
+
+  /** @type {Api["getEntry"]} */
+  getEntry = async (key, ...surplus) => {
+    refuseSurplus("getEntry", surplus);
     checkName(key, "a key");
-    this.#requireOpenOrWorking();
-    const request = { key: encode(this.#cluster.settings.namespace + key) };
-    const stored = (await this.#cluster.call("/v3/kv/range", request)).kvs?.[0];
-    return stored ? decode(stored.value) : null;
+    return this.#callForKeys((cluster) => readEntry(cluster, key));
   };
 
   /** @type {Api["getPrefix"]} */
   getPrefix = async (prefix, ...surplus) => {
     refuseSurplus("getPrefix", surplus);
-    if (typeof prefix !== "string") throw new TypeError("a prefix must be a string");
-    return valuesOf(await this.#entriesUnder(prefix), prefix);
+    checkPrefix(prefix);
+    return this.#callForKeys((cluster) => readValues(cluster, prefix));
   };
 
   /** @type {Api["put"]} */
-  put = async (key, value, ...surplus) => {
+  put = async (key, value, options, ...surplus) => {
     refuseSurplus("put", surplus);
-    checkEntry(key, value);
-    this.#requireOpenOrWorking();
-    await new Write(this.#cluster, key).put(value);
+    await this.#callForKeys((cluster) => new Write(cluster, key).put(value, options));
+  };
+
+  /** @type {Api["putIfMissing"]} */
+  putIfMissing = async (key, value, options, ...surplus) => {
+    refuseSurplus("putIfMissing", surplus);
+    return this.#callForKeys((cluster) => new Write(cluster, key, 0n).put(value, options));
+  };
+
+  /** @type {Api["putIfUnchanged"]} */
+  putIfUnchanged = async (entry, value, options, ...surplus) => {
+    refuseSurplus("putIfUnchanged", surplus);
+    checkReadEntry(entry);
+    return this.#callForKeys((cluster) => new Write(cluster, entry.key, entry.revision).put(value, options));
   };
 
   /** @type {Api["delete"]} */
   delete = async (key, ...surplus) => {
     refuseSurplus("delete", surplus);
     checkName(key, "a key");
-    this.#requireOpenOrWorking();
-    return new Write(this.#cluster, key).delete();
+    return this.#callForKeys((cluster) => new Write(cluster, key).delete());
+  };
+
+  /** @type {Api["deleteIfUnchanged"]} */
+  deleteIfUnchanged = async (entry, ...surplus) => {
+    refuseSurplus("deleteIfUnchanged", surplus);
+    checkReadEntry(entry);
+    return this.#callForKeys((cluster) => new Write(cluster, entry.key, entry.revision).delete());
   };
 
   /** @type {Api["view"]} */
   view = async (prefix, ...surplus) => {
     refuseSurplus("view", surplus);
     this.#requireOpen();
-    if (typeof prefix !== "string") throw new TypeError("a prefix must be a string");
+    checkPrefix(prefix);
     const { namespace } = this.#cluster.settings;
-    return this.#open(new View(this.#cluster, namespace + prefix, (entries) => valuesOf(entries, prefix)));
+    return this.#open(new View(this.#cluster, namespace + prefix, new Values(namespace + prefix, prefix)));
   };
 
   /** @type {Api["lock"]} */
@@ -292,32 +275,43 @@ class Client {
     refuseSurplus("handOver", surplus);
     checkOptions(options, ["reason", "to", "within", "token"]);
     const { reason, to, within } = options;
-    const request = { name: encode(this.#key(name)), reason, to, within_millis: millis(within) };
-    // A retry of this call must not reach the next holder.
-    const holder = options.token ? undefined : await findOldestRival(this.#cluster, this.#key(name));
-    const token = options.token || holder?.create_revision;
-    if (!token) throw new Refused(`lock ${name} is not held`);
-    if (holder && request.within_millis) refuseKeyInDoubt(holder);
-    const answer = await this.#cluster.call("/leasehold/v1/locks/hand-over", { ...request, token: `${token}` });
-    return answer.is_told ?? false;
+    const lock = this.#key(name);
+    const request = { reason, to, within_millis: millis(within) };
+    return this.#call((cluster) => askToHandOver(cluster, name, lock, request, options.token));
   };
 
   /** @type {Api["holder"]} */
   holder = async (name, ...surplus) => {
     refuseSurplus("holder", surplus);
-    return findHolder(this.#cluster, this.#key(name));
+    return this.#call((cluster) => findHolder(cluster, this.#key(name)));
+  };
+
+  /** @type {Api["heldLocks"]} */
+  heldLocks = async (prefix = "", ...surplus) => {
+    refuseSurplus("heldLocks", surplus);
+    this.#requireOpen();
+    checkPrefix(prefix);
+    return this.#call((cluster) => listHeldLocks(cluster, prefix));
+  };
+
+  /** @type {Api["breakLock"]} */
+  breakLock = async (name, ...surplus) => {
+    refuseSurplus("breakLock", surplus);
+    return this.#call((cluster) => breakLock(cluster, this.#key(name)));
   };
 
   /** @type {Api["observe"]} */
   observe = async (name, ...surplus) => {
     refuseSurplus("observe", surplus);
-    return this.#open(new View(this.#cluster, `${this.#key(name)}/`, leaderOf, isRival));
+    const prefix = `${this.#key(name)}/`;
+    return this.#open(new View(this.#cluster, prefix, new Leader(prefix)));
   };
 
   /** @type {Api["discover"]} */
   discover = async (service, ...surplus) => {
     refuseSurplus("discover", surplus);
-    return this.#open(new View(this.#cluster, this.#key(servicePrefix(service)), valuesOf));
+    const prefix = this.#key(servicePrefix(service));
+    return this.#open(new View(this.#cluster, prefix, new Values(prefix, "")));
   };
 
   /** @type {Api["register"]} */
@@ -330,7 +324,7 @@ class Client {
   /** @type {Api["instances"]} */
   instances = async (service, ...surplus) => {
     refuseSurplus("instances", surplus);
-    return valuesOf(await this.#entriesUnder(servicePrefix(service)));
+    return this.#callForKeys((cluster) => readValues(cluster, servicePrefix(service), ""));
   };
 
   /** @type {Api["keepKey"]} */
@@ -339,8 +333,9 @@ class Client {
     checkEntry(key, value);
     checkOptions(options, ["ttl"]);
     const ttl = ttlSeconds(options.ttl);
-    const newLease = () => new Lease(ttl).start(this.#queues.leases);
-    return this.#open(new Registration(this.#cluster, newLease, this.#key(key), value));
+    this.#requireOpen();
+    const { leases } = this.#queues;
+    return this.#open(new Registration({ cluster: this.#cluster, leases, checks: this.#keyChecks }, key, value, ttl));
   };
 
   close = async (options = {}) => {
@@ -368,6 +363,7 @@ class Client {
     for (const guard of guards) guard.stopForClose();
     const ended = Promise.all(Array.from(this.#opened, (opened) => opened.close()));
     await Promise.all([this.#releaseIdle(guards), ended, ...awaited]);
+    await this.#cluster.revokes.drain(SILENCE_SECONDS);
     await within(deadline - clock(), this.#outlast(guards), () => {});
   }
 
@@ -410,15 +406,28 @@ class Client {
     return this.#cluster.settings.namespace + name;
   }
 
-  /** Work may read and save its state after the close. */
-  #requireOpenOrWorking() {
-    if (this.#closing && ![...this.#guards].some((guard) => guard.guardsWork)) this.#requireOpen();
+  /**
+   * Runs a call of the program, unless the client's queue is full.
+   * @template T
+   * @param {(cluster: Cluster) => Promise<T>} call
+   */
+  #call(call) {
+    return this.#cluster.backlog.admit(() => call(this.#cluster));
   }
 
-  /** @param {string} prefix */
-  async #entriesUnder(prefix) {
-    this.#requireOpenOrWorking();
-    return (await readPrefix(this.#cluster, this.#cluster.settings.namespace + prefix)).entries;
+  /**
+   * @template T
+   * @param {(cluster: Cluster) => Promise<T>} call
+   */
+  #callForKeys(call) {
+    if (this.#closing && !this.#hasWork()) this.#requireOpen();
+    return this.#call(call);
+  }
+
+  /** Work may read and save its state after the close. */
+  #hasWork() {
+    for (const guard of this.#guards) if (guard.guardsWork) return true;
+    return false;
   }
 
   /**
@@ -494,7 +503,7 @@ class Client {
     this.#opened.add(opened);
     opened.ended = () => void this.#opened.delete(opened);
     try {
-      await (opened instanceof View ? unlessStopped(() => opened.open()) : opened.open());
+      await this.#call(() => (opened instanceof View ? unlessStopped(() => opened.open()) : opened.open()));
     } catch (error) {
       void opened.close();
       throw error;

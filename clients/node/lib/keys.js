@@ -5,9 +5,10 @@ const { encode } = require("./bytes.js");
 const { expectUnavailable } = require("./cluster.js");
 const { Refused, Unavailable } = require("./errors.js");
 const { Guard } = require("./guard.js");
-const { Lease, RELEASED } = require("./leases.js");
-const { clock, Slots } = require("./time.js");
-const { refuseKeptKey } = require("./writes.js");
+const { refuseKeptKey } = require("./kept-keys.js");
+const { CLOSED, isLeaseMissing, Lease, RELEASED } = require("./leases.js");
+const { clock } = require("./time.js");
+const { Slots } = require("./turns.js");
 
 /**
  * @typedef {import("./cluster.js").Cluster} Cluster
@@ -22,7 +23,7 @@ class Writer {
   #guard;
   #putIf;
   #others;
-  #turns = new Slots(1);
+  #order = new Slots(1);
 
   /**
    * @param {Cluster} cluster
@@ -45,7 +46,7 @@ class Writer {
     checkEntry(key, value);
     refuseKeptKey(this.#cluster, key);
     const write = () => this.#write(encode(this.#cluster.settings.namespace + key), encode(value));
-    await this.#turns.run(() => this.#guard.unlessLost(write()));
+    await this.#cluster.backlog.admit(() => this.#order.run(() => this.#guard.unlessLost(write())));
   }
 
   /**
@@ -76,6 +77,7 @@ class Writer {
 class PlainLease {
   #queues;
   #lease;
+  #isRequested = false;
   #writer;
 
   /**
@@ -96,15 +98,26 @@ class PlainLease {
 
   /** If this fails, the caller must release. */
   async grant() {
+    const { cluster } = this.#queues;
+    await cluster.backlog.admit(() => cluster.inTurn((seconds) => this.#grantBy(clock() + seconds)));
+    void this.guard.monitor();
+  }
+
+  /**
+   * Runs in a turn, so that the wait for that turn does not use up the TTL.
+   * @param {number} deadline
+   */
+  async #grantBy(deadline) {
     const { cluster, leases } = this.#queues;
-    for (const deadline = clock() + cluster.settings.timeout; ; this.#lease = new Lease(this.#lease.ttl)) {
+    for (; !this.#lease.loss; this.#lease = new Lease(this.#lease.ttl)) {
+      this.#isRequested = true;
       await this.#lease.start(leases).grant(cluster, deadline - clock());
-      if (this.guard.isReleased) throw new Refused("the client is closed");
-      if (this.guard.state === "alive") break;
+      if (this.guard.isReleased) break;
+      if (this.guard.state === "alive") return;
       this.#lease.end("it was granted too late");
       if (clock() >= deadline) throw new Unavailable("no member granted a lease within two thirds of its TTL");
     }
-    void this.guard.monitor();
+    throw new Refused(CLOSED);
   }
 
   /** @type {PutIf} */
@@ -113,13 +126,14 @@ class PlainLease {
     try {
       return (await this.#queues.cluster.call("/v3/kv/txn", request)).succeeded ?? false;
     } catch (error) {
-      if (error instanceof Refused && error.message.includes("lease not found")) this.guard.lose("it has ended");
+      if (isLeaseMissing(error)) this.guard.lose("it has ended");
       throw error;
     }
   };
 
   async #revoke() {
     this.#lease.end(RELEASED);
+    if (!this.#isRequested) return;
     this.#queues.rememberEnded(this.id);
     await this.#queues.revoke([this.id]);
   }

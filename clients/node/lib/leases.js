@@ -21,6 +21,12 @@ const BATCH_MAX = 4096;
 /** @type {Map<bigint, Lease>} the leases that the clients of this process renew */
 const running = new Map();
 
+/**
+ * Returns whether the cluster has refused a write because its lease has ended.
+ * @param {unknown} error
+ */
+const isLeaseMissing = (error) => error instanceof Refused && error.message.includes("lease not found");
+
 /** Returns a positive number of 63 bits. */
 const randomId = () => (crypto.randomBytes(8).readBigUInt64BE() >> 1n) | 1n;
 
@@ -104,14 +110,14 @@ class Lease {
   }
 
   /**
-   * Asks the cluster for a lease that no acquire grants.
+   * Asks the cluster for a lease that no acquire grants. The caller has a turn.
    * @param {import("./cluster.js").Cluster} cluster
    * @param {number} [seconds]
    * @param {string} [label] is added to the labels of the client
    */
   async grant(cluster, seconds, label) {
     const request = { ID: `${this.id}`, TTL: this.ttl };
-    const answer = await cluster.call("/v3/lease/grant", request, seconds, label).catch((error) => {
+    const answer = await cluster.request("/v3/lease/grant", request, seconds, label).catch((error) => {
       // An earlier attempt has granted it.
       if (!String(error).includes("lease already exists")) throw error;
     });
@@ -287,4 +293,4 @@ class Leases {
   }
 }
 
-module.exports = { CLOSED, RELEASED, running, randomId, Lease, Leases };
+module.exports = { CLOSED, RELEASED, running, isLeaseMissing, randomId, Lease, Leases };

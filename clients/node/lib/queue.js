@@ -72,7 +72,7 @@ class Queues {
   async revoke(leaseIds) {
     for (const id of leaseIds) {
       try {
-        await this.cluster.call("/v3/lease/revoke", { ID: `${id}` });
+        await this.cluster.revoke(id);
       } catch (error) {
         // Further attempts would keep the process alive. The leases expire.
         if (error instanceof Unavailable) return;

@@ -165,9 +165,9 @@ class RunRecord {
    * @param {number} ttl
    */
   async #grant(ttl) {
-    this.#lease ??= new Lease(ttl);
-    await this.#lease.grant(this.#cluster, undefined, RESERVE_LABEL);
-    return this.#lease.id;
+    const lease = (this.#lease ??= new Lease(ttl));
+    await this.#cluster.inTurn((seconds) => lease.grant(this.#cluster, seconds, RESERVE_LABEL));
+    return lease.id;
   }
 }
 

@@ -4,12 +4,12 @@ const { spawn } = require("node:child_process");
 const { once } = require("node:events");
 const { Cluster, expectUnavailable } = require("./cluster.js");
 const { LeaseholdError } = require("./errors.js");
+const { findOldestRival, refuseKeyInDoubt } = require("./held-locks.js");
 const { connect } = require("./index.js");
 const { running } = require("./leases.js");
 const { crypto, fs, net, os } = require("./node.js");
 const { Settings } = require("./settings.js");
 const { clock } = require("./time.js");
-const { findOldestRival, refuseKeyInDoubt } = require("./views.js");
 
 /** @typedef {import("../testing.js").Sandbox} Sandbox */
 

@@ -124,39 +124,4 @@ function within(seconds, work, late) {
   return Promise.race([work, expired.then(late)]).finally(cancel);
 }
 
-/** Lets a few functions run at a time, in the order of their arrival. */
-class Slots {
-  /** @type {Set<() => void>} */
-  #waiters = new Set();
-  #free;
-
-  /** @param {number} count */
-  constructor(count) {
-    this.#free = count;
-  }
-
-  /**
-   * @template T
-   * @param {() => Promise<T>} work
-   */
-  async run(work) {
-    await this.take();
-    try {
-      return await work();
-    } finally {
-      this.free();
-    }
-  }
-
-  async take() {
-    if (this.#free-- <= 0) await new Promise((resolve) => this.#waiters.add(() => resolve(null)));
-  }
-
-  free() {
-    this.#free++;
-    const [next] = this.#waiters;
-    if (next && this.#waiters.delete(next)) next();
-  }
-}
-
-module.exports = { clock, requireRealTimers, timeout, keepProcess, afterInput, Signal, sleep, within, Slots };
+module.exports = { clock, requireRealTimers, timeout, keepProcess, afterInput, Signal, sleep, within };

@@ -1,98 +1,168 @@
 // Writes and deletes keys without a lock.
 "use strict";
+const { checkEntry, checkOptions } = require("./arguments.js");
 const { encode } = require("./bytes.js");
+const { ttlSeconds } = require("./durations.js");
 const { OutcomeUnknown, Refused, Unavailable } = require("./errors.js");
+const { refuseKeptKey } = require("./kept-keys.js");
+const { newKeyLease, revokeFormerLease, revokeUnused } = require("./key-ttl.js");
+const { isLeaseMissing } = require("./leases.js");
 const { clock, keepProcess, within } = require("./time.js");
-
-/**
- * Throws for a key that this client keeps, since a put would detach it from its lease.
- * @param {import("./cluster.js").Cluster} cluster
- * @param {string} key
- */
-function refuseKeptKey({ keptKeys, settings }, key) {
-  if (!keptKeys.has(settings.namespace + key)) return;
-  throw new TypeError(
-    `this client keeps key ${key}, and a put would detach it from its lease. ` +
-      "To change the value, close the kept key or registration, and keep the key again",
-  );
-}
 
 /** Sends one put or delete. It sends no copy while the outcome is open, since a copy could undo a later write. */
 class Write {
   #cluster;
-  #key;
+  #name;
+  #revision;
+  #deadline = 0;
   #mayTakeEffect = false;
-  #ended = new AbortController();
 
   /**
    * @param {import("./cluster.js").Cluster} cluster
    * @param {string} key
+   * @param {bigint} [revision] the mod revision that the key must have; 0 if it must be missing
    */
-  constructor(cluster, key) {
+  constructor(cluster, key, revision) {
     this.#cluster = cluster;
-    this.#key = key;
+    this.#name = key;
+    this.#revision = revision;
   }
 
-  /** @param {string} value */
-  async put(value) {
-    refuseKeptKey(this.#cluster, this.#key);
-    await this.#run("/v3/kv/put", { value: encode(value) });
+  get #key() {
+    return encode(this.#cluster.settings.namespace + this.#name);
   }
 
-  async delete() {
-    return Boolean((await this.#run("/v3/kv/deleterange", {})).deleted);
+  /**
+   * Returns whether it has written.
+   * @param {string} value
+   * @param {import("../index.js").PutOptions} options
+   */
+  put(value, options = {}) {
+    checkEntry(this.#name, value);
+    checkOptions(options, ["ttl"]);
+    refuseKeptKey(this.#cluster, this.#name);
+    const ttl = options.ttl === undefined ? 0 : ttlSeconds(options.ttl);
+    const put = { key: this.#key, value: encode(value) };
+    return this.#inTurn(() => (ttl ? this.#putWithTtl(put, ttl) : this.#put(put)));
+  }
+
+  /** Returns whether it has deleted. */
+  delete() {
+    const key = this.#key;
+    if (this.#revision === undefined) {
+      return this.#inTurn(async () => Boolean((await this.#sendOnce("/v3/kv/deleterange", { key })).deleted));
+    }
+    refuseKeptKey(this.#cluster, this.#name);
+    return this.#inTurn(() => this.#ifUnchanged({ request_delete_range: { key, prev_kv: true } }));
+  }
+
+  /** @param {() => Promise<boolean>} write */
+  #inTurn(write) {
+    return this.#cluster.inTurn((seconds) => {
+      this.#deadline = clock() + seconds;
+      return write();
+    });
+  }
+
+  /**
+   * @param {{key: string, value: string}} put
+   * @param {number} ttl
+   */
+  async #putWithTtl(put, ttl) {
+    for (;;) {
+      const lease = newKeyLease(put.key, ttl);
+      await lease.grant(this.#cluster, this.#deadline - clock());
+      try {
+        const hasWritten = await this.#put({ ...put, lease: `${lease.id}` });
+        if (!hasWritten) await revokeUnused(this.#cluster, lease.id);
+        return hasWritten;
+      } catch (error) {
+        // The lease has expired before the put arrived, so nothing was written.
+        if (isLeaseMissing(error)) continue;
+        if (error instanceof Refused) await revokeUnused(this.#cluster, lease.id);
+        throw error;
+      }
+    }
+  }
+
+  /** @param {{key: string, value: string, lease?: string}} put */
+  async #put(put) {
+    if (this.#revision !== undefined) return this.#ifUnchanged({ request_put: { ...put, prev_kv: true } });
+    // A user who may only write cannot ask for the previous entry.
+    const { prev_kv } = await this.#sendOnce("/v3/kv/put", put.lease ? { ...put, prev_kv: true } : put);
+    await revokeFormerLease(this.#cluster, prev_kv);
+    return true;
+  }
+
+  /** @param {object} operation */
+  async #ifUnchanged(operation) {
+    const [key, revision] = [this.#key, this.#revision];
+    const condition = revision
+      ? { key, target: "MOD", mod_revision: `${revision}` }
+      : { key, target: "CREATE", create_revision: "0" };
+    const answer = await this.#sendOnce("/v3/kv/txn", { compare: [condition], success: [operation] });
+    const { response_put, response_delete_range } = answer.responses?.[0] ?? {};
+    await revokeFormerLease(this.#cluster, response_put?.prev_kv ?? response_delete_range?.prev_kvs?.[0]);
+    return answer.succeeded ?? false;
   }
 
   /**
    * @param {string} path
-   * @param {object} fields
+   * @param {object} body
    */
-  async #run(path, fields) {
-    const allowExit = keepProcess();
+  async #sendOnce(path, body) {
+    const [allowExit, timedOut] = [keepProcess(), new AbortController()];
+    const giveUp = () => {
+      timedOut.abort(new Unavailable("the write has timed out"));
+      return this.#cluster.giveUp();
+    };
+    this.#mayTakeEffect = false;
     try {
-      return await within(this.#cluster.settings.timeout, this.#send(path, fields), () => this.#cluster.giveUp());
+      return await within(this.#deadline - clock(), this.#send(path, body, timedOut.signal), giveUp);
     } catch (error) {
       if (!(error instanceof Unavailable) || !this.#mayTakeEffect) throw error;
       throw new OutcomeUnknown(
-        `the write of key ${this.#key} may have taken effect, or may still do so: ${error.message}`,
+        `the write of key ${this.#name} may have taken effect, or may still do so: ${error.message}`,
       );
     } finally {
-      this.#ended.abort(new Unavailable("the write has timed out"));
       allowExit();
     }
   }
 
   /**
    * @param {string} path
-   * @param {object} fields
+   * @param {object} body
+   * @param {AbortSignal} signal
    */
-  async #send(path, fields) {
+  async #send(path, body, signal) {
     const cluster = this.#cluster;
-    const { members, settings } = cluster;
-    const { signal } = this.#ended;
-    const key = encode(settings.namespace + this.#key);
-    const deadline = clock() + settings.timeout;
-    for (let refusals = 1; ; refusals++) {
-      // A read may be repeated, so it can find a working member. A user may be allowed only to write.
-      await cluster.call("/v3/kv/range", { key, count_only: true }, deadline - clock()).catch((error) => {
-        if (!(error instanceof Refused)) throw error;
-      });
-      await cluster.slots.take();
+    const { members } = cluster;
+    for (let refusals = 0; ; await members.pause(++refusals)) {
+      if (refusals || !cluster.hasJustAnswered) await this.#findWorkingMember();
+      signal.throwIfAborted();
       const { incarnation, current: member } = members;
       try {
         this.#mayTakeEffect = true;
-        return await cluster.send(cluster.calls, { member, signal }, path, { key, ...fields });
+        return await cluster.send(cluster.calls, { member, signal }, path, body);
       } catch (error) {
-        const isRejected = error instanceof Unavailable && !error.cause && incarnation === members.incarnation;
-        if (!isRejected || signal.aborted) throw error;
-      } finally {
-        cluster.slots.free();
+        if (!(error instanceof Unavailable) || signal.aborted) throw error;
+        // A member rejects a request for now because of a limit or an expired login.
+        const isRejected = !error.cause && incarnation === members.incarnation;
+        const isUnsent = Object(error.cause).syscall === "connect";
+        if (!isRejected && !isUnsent) throw error;
       }
-      // The member has rejected the request for now, because of a limit or an expired login.
       this.#mayTakeEffect = false;
-      await members.pause(refusals);
+    }
+  }
+
+  /** Sends a read, which may be repeated. Its refusal is an answer too: a user may be allowed only to write. */
+  async #findWorkingMember() {
+    try {
+      await this.#cluster.request("/v3/kv/range", { key: this.#key, count_only: true }, this.#deadline - clock());
+    } catch (error) {
+      if (!(error instanceof Refused)) throw error;
     }
   }
 }
 
-module.exports = { refuseKeptKey, Write };
+module.exports = { Write };

@@ -17,6 +17,8 @@ const leaderships = new Map();
 /** How the current work of each leadership is to end. */
 const endings = new Map();
 const views = {};
+/** The entry that was last read, and the registration, of each key. */
+const [entries, keptKeys] = [new Map(), new Map()];
 const blocks = [];
 let connected, database, fence, run, transaction;
 const client = () => (connected ??= connect(undefined, OPTIONS));
@@ -26,6 +28,13 @@ if (process.env.ADAPTER_HOSTS) {
     const hosts = await readFile(process.env.ADAPTER_HOSTS, "utf8");
     return hosts.match(/^\S+/gm).map((address) => ({ address, family: 4 }));
   };
+}
+
+const changed = (hasChanged) => (hasChanged ? "changed" : "unchanged");
+
+function describeLock(lock) {
+  const lists = ["holders", "waiters", "permits"].map((list) => `${list}=${lock[list].map(({ name }) => name)}`);
+  return [lock.name, ...lists].join(" ");
 }
 
 async function hold(mode, name, options) {
@@ -80,6 +89,21 @@ const commands = {
   unlead: (name) => leaderships.get(name).close(),
   put: (name, key, ...words) => holds.get(name).put(key, words.join(" ")),
   get: async (key) => (await (await client()).get(key)) ?? "",
+  "put-for": async (key, value, ttl) => (await client()).put(key, value, { ttl: Number(ttl) }),
+  "put-if-missing": async (key, value, ttl) =>
+    changed(await (await client()).putIfMissing(key, value, { ttl: ttl && Number(ttl) })),
+  async read(key) {
+    entries.set(key, await (await client()).getEntry(key));
+    return entries.get(key)?.value ?? "";
+  },
+  "put-if-unchanged": async (key, value) => changed(await (await client()).putIfUnchanged(entries.get(key), value)),
+  "delete-if-unchanged": async (key) => changed(await (await client()).deleteIfUnchanged(entries.get(key))),
+  held: async (prefix) => (await (await client()).heldLocks(prefix)).map(describeLock).join("; "),
+  break: async (name) => ((await (await client()).breakLock(name)) ? "broken" : "free"),
+  async keep(key, value, ttl) {
+    keptKeys.set(key, await (await client()).keepKey(key, value, { ttl: Number(ttl) }));
+  },
+  update: (key, value) => keptKeys.get(key).update(value),
   async transfer(from, to, amount) {
     const locks = await client();
     await locks.withLocks([from, to], { ttl: 60, wait: 60 }, async (both) => {

@@ -9,7 +9,7 @@ import { Attempts } from "../lib/attempts.js";
 import { Batches } from "../lib/batches.js";
 import { connect, LockLost, NotAcquired, OutcomeUnknown, Refused, Unavailable } from "../lib/index.js";
 import { Lease } from "../lib/leases.js";
-import { clock, keepProcess, Slots } from "../lib/time.js";
+import { clock, keepProcess } from "../lib/time.js";
 import { HANG, startProxy } from "./servers.js";
 import { until, warningsOf } from "./support.js";
 
@@ -54,7 +54,7 @@ test("the answer to an older renewal shortens no lease", () => {
 test("only the requests of a refused batch get single calls", async (t) => {
   const sendBatch = t.mock.fn(async (_, requests) => requests.map(() => "batched"));
   sendBatch.mock.mockImplementationOnce(() => Promise.reject(new Refused("too large")));
-  const cluster = { slots: new Slots(4), members: {}, ask: (attempt) => attempt(), send: () => "single", sendBatch };
+  const cluster = { members: {}, ask: (attempt) => attempt(), send: () => "single", sendBatch };
   const batches = new Batches(cluster, () => undefined);
   const release = () => batches.send({ kind: "release", body: () => ({ key: "a" }) });
   for (const expected of ["single", "batched"]) {

@@ -1,6 +1,7 @@
 // Tests from which revision a view continues, with scripted watches.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Values } from "../lib/snapshots.js";
 import { View } from "../lib/views.js";
 import { until } from "./support.js";
 
@@ -31,7 +32,7 @@ for (const [title, incarnation, messages, expected] of [
         for (const message of messages) yield [{ member: {}, incarnation }, message];
       },
     };
-    const view = new View(cluster, "", (entries) => entries);
+    const view = new View(cluster, "", new Values("", ""));
     await view.open();
     await until(() => view.isClosed);
     assert.deepEqual(steps, ["read", "watch from 11 for 5 s", ...expected]);
