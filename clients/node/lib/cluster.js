@@ -180,9 +180,14 @@ class Cluster {
    */
   async ask(attempt, plan) {
     // The time of a login must not count against the member.
-    await this.#authorized();
+    if (this.settings.user) await this.login.token();
+    this.#requireOpen();
     const attempts = new Attempts(this.members);
-    return attempts.firstAnswer(attempt, plan).finally(() => attempts.close());
+    try {
+      return await attempts.firstAnswer(attempt, plan);
+    } finally {
+      attempts.close();
+    }
   }
 
   /**
@@ -252,7 +257,7 @@ class Cluster {
     );
     try {
       yield [origin, first];
-      for await (const [message] of later) yield [origin, this.#result(headers, message)];
+      for await (const message of later) yield [origin, this.#result(headers, message)];
     } catch (error) {
       throw this.#failed(origin, error);
     } finally {
@@ -270,9 +275,9 @@ class Cluster {
   async #openStream(target, path, request, seconds) {
     const origin = { member: target.member, incarnation: this.members.incarnation, request };
     const headers = await this.#authorized();
-    const later = this.#streams.post(target, path, headers, request, seconds);
+    const later = this.#streams.stream(target, path, headers, request, seconds);
     try {
-      const [message] = (await later.next()).value;
+      const message = (await later.next()).value;
       return { origin, headers, first: this.#result(headers, message), later };
     } catch (error) {
       await later.return(null);
@@ -336,9 +341,13 @@ class Cluster {
    */
   async #authorized() {
     const headers = { ...this.#headers, [INCARNATION]: this.members.incarnation };
-    const token = await this.login.token();
-    if (this.members.isClosed) throw new Refused("the client is closed");
+    const token = this.settings.user && (await this.login.token());
+    this.#requireOpen();
     return token ? { ...headers, authorization: token } : headers;
+  }
+
+  #requireOpen() {
+    if (this.members.isClosed) throw new Refused("the client is closed");
   }
 
   /**
@@ -352,10 +361,10 @@ class Cluster {
     try {
       if (this.members.spares.includes(target.member) && !(await this.members.serves(target.member)))
         throw new Error("it no longer serves this cluster");
-      const [message, told] = await this.#logins.call(target, "/v3/auth/authenticate", headers, body);
+      const [message, response] = await this.#logins.call(target, "/v3/auth/authenticate", headers, body);
       const isOff = message.error === "etcdserver: authentication is not enabled";
       const token = isOff ? "" : (this.#result(headers, message).token ?? "");
-      return { token, due: sent + Number(told["grpc-metadata-leasehold-token-ttl-ms"] ?? 120_000) / 2000 };
+      return { token, due: sent + Number(response.headers["grpc-metadata-leasehold-token-ttl-ms"] ?? 120_000) / 2000 };
     } catch (error) {
       throw this.#failed(target, error);
     }

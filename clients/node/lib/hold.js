@@ -12,7 +12,7 @@ const { CLOSED, RELEASED } = require("./leases.js");
 const { Meter } = require("./metrics.js");
 const { Entry } = require("./queue.js");
 const { NamedRun, runsOf } = require("./runs.js");
-const { isInTransaction, openScopes } = require("./scopes.js");
+const { enterBlock, isInTransaction, openBlocks, openScopes } = require("./scopes.js");
 const { clock, timeout } = require("./time.js");
 const { Transaction } = require("./transaction.js");
 
@@ -40,6 +40,8 @@ class Hold {
   /** @type {Meter | undefined} set while the lock is held */
   #meter;
   #risksBeforeHold = 0;
+  /** The `await using` blocks of read locks within which it was taken. */
+  #blocks = openBlocks();
   /** Whether the lock guards data in a database, so that its runs must enclose their transactions. */
   guardsDatabase = true;
   /** Notifies the group of locks that it belongs to. */
@@ -87,7 +89,7 @@ class Hold {
 
   /** Returns the locks of this name. Work that is not awaited inherits its scopes, so only open ones count. */
   #heldByEnclosingWork() {
-    const held = this.guard.enclosing.flatMap(({ guard, isOpen }) =>
+    const held = [...this.guard.enclosing, ...this.#blocks].flatMap(({ guard, isOpen }) =>
       isOpen && guard && !guard.isReleased ? guard.locks : [],
     );
     return [...new Set(held)].filter(
@@ -350,7 +352,13 @@ class Hold {
 
   /** `await using` reads this when its block begins. */
   get [Symbol.asyncDispose]() {
-    return this.guard.beginBlock();
+    const endBlock = this.guard.beginBlock();
+    if (this.#request.mode !== "READ") return endBlock;
+    const block = enterBlock(this.guard);
+    return () => {
+      block.isOpen = false;
+      return endBlock();
+    };
   }
 }
 

@@ -38,20 +38,99 @@ class Pool {
   }
 
   /**
-   * Yields the JSON object of each line of the response, with the response's headers.
+   * Yields the JSON object of each line of a stream's response.
    * @param {Target} target
    * @param {string} path
    * @param {Headers} headers
    * @param {object | object[]} body a stream may take several requests
-   * @param {number} [silence] for a stream: the seconds after a message that end it
-   * @returns {AsyncGenerator<[Message, import("node:http").IncomingHttpHeaders]>}
+   * @param {number} silence the seconds after a message that end the stream
+   * @returns {AsyncGenerator<Message>}
    */
-  async *post({ member: { endpoint, address }, signal }, path, headers, body, silence) {
+  async *stream(target, path, headers, body, silence) {
+    const { signal } = target;
+    const content = [body].flat().map((message) => JSON.stringify(message));
+    const request = this.#post(target, path, headers, content.join("\n"));
+    let [unfinished, isSilent] = ["", false];
+    const abort = () => request.destroy();
+    const giveUp = () => {
+      isSilent = true;
+      abort();
+    };
+    signal?.addEventListener("abort", abort);
+    let cancel = () => {};
+    try {
+      /** @type {import("node:http").IncomingMessage} */
+      const response = await new Promise((resolve, reject) => request.on("response", resolve).on("error", reject));
+      for await (const part of response.setEncoding("utf8")) {
+        const lines = String(part).split("\n");
+        lines[0] = unfinished + lines[0];
+        unfinished = lines.pop() ?? "";
+        for (const line of lines) {
+          if (!line.trim()) continue;
+          cancel();
+          cancel = timeout(silence, giveUp);
+          yield parse(line, response.statusCode);
+        }
+      }
+      if (unfinished.trim() || response.statusCode !== 200) yield parse(unfinished, response.statusCode);
+      throw new Error("the stream has ended");
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (!isSilent) throw error;
+    } finally {
+      cancel();
+      signal?.removeEventListener("abort", abort);
+      abort();
+    }
+  }
+
+  /**
+   * Returns the only message of a response, and the response.
+   * @param {Target} target
+   * @param {string} path
+   * @param {Headers} headers
+   * @param {object} body
+   * @returns {Promise<[Message, import("node:http").IncomingMessage]>}
+   */
+  call(target, path, headers, body) {
+    // Listeners cost far less CPU time than iterating over the response.
+    return new Promise((resolve, reject) => {
+      const { signal } = target;
+      const request = this.#post(target, path, headers, JSON.stringify(body));
+      /** @param {unknown} error */
+      const fail = (error) => {
+        signal?.removeEventListener("abort", fail);
+        request.destroy();
+        reject(signal?.aborted ? signal.reason : error);
+      };
+      signal?.addEventListener("abort", fail);
+      request.on("error", fail).on("response", (response) => {
+        // Behind a load balancer, the next connection may reach another member.
+        if (response.statusCode !== 200) request.shouldKeepAlive = false;
+        /** @type {Buffer[]} */
+        const parts = [];
+        response.on("error", fail).on("data", (part) => parts.push(part));
+        response.on("end", () => {
+          signal?.removeEventListener("abort", fail);
+          try {
+            const [line = ""] = Buffer.concat(parts).toString().trim().split("\n", 1);
+            resolve([parse(line, response.statusCode), response]);
+          } catch (error) {
+            fail(error);
+          }
+        });
+      });
+    });
+  }
+
+  /**
+   * @param {Target} target
+   * @param {string} path
+   * @param {Headers} headers
+   * @param {string} content
+   */
+  #post({ member: { endpoint, address }, signal }, path, headers, content) {
     signal?.throwIfAborted();
-    const content = [body]
-      .flat()
-      .map((message) => JSON.stringify(message))
-      .join("\n");
     const request = http.request({
       agent: this.#agent,
       host: address,
@@ -60,53 +139,7 @@ class Pool {
       path,
       headers: { ...headers, host: endpoint.text, "content-type": "application/json" },
     });
-    request.on("socket", (socket) => socket.unref());
-    let [count, isSilent, isReusable] = [0, false, false];
-    const giveUp = () => {
-      isSilent = true;
-      request.destroy();
-    };
-    const abort = () => request.destroy();
-    signal?.addEventListener("abort", abort);
-    let cancel = () => {};
-    try {
-      /** @type {import("node:http").IncomingMessage} */
-      const response = await new Promise((resolve, reject) =>
-        request.on("response", resolve).on("error", reject).end(content),
-      );
-      // Behind a load balancer, the next connection may reach another member.
-      if (response.statusCode !== 200) request.shouldKeepAlive = false;
-      for await (const line of lines(response)) {
-        count++;
-        cancel();
-        if (silence) cancel = timeout(silence, giveUp);
-        yield [parse(line, response.statusCode), response.headers];
-      }
-      if (!count) throw new Error(`HTTP status ${response.statusCode} without a body`);
-      if (silence) throw new Error("the stream has ended");
-      isReusable = true;
-    } catch (error) {
-      signal?.throwIfAborted();
-      if (!isSilent) throw error;
-    } finally {
-      cancel();
-      signal?.removeEventListener("abort", abort);
-      if (!isReusable) request.destroy();
-    }
-  }
-
-  /**
-   * Returns the only message of a response, with its headers.
-   * @param {Target} target
-   * @param {string} path
-   * @param {Headers} headers
-   * @param {object} body
-   */
-  async call(target, path, headers, body) {
-    /** @type {[Message, import("node:http").IncomingHttpHeaders]} */
-    let last = [{}, {}];
-    for await (const answer of this.post(target, path, headers, body)) last = answer;
-    return last;
+    return request.on("socket", (socket) => socket.unref()).end(content);
   }
 
   close() {
@@ -123,19 +156,7 @@ function parse(line, status) {
   const message = line.startsWith("{") && line.trimEnd().endsWith("}") ? JSON.parse(line) : null;
   // A proxy may describe its own failure in JSON too.
   if (message && (status === 200 || message.error)) return message;
-  throw new Error(`HTTP status ${status}: ${line.slice(0, 200)}`);
-}
-
-/** @param {import("node:http").IncomingMessage} response */
-async function* lines(response) {
-  let unfinished = "";
-  for await (const part of response.setEncoding("utf8")) {
-    const ends = String(part).split("\n");
-    ends[0] = unfinished + ends[0];
-    unfinished = ends.pop() ?? "";
-    yield* ends.filter((line) => line.trim());
-  }
-  if (unfinished.trim()) yield unfinished;
+  throw new Error(line ? `HTTP status ${status}: ${line.slice(0, 200)}` : `HTTP status ${status} without a body`);
 }
 
 module.exports = { Pool };

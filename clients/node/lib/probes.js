@@ -61,7 +61,7 @@ class Probes {
     try {
       // A member describes its incarnation when it refuses a request that expects none.
       const request = pool.call({ member }, "/v3/maintenance/status", { [INCARNATION]: "none" }, {});
-      const [, headers] = await within(OPEN_SECONDS, request, () => {
+      const [, { headers }] = await within(OPEN_SECONDS, request, () => {
         throw new Error(`no answer within ${OPEN_SECONDS} s`);
       });
       this.#delays.set(member.text, clock() - sent);

@@ -24,6 +24,23 @@ const storage = new asyncHooks.AsyncLocalStorage();
 
 const openScopes = () => storage.getStore()?.filter((scope) => scope.isOpen) ?? [];
 
+/** @typedef {{isOpen: boolean, guard: StopSource}} Block an `await using` block, whose stop does not reach inner calls */
+
+/** @type {import("node:async_hooks").AsyncLocalStorage<Block[]>} */
+const blocks = new asyncHooks.AsyncLocalStorage();
+
+const openBlocks = () => blocks.getStore()?.filter((block) => block.isOpen) ?? [];
+
+/**
+ * Marks the rest of the calling function as a block, until the result is closed.
+ * @param {StopSource} guard
+ */
+function enterBlock(guard) {
+  const block = { isOpen: true, guard };
+  blocks.enterWith([block, ...openBlocks()]);
+  return block;
+}
+
 /** Encloses one call of the program's work: under a lock or lease, or as a term, run or transaction. */
 class Scope {
   isOpen = true;
@@ -141,7 +158,9 @@ async function unlessStopped(wait) {
 module.exports = {
   Scope,
   TransactionScope,
+  enterBlock,
   isInTransaction,
+  openBlocks,
   openScopes,
   scopeOf,
   outsideScopes,

@@ -22,17 +22,20 @@ function requireRealTimers() {
 // A timeout lasts at least this many turns of the event loop, enough to connect with TLS and receive an answer.
 const TIMEOUT_STEPS = 5;
 
-let [greatestLag, lagReadAt] = [-Infinity, NaN];
+// The system's uptime is read again after this long, or once the wall clock has moved this far against the process's.
+const [LAG_MILLIS, WALL_MILLIS] = [100, 2];
+
+let [greatestLag, lagReadAt, wallOffset] = [-Infinity, -Infinity, 0];
 
 /** Returns the time of a clock that never goes back and never stops. */
 function clock() {
   // On Linux, the process's uptime stands still while the machine is suspended; the system's does not, but is coarse
   // and slow to read. A suspension moves the wall clock.
-  const stamp = wallMillis() + Math.floor(runMillis());
-  if (stamp !== lagReadAt) {
-    lagReadAt = stamp;
-    greatestLag = Math.max(greatestLag, process.platform === "linux" ? os.uptime() - runMillis() / 1000 : 0);
-  }
+  const run = runMillis();
+  const offset = wallMillis() - run;
+  if (run - lagReadAt < LAG_MILLIS && Math.abs(offset - wallOffset) < WALL_MILLIS) return run / 1000 + greatestLag;
+  [lagReadAt, wallOffset] = [run, offset];
+  greatestLag = Math.max(greatestLag, process.platform === "linux" ? os.uptime() - runMillis() / 1000 : 0);
   return runMillis() / 1000 + greatestLag;
 }
 
@@ -76,10 +79,18 @@ function keepTicking() {
   }, 2).unref();
 }
 
+/** @type {NodeJS.Timeout | undefined} */
+let keeping;
+let keepers = 0;
+
 /** Keeps the process alive until the returned function is called. */
 function keepProcess() {
-  const timer = setTimeout(() => void timer.refresh(), delayOf(Infinity));
-  return () => clearTimeout(timer);
+  if (!keepers++) keeping = setTimeout(() => void keeping?.refresh(), delayOf(Infinity));
+  let isKeeping = true;
+  return () => {
+    if (isKeeping && !--keepers) clearTimeout(keeping);
+    isKeeping = false;
+  };
 }
 
 /** Waits until the input that has arrived is read. */
@@ -102,7 +113,7 @@ class Signal {
         this.#waiters.delete(wake);
         resolve();
       };
-      const timer = setTimeout(wake, delayOf(seconds)).unref();
+      const timer = seconds === Infinity ? undefined : setTimeout(wake, delayOf(seconds)).unref();
       this.#waiters.add(wake);
     });
   }
@@ -117,11 +128,14 @@ const sleep = (seconds) => new Signal().wait(seconds);
  * @param {number} seconds
  * @param {Promise<T>} work
  * @param {() => T} late
+ * @returns {Promise<T>}
  */
 function within(seconds, work, late) {
-  let cancel = () => {};
-  const expired = new Promise((resolve) => (cancel = timeout(seconds, () => resolve(null))));
-  return Promise.race([work, expired.then(late)]).finally(cancel);
+  return new Promise((resolve, reject) => {
+    const cancel = timeout(seconds, () => resolve(Promise.resolve().then(late)));
+    work.then(resolve, reject);
+    work.then(cancel, cancel);
+  });
 }
 
 module.exports = { clock, requireRealTimers, timeout, keepProcess, afterInput, Signal, sleep, within };

@@ -38,8 +38,13 @@ withSandbox("no put detaches a kept key from its lease", async ({ client }) => {
 withSandbox("no call ignores options or arguments", async ({ client }) => {
   const [hold, lease, view] = [await client.lock("job"), await client.lease(), await client.view("")];
   const [kept, work] = [await client.keepKey("kept", ""), () => {}];
+  const entry = { key: "a", value: "", revision: 1n };
   const calls = [
-    [client, "put", "a", "1"],
+    ...["put", "putIfMissing"].map((it) => [client, it, "a", "1", {}]),
+    [client, "putIfUnchanged", entry, "1", {}],
+    [client, "deleteIfUnchanged", entry],
+    [kept, "update", "1"],
+    ...["getEntry", "heldLocks", "breakLock"].map((it) => [client, it, "a"]),
     ...["get", "getPrefix", "delete", "view", "holder", "observe", "discover", "instances"].map((it) => [
       client,
       it,

@@ -64,7 +64,7 @@ withSandbox("a key in doubt holds, and is never deleted", async ({ client, lose 
   const lease = await client.lease();
   for (let i = 0; i < 2; i++) await lease.put("x/694d8e2f1a3b5c07", "host-1");
   assert.equal((await client.holder("x")).name, "host-1");
-  for (const end of [lose, (name) => client.handOver(name, { within: 1 })]) {
+  for (const end of [lose, client.breakLock, (name) => client.handOver(name, { within: 1 })]) {
     await assert.rejects(end("x"), /^Refused.*x\/694d8e2f1a3b5c07 may not belong to a lock/);
   }
   assert.equal(await client.get("x/694d8e2f1a3b5c07"), "host-1");
@@ -115,4 +115,50 @@ withSandbox("work that waits for its own name under any other kind gets a warnin
     }
   }
   assert.deepEqual(silent, ["read in read", "permit in permit"]);
+});
+
+withSandbox("held locks are listed by name, with their queues", async ({ client, connect }) => {
+  const [a, b] = [await connect({ name: "a" }), await connect({ name: "b" })];
+  const queue = async (take, name) => {
+    const before = (await client.getPrefix(`${name}/`)).size;
+    take(name).catch(() => {});
+    await until(async () => (await client.getPrefix(`${name}/`)).size > before);
+  };
+  for (const take of [a.lock, b.lock]) await queue(take, "j/lock");
+  for (const take of [b.readLock, a.readLock, a.writeLock, b.readLock]) await queue(take, "j/lock-2");
+  for (const it of [a, b]) await queue((name) => it.semaphore(name, 1), "j/permit");
+  await Promise.all([a.campaign("j/election", "host"), a.lock("j"), client.put("j/lock/status", "")]);
+  const names = (holders) => holders.map(({ name }) => name).join("");
+  const locks = await client.heldLocks("j/");
+  assert.deepEqual(
+    locks.map(({ name, holders, waiters, permits }) => [name, ...[holders, waiters, permits].map(names)]),
+    [
+      ["j/election", "host", "", ""],
+      ["j/lock", "a", "b", ""],
+      ["j/lock-2", "ba", "ab", ""],
+      ["j/permit", "", "", "ab"],
+    ],
+  );
+  assert.deepEqual(locks[1].holders, [await client.holder("j/lock")]);
+  assert.equal((await client.heldLocks()).length, 5);
+});
+
+withSandbox("a broken lock passes to the next waiter", async ({ client }) => {
+  const first = await client.lock("x");
+  const second = client.lock("x");
+  assert.equal(await client.breakLock("x"), true);
+  await (await second).release();
+  await until(() => first.state === "lost");
+  assert.equal(await client.breakLock("x"), false);
+});
+
+withSandbox("a read lock within an await using block of itself does not wait behind a writer", async ({ client }) => {
+  const outer = await client.readLock("x");
+  const writer = client.writeLock("x");
+  await until(async () => (await client.getPrefix("x/")).size === 2);
+  const endBlock = outer[Symbol.asyncDispose];
+  await assert.rejects(client.readLock("x", { wait: 2 }), /would wait for itself/);
+  await endBlock();
+  await writer;
+  await assert.rejects(client.readLock("x", { wait: 0 }), /was not free/);
 });

@@ -75,7 +75,7 @@ withSandbox("only a name for the present time counts as scheduled", async ({ cli
 
 withSandbox("only the lease of a record asks for the reserve", async ({ client }, t) => {
   const hold = await client.lock("job", { ttl });
-  const { mock } = t.mock.method(Pool.prototype, "post");
+  const { mock } = t.mock.method(Pool.prototype, "call");
   await perform(hold, "day", { keep: "24h" });
   const paths = mock.calls
     .filter((call) => call.arguments[2]["grpc-metadata-leasehold-labels"]?.startsWith("reserve=true,host="))

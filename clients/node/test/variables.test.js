@@ -27,7 +27,7 @@ withSandbox("the other variables work with CRLF", async (sandbox, t) => {
   const entries = Object.entries({ ...values, CACERT: "", CERT: "", KEY: "" });
   const variables = Object.fromEntries(entries.map(([name, value]) => [`LEASE_CLIENT_${name}`, `${value}\r`]));
   setVariables(t, { ...variables, OTEL_SERVICE_NAME: "shop\r" });
-  const { mock } = t.mock.method(Pool.prototype, "post");
+  const { mock } = t.mock.method(Pool.prototype, "call");
   await (await sandbox.connect()).lock("job");
   assert.equal((await sandbox.client.holder("job")).name, "web");
   assert.ok(mock.calls.some((call) => call.arguments[2]["grpc-metadata-leasehold-labels"]?.endsWith("service=shop")));
