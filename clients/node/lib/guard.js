@@ -131,6 +131,8 @@ class Guard {
   }
 
   #deliver() {
+    // An error costs a stack trace. A signal that is obtained later gets its reason from currentStop.
+    if (this.isReleased && !this.stopped.exists) return;
     const stop = this.ownStop();
     if (!stop) return;
     this.stopped.abort(stop);

@@ -27,8 +27,15 @@ const running = new Map();
  */
 const isLeaseMissing = (error) => error instanceof Refused && error.message.includes("lease not found");
 
+// Random numbers are drawn together, since each draw has a fixed cost.
+const randomNumbers = new BigUint64Array(256);
+let unusedNumbers = 0;
+
 /** Returns a positive number of 63 bits. */
-const randomId = () => (crypto.randomBytes(8).readBigUInt64BE() >> 1n) | 1n;
+function randomId() {
+  if (!unusedNumbers) unusedNumbers = crypto.randomFillSync(randomNumbers).length;
+  return (/** @type {bigint} */ (randomNumbers[--unusedNumbers]) >> 1n) | 1n;
+}
 
 /** Tracks one lease. The program's thread and the standby thread each track a held lock, and share their progress. */
 class Lease {

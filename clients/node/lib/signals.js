@@ -29,6 +29,11 @@ class StopSignal {
     this.#report = () => this.reason && report(this.reason);
   }
 
+  /** Whether the program has ever obtained it. */
+  get exists() {
+    return this.#controller !== undefined;
+  }
+
   obtain() {
     this.#isObtained = true;
     this.#report();

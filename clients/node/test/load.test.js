@@ -65,7 +65,9 @@ test("all queued calls fail within one timeout once no call is answered", async 
     await null;
     throw new Unavailable("silent");
   };
-  const results = await Promise.allSettled(times(1000, () => turns.run(10, (seconds) => Promise.resolve(seconds).then(hang))));
+  const results = await Promise.allSettled(
+    times(1000, () => turns.run(10, (seconds) => Promise.resolve(seconds).then(hang))),
+  );
   assert.ok(results.every(({ reason }) => reason instanceof Unavailable));
   assert.equal(started, 4);
 });
@@ -84,7 +86,10 @@ withSandbox("a full queue refuses calls without effect, but no lock or release",
     const result = [client.put, client.keepKey].includes(call) ? call("a", "") : call("a");
     await assert.rejects(result, (error) => error instanceof Refused && /queue is full: 100000/.test(error.message));
   }
-  assert.deepEqual([counts.range, counts.put, counts.grant, counts.revoke], times(4, () => undefined));
+  assert.deepEqual(
+    [counts.range, counts.put, counts.grant, counts.revoke],
+    times(4, () => undefined),
+  );
   await client.withLock("job", () => lease.release());
   finish();
   await admitted.at(-1);

@@ -100,7 +100,9 @@ withSandbox("a conditional write whose answer is lost is not repeated, and keeps
 
 withSandbox("a put that could not connect is sent again", async ({ client }, t) => {
   const failures = [Object.assign(new Error("connect ECONNREFUSED"), { syscall: "connect" })];
-  intercept(t, (path, body, send) => (path.endsWith("/put") && failures.length ? Promise.reject(failures.pop()) : send()));
+  intercept(t, (path, body, send) =>
+    path.endsWith("/put") && failures.length ? Promise.reject(failures.pop()) : send(),
+  );
   await client.put("a", "1");
   assert.deepEqual([failures, await client.get("a")], [[], "1"]);
 });
