@@ -111,6 +111,8 @@ class Write {
    * @param {object} body
    */
   async #sendOnce(path, body) {
+    // The grant of a lease may have used up the time. A write that is sent now would have an unknown outcome.
+    if (clock() >= this.#deadline) this.#cluster.giveUp();
     const [allowExit, timedOut] = [keepProcess(), new AbortController()];
     const giveUp = () => {
       timedOut.abort(new Unavailable("the write has timed out"));

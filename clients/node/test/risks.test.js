@@ -93,11 +93,12 @@ withSandbox("a nested read lock fails at once if it would wait", async ({ client
 
 withSandbox("a read lock that outlasts the work of its caller waits", async ({ client, connect }) => {
   const [other, outer] = [await connect(), await client.readLock("a")];
-  const end = outer[Symbol.asyncDispose];
+  let end;
+  const otherWork = outer.run(() => new Promise((resolve) => (end = resolve)));
   const { written } = await queueWriter(client, other);
   const { later } = await outer.run(() => ({ later: client.readLock("a") }));
   await until(async () => (await client.getPrefix("a/read/")).size === 2);
-  await end();
-  await written;
+  end();
+  await Promise.all([otherWork, written]);
   assert.equal((await later).state, "alive");
 });
