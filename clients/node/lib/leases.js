@@ -34,7 +34,8 @@ let unusedNumbers = 0;
 /** Returns a positive number of 63 bits. */
 function randomId() {
   if (!unusedNumbers) unusedNumbers = crypto.randomFillSync(randomNumbers).length;
-  return (/** @type {bigint} */ (randomNumbers[--unusedNumbers]) >> 1n) | 1n;
+  const number = /** @type {bigint} */ (randomNumbers[--unusedNumbers]);
+  return (number >> 1n) | 1n;
 }
 
 /** Tracks one lease. The program's thread and the standby thread each track a held lock, and share their progress. */

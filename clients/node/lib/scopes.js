@@ -24,7 +24,7 @@ const storage = new asyncHooks.AsyncLocalStorage();
 
 const openScopes = () => storage.getStore()?.filter((scope) => scope.isOpen) ?? [];
 
-/** @typedef {{isOpen: boolean, guard: StopSource}} Block an `await using` block, whose stop does not reach inner calls */
+/** @typedef {{isOpen: boolean, guard: StopSource}} Block an `await using` block, which stops no inner call */
 
 /** @type {import("node:async_hooks").AsyncLocalStorage<Block[]>} */
 const blocks = new asyncHooks.AsyncLocalStorage();

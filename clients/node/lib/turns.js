@@ -7,7 +7,7 @@ const { clock, Signal } = require("./time.js");
 
 const QUEUED_CALLS_MAX = 100_000;
 
-/** Limits how many calls of the program are unfinished. It refuses a call before its first step, never between steps. */
+/** Limits how many calls of the program are unfinished. It refuses a call only before its first step. */
 class Backlog {
   #size = 0;
 
