@@ -76,7 +76,7 @@ class Cluster {
     this.calls = new Pool(connector, 3 * CALLS_MAX);
     this.renewals = new Pool(connector, 2);
     this.#logins = new Pool(connector, 1);
-    this.#streams = new Pool(connector, 0);
+    this.#streams = new Pool(connector, 1);
     const labels = {
       host: os.hostname(),
       process: `${process.pid}`,
@@ -361,10 +361,10 @@ class Cluster {
     try {
       if (this.members.spares.includes(target.member) && !(await this.members.serves(target.member)))
         throw new Error("it no longer serves this cluster");
-      const [message, told] = await this.#logins.call(target, "/v3/auth/authenticate", headers, body);
+      const [message, response] = await this.#logins.call(target, "/v3/auth/authenticate", headers, body);
       const isOff = message.error === "etcdserver: authentication is not enabled";
       const token = isOff ? "" : (this.#result(headers, message).token ?? "");
-      return { token, due: sent + Number(told.get("grpc-metadata-leasehold-token-ttl-ms") ?? 120_000) / 2000 };
+      return { token, due: sent + Number(response.headers["grpc-metadata-leasehold-token-ttl-ms"] ?? 120_000) / 2000 };
     } catch (error) {
       throw this.#failed(target, error);
     }

@@ -7,9 +7,6 @@ const { timeout } = require("./time.js");
 
 const CONNECT_SECONDS = 1;
 
-// After this idle time, TCP probes a connection, so that one to a vanished host is not reused.
-const KEEP_ALIVE_MILLIS = 1000;
-
 /** @type {Set<Socket>} the pending connects of all clients that allow an exit */
 const limited = new Set();
 let cancelLimit = () => {};
@@ -40,11 +37,9 @@ class Connector {
     this.#settings = settings;
   }
 
-  /** @param {{endpoint: import("./settings.js").Endpoint, address: string}} member */
-  connect({ endpoint, address: host }) {
-    const address = { host, port: endpoint.port };
-    // The certificate must have the endpoint's name, or else its address.
-    const servername = net.isIP(endpoint.host) ? "" : endpoint.host;
+  /** @param {import("node:http").ClientRequestArgs & {servername?: string}} options the name is that of Host */
+  connect = ({ host, port, servername }) => {
+    const address = { host: String(host), port: Number(port) };
     const secureContext = this.#settings.tls();
     /** @type {Socket} */
     const socket = secureContext ? tls.connect({ ...address, secureContext, servername }) : net.connect(address);
@@ -54,9 +49,8 @@ class Connector {
     };
     this.#pending.add(socket);
     if (this.#allowsExit) limit(socket);
-    socket.once("connect", forget).once("close", forget);
-    return socket.setNoDelay().setKeepAlive(true, KEEP_ALIVE_MILLIS).unref();
-  }
+    return socket.once("connect", forget).once("close", forget).setNoDelay();
+  };
 
   allowExit() {
     this.#allowsExit = true;

@@ -1,8 +1,7 @@
 // Sends requests to the JSON gateway.
 "use strict";
-const { Connection } = require("./connection.js");
-const { stringDecoder } = require("./node.js");
-const { Signal, timeout } = require("./time.js");
+const { http } = require("./node.js");
+const { timeout } = require("./time.js");
 
 /**
  * @typedef {{endpoint: import("./settings.js").Endpoint, address: string, text: string}} Member
@@ -25,28 +24,17 @@ const { Signal, timeout } = require("./time.js");
  * }>} Message the fields that this client reads, of all responses
  */
 
-// Ends a stream without a failure.
-const SILENCE = Symbol("silence");
-
-// A value must not end its header.
-const INVALID_IN_HEADER = /[^\t\x20-\x7e]/;
-
 /** Keeps a few idle connections to each member. */
 class Pool {
-  #connector;
-  #size;
-  /** @type {Set<Connection>} */
-  #connections = new Set();
-  /** @type {Map<string, Connection[]>} by endpoint and address, the most recently used last */
-  #idle = new Map();
+  #agent;
 
   /**
    * @param {import("./connector.js").Connector} connector
    * @param {number} size
    */
   constructor(connector, size) {
-    this.#connector = connector;
-    this.#size = size;
+    this.#agent = new http.Agent({ keepAlive: true, maxFreeSockets: size });
+    this.#agent.createConnection = connector.connect;
   }
 
   /**
@@ -58,136 +46,110 @@ class Pool {
    * @param {number} silence the seconds after a message that end the stream
    * @returns {AsyncGenerator<Message>}
    */
-  async *stream({ member, signal }, path, headers, body, silence) {
-    signal?.throwIfAborted();
+  async *stream(target, path, headers, body, silence) {
+    const { signal } = target;
     const content = [body].flat().map((message) => JSON.stringify(message));
-    const request = requestOf(member, path, headers, content.join("\n"));
-    const changed = new Signal();
-    const [lines, connection] = [new Lines(() => changed.notify()), this.#connect(member)];
-    const response = connection.send(request, signal, lines);
+    const request = this.#post(target, path, headers, content.join("\n"));
+    let [unfinished, isSilent] = ["", false];
+    const abort = () => request.destroy();
+    const giveUp = () => {
+      isSilent = true;
+      abort();
+    };
+    signal?.addEventListener("abort", abort);
     let cancel = () => {};
     try {
-      while (lines.complete.length || !lines.isEnded) {
-        if (!lines.complete.length) await changed.wait();
-        for (const line of lines.complete.splice(0)) {
+      /** @type {import("node:http").IncomingMessage} */
+      const response = await new Promise((resolve, reject) => request.on("response", resolve).on("error", reject));
+      for await (const part of response.setEncoding("utf8")) {
+        const lines = String(part).split("\n");
+        lines[0] = unfinished + lines[0];
+        unfinished = lines.pop() ?? "";
+        for (const line of lines) {
+          if (!line.trim()) continue;
           cancel();
-          cancel = timeout(silence, () => connection.close(SILENCE));
-          yield parse(line, response.status);
+          cancel = timeout(silence, giveUp);
+          yield parse(line, response.statusCode);
         }
       }
-      if (lines.error === SILENCE) return;
-      throw lines.error ?? new Error(`the stream has ended, with HTTP status ${response.status}`);
+      if (unfinished.trim() || response.statusCode !== 200) yield parse(unfinished, response.statusCode);
+      throw new Error("the stream has ended");
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (!isSilent) throw error;
     } finally {
       cancel();
-      connection.close(SILENCE);
+      signal?.removeEventListener("abort", abort);
+      abort();
     }
   }
 
   /**
-   * Returns the only message of a response, with its headers.
+   * Returns the only message of a response, and the response.
    * @param {Target} target
    * @param {string} path
    * @param {Headers} headers
    * @param {object} body
-   * @returns {Promise<[Message, ReadonlyMap<string, string>]>}
+   * @returns {Promise<[Message, import("node:http").IncomingMessage]>}
    */
-  call({ member, signal }, path, headers, body) {
+  call(target, path, headers, body) {
+    // Listeners cost far less CPU time than iterating over the response.
     return new Promise((resolve, reject) => {
-      signal?.throwIfAborted();
-      const request = requestOf(member, path, headers, JSON.stringify(body));
-      const lines = new Lines(() => {
-        if (!lines.isEnded) return;
-        try {
-          if (lines.error) throw lines.error;
-          resolve([parse(lines.complete[0] ?? "", response.status), response.headers]);
-        } catch (error) {
-          reject(error);
-        }
+      const { signal } = target;
+      const request = this.#post(target, path, headers, JSON.stringify(body));
+      /** @param {unknown} error */
+      const fail = (error) => {
+        signal?.removeEventListener("abort", fail);
+        request.destroy();
+        reject(signal?.aborted ? signal.reason : error);
+      };
+      signal?.addEventListener("abort", fail);
+      request.on("error", fail).on("response", (response) => {
+        // Behind a load balancer, the next connection may reach another member.
+        if (response.statusCode !== 200) request.shouldKeepAlive = false;
+        /** @type {Buffer[]} */
+        const parts = [];
+        response.on("error", fail).on("data", (part) => parts.push(part));
+        response.on("end", () => {
+          signal?.removeEventListener("abort", fail);
+          try {
+            const [line = ""] = Buffer.concat(parts).toString().trim().split("\n", 1);
+            resolve([parse(line, response.statusCode), response]);
+          } catch (error) {
+            fail(error);
+          }
+        });
       });
-      const connection = this.#idle.get(routeOf(member))?.pop() ?? this.#connect(member);
-      const response = connection.send(request, signal, lines);
     });
   }
 
-  /** @param {Member} member */
-  #connect(member) {
-    const route = routeOf(member);
-    const idle = () => {
-      const others = this.#idle.get(route) ?? [];
-      if (others.length < this.#size) this.#idle.set(route, [...others, connection]);
-      else connection.close();
-    };
-    const closed = () => {
-      this.#connections.delete(connection);
-      const others = this.#idle.get(route)?.filter((it) => it !== connection);
-      if (others?.length) this.#idle.set(route, others);
-      else this.#idle.delete(route);
-    };
-    const connection = new Connection(this.#connector.connect(member), { idle, closed });
-    this.#connections.add(connection);
-    return connection;
+  /**
+   * @param {Target} target
+   * @param {string} path
+   * @param {Headers} headers
+   * @param {string} content
+   */
+  #post({ member: { endpoint, address }, signal }, path, headers, content) {
+    signal?.throwIfAborted();
+    const request = http.request({
+      agent: this.#agent,
+      host: address,
+      port: endpoint.port,
+      method: "POST",
+      path,
+      headers: { ...headers, host: endpoint.text, "content-type": "application/json" },
+    });
+    return request.on("socket", (socket) => socket.unref()).end(content);
   }
 
   close() {
-    for (const connection of this.#connections) connection.close();
+    this.#agent.destroy();
   }
-}
-
-/** Splits a body into the lines that are not blank. */
-class Lines {
-  /** @type {string[]} */
-  complete = [];
-  isEnded = false;
-  /** @type {unknown} */
-  error;
-  #changed;
-  #unfinished = "";
-  #decoder = new stringDecoder.StringDecoder();
-
-  /** @param {() => void} changed runs after each piece, and at the end */
-  constructor(changed) {
-    this.#changed = changed;
-  }
-
-  /** @param {Buffer} piece */
-  receive(piece) {
-    const lines = this.#decoder.write(piece).split("\n");
-    lines[0] = this.#unfinished + lines[0];
-    this.#unfinished = lines.pop() ?? "";
-    for (const line of lines) if (line.trim()) this.complete.push(line);
-    this.#changed();
-  }
-
-  /** @param {unknown} [error] */
-  end(error) {
-    if (!error && this.#unfinished.trim()) this.complete.push(this.#unfinished);
-    [this.isEnded, this.error] = [true, error];
-    this.#changed();
-  }
-}
-
-/** @param {Member} member */
-const routeOf = ({ endpoint, address }) => `${endpoint.text} ${address}`;
-
-/**
- * @param {Member} member
- * @param {string} path
- * @param {Headers} headers
- * @param {string} content
- */
-function requestOf({ endpoint }, path, headers, content) {
-  let head = `POST ${path} HTTP/1.1\r\nhost: ${endpoint.text}\r\ncontent-type: application/json\r\n`;
-  for (const name in headers) {
-    const value = headers[name] ?? "";
-    if (INVALID_IN_HEADER.test(value)) throw new TypeError(`the header ${name} has an invalid character`);
-    head += `${name}: ${value}\r\n`;
-  }
-  return `${head}content-length: ${Buffer.byteLength(content)}\r\n\r\n${content}`;
 }
 
 /**
  * @param {string} line
- * @param {number} status
+ * @param {number | undefined} status
  * @returns {Message}
  */
 function parse(line, status) {

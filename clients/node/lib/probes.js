@@ -61,16 +61,16 @@ class Probes {
     try {
       // A member describes its incarnation when it refuses a request that expects none.
       const request = pool.call({ member }, "/v3/maintenance/status", { [INCARNATION]: "none" }, {});
-      const [, headers] = await within(OPEN_SECONDS, request, () => {
+      const [, { headers }] = await within(OPEN_SECONDS, request, () => {
         throw new Error(`no answer within ${OPEN_SECONDS} s`);
       });
       this.#delays.set(member.text, clock() - sent);
-      const incarnation = headers.get(INCARNATION) ?? "-0";
+      const incarnation = String(headers[INCARNATION] ?? "-0");
       if (incarnation.endsWith("-0"))
         throw new Error("has no leader yet, waits for other restored members, or is not Leasehold");
-      const hasLeader = headers.get("grpc-metadata-leasehold-has-leader") === "true";
+      const hasLeader = headers["grpc-metadata-leasehold-has-leader"] === "true";
       if (!hasLeader) this.#note(member, "has no leader");
-      const predecessors = (headers.get("grpc-metadata-leasehold-predecessors") ?? "").split(",");
+      const predecessors = String(headers["grpc-metadata-leasehold-predecessors"] ?? "").split(",");
       return [{ member, incarnation, hasLeader, predecessors }];
     } catch (error) {
       if (this.#open.has(pool)) this.#note(member, textOf(error));
