@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -112,6 +113,31 @@ final class FenceConformanceIT {
       connection.commit();
       fence.close();
     }
+  }
+
+  @Test
+  void theManualsCleanUpDeletesOnlyTheOldRowsOfAPrefix() throws Exception {
+    List<String> page =
+        Files.readAllLines(Distribution.ROOT.resolve("docs/reference/fence-and-runs.md"));
+    int first = page.indexOf("SELECT max(token) FROM leasehold_fence;");
+    String oldRow = "SELECT count(*) FROM leasehold_fence WHERE name = 'team''s/order-1'";
+    for (String lock : List.of("order-1", "order-2", "scheduler", "order-3")) {
+      rivalWorks(lock);
+    }
+    String mark = database.execute(page.get(first));
+    rivalWorks("order-2");
+    int rows = fenceRows();
+
+    database.execute(page.get(first + 1).replace("order-", "team''s/order-").replace("?", mark));
+    assertThat(database.execute(oldRow)).isEqualTo("0");
+    assertThat(fenceRows()).isEqualTo(rows - 1);
+
+    rivalWorks("order-1");
+    assertThat(database.execute(oldRow)).isEqualTo("1");
+  }
+
+  private static int fenceRows() throws SQLException {
+    return Integer.parseInt(database.execute("SELECT count(*) FROM leasehold_fence"));
   }
 
   private void isolate(Adapter client, String level) {

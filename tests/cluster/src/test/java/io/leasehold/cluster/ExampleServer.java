@@ -38,6 +38,13 @@ final class ExampleServer {
             .POST(HttpRequest.BodyPublishers.ofString(json)));
   }
 
+  HttpResponse<String> post(String path, String header, String value)
+      throws IOException, InterruptedException {
+    return send(
+        path,
+        HttpRequest.newBuilder().header(header, value).POST(HttpRequest.BodyPublishers.noBody()));
+  }
+
   private HttpResponse<String> send(String path, HttpRequest.Builder request)
       throws IOException, InterruptedException {
     process.awaitOutput("Uvicorn running");

@@ -1,6 +1,7 @@
 package io.leasehold.cluster;
 
 import static io.leasehold.cluster.ExampleRunner.SOON;
+import static io.leasehold.cluster.ExampleRunner.awaitLastLine;
 import static io.leasehold.cluster.ExampleRunner.finish;
 import static io.leasehold.cluster.LockQueues.awaitKeys;
 import static io.leasehold.cluster.LockQueues.leasesByAge;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.leasehold.client.HeldLock;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Session;
 import io.leasehold.harness.ChildProcess;
@@ -20,6 +22,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -159,6 +163,101 @@ final class RecipesIT {
       assertThat(bob.send(one, "release")).isEqualTo(200);
       assertThat(Editor.open(other, "Cy", "Bob").token()).isGreaterThan(bob.token());
     }
+  }
+
+  @Test
+  void aRepeatedPaymentGetsTheFirstAnswerFromAnyServer() throws Exception {
+    try (ExampleRunner example = example("fastapi_payments.py")) {
+      ExampleServer one = new ExampleServer(example);
+      ExampleServer other = new ExampleServer(example);
+      other.process.awaitOutput("Uvicorn running");
+      FutureTask<HttpResponse<String>> first = new FutureTask<>(() -> pay(one, 7, 500));
+      new Thread(first).start();
+      one.process.awaitOutput("charging");
+
+      HttpResponse<String> repeated = pay(other, 7, 500);
+      assertThat(repeated.statusCode()).isEqualTo(200);
+      assertThat(repeated.body()).isEqualTo(first.get().body());
+      assertThat(pay(other, 7, 900).statusCode()).isEqualTo(422);
+      example.assertShown(one.process);
+      assertThat(other.process.output()).doesNotContain("charging");
+      assertThat(example.leaseOf("answers/")).isNotZero();
+
+      assertThat(pay(other, 8, 500).body()).isNotEqualTo(repeated.body());
+      other.process.awaitOutput("charging 500");
+    }
+  }
+
+  private static HttpResponse<String> pay(ExampleServer server, int customer, int cents)
+      throws Exception {
+    String path = "/customers/" + customer + "/payments?cents=" + cents;
+    return server.post(path, "Idempotency-Key", "any text/../");
+  }
+
+  @Test
+  void processesThatMissTheCacheTogetherComputeOnce() throws IOException {
+    try (ExampleRunner example = example("cached_report.py")) {
+      ChildProcess first = startHolder(example);
+      List<ChildProcess> waiters = List.of(example.start(), example.start());
+      awaitKeys(example.client, "compute-report/", 3);
+
+      assertThat(resume(first)).isEqualTo(example.shown());
+      waiters.forEach(waiter -> assertThat(finish(waiter)).containsExactly("42 orders"));
+      assertThat(example.leaseOf("cache/")).isNotZero();
+    }
+  }
+
+  @Test
+  void aBarrierCountsARestartedWorkerOnceAndStaysOpen() throws IOException {
+    try (ExampleRunner example = example("barrier.py")) {
+      ChildProcess first = example.start("17", "a");
+      ChildProcess killed = example.start("17", "b");
+      awaitKeys(example.client, "barriers/17/", 2);
+      killed.kill();
+      long lease = example.leaseOf("barriers/17/b");
+      ChildProcess restarted = example.start("17", "b");
+      Conditions.await("a second arrival", SOON, () -> example.leaseOf("barriers/17/b") != lease);
+      assertThat(first.output() + restarted.output()).doesNotContain("phase 2");
+
+      // This worker looks again only after the other two have ended.
+      first.pause(true);
+      assertThat(finish(example.start("17", "c"))).isEqualTo(example.shown());
+      assertThat(finish(restarted)).isEqualTo(example.shown());
+      first.pause(false);
+      assertThat(finish(first)).isEqualTo(example.shown());
+    }
+  }
+
+  @Test
+  void pythonWorkersShareTheQueuesAndTakeOverFromADeadOne() throws IOException {
+    try (ExampleRunner example = example("queue_worker.py")) {
+      ChildProcess first = example.start();
+      first.awaitOutput("is assigned 8");
+      example.variables.put("LEASE_CLIENT_NAME", "second");
+      ChildProcess second = example.start();
+      awaitLastLine(first, "is assigned 4 queues");
+      Conditions.await("a share for the second", SOON, () -> queuesOfSecond(example).size() == 4);
+      List<HeldLock> moved = queuesOfSecond(example);
+
+      second.kill();
+      // Its leases would expire within 10 seconds.
+      example.client.leases().revoke(leasesByAge(example.client, "services/").get(1));
+      moved.forEach(queue -> example.client.leases().revoke(queue.holders().get(0).leaseId()));
+      String key = moved.get(0).name().replace("queue-", "offsets/");
+      Optional<String> offset = example.client.keys().get(key);
+      Conditions.await(
+          "the queue is consumed again",
+          SOON,
+          () -> !example.client.keys().get(key).equals(offset));
+      awaitLastLine(first, "is assigned 8 queues");
+      example.assertShown(first);
+    }
+  }
+
+  private static List<HeldLock> queuesOfSecond(ExampleRunner example) {
+    return example.client.heldLocks("queue-").stream()
+        .filter(queue -> queue.holders().get(0).name().equals("second"))
+        .toList();
   }
 
   /** Acts as a browser that edits document 7, and saves its user's name as the text. */
