@@ -458,7 +458,7 @@ export interface View<T> extends AsyncIterable<T>, AsyncDisposable {
 /** Keeps an instance registered, or a key written, until it is closed. */
 export interface Registration extends AsyncDisposable {
   /**
-   * Changes the value under the same lease. After Unavailable, the client still writes the value once it can. If
+   * Changes the value under the same lease. After OutcomeUnknown, the client still writes the value once it can. If
    * another client has overwritten the key, the call resolves, and the value is written when the key is free again.
    */
   update(value: string): Promise<void>;

@@ -3,7 +3,7 @@
 const { checkEntry, refuseOptions, refuseSurplus } = require("./arguments.js");
 const { SILENCE_SECONDS } = require("./attempts.js");
 const { encode } = require("./bytes.js");
-const { Refused } = require("./errors.js");
+const { OutcomeUnknown, Refused, Unavailable } = require("./errors.js");
 const { isLeaseMissing, Lease } = require("./leases.js");
 const { Repeater } = require("./repeater.js");
 const { afterInput, clock } = require("./time.js");
@@ -131,10 +131,15 @@ class Registration extends Repeater {
   update = async (value, ...surplus) => {
     refuseSurplus("update", surplus);
     checkEntry(this.#name, value);
-    await this.#context.cluster.backlog.admit(() => {
+    await this.#context.cluster.backlog.admit(async () => {
       this.#requireOpen();
       [this.#value, this.#isPending] = [encode(value), true];
-      return this.#writeSoon();
+      try {
+        await this.#writeSoon();
+      } catch (error) {
+        if (!(error instanceof Unavailable)) throw error;
+        throw new OutcomeUnknown(`the client keeps trying to write the new value of key ${this.#name}: ${error.message}`);
+      }
     });
   };
 

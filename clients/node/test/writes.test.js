@@ -144,3 +144,17 @@ withSandbox("an update waits until a key that another client has written is free
   skipSeconds(ttl / 3);
   await until(async () => (await client.get("a")) === "newest");
 });
+
+withSandbox("an update that times out has an unknown outcome, and is written later", async ({ client }, t) => {
+  const kept = await client.keepKey("a", "old", { ttl: 60 });
+  let isDown = true;
+  intercept(t, (path, body, send) => {
+    if (!isDown || !path.endsWith("/txn")) return send();
+    skipSeconds(11);
+    throw new Error("socket hang up");
+  });
+  await assert.rejects(kept.update("new"), OutcomeUnknown);
+  isDown = false;
+  skipSeconds(20);
+  await until(async () => (await client.get("a")) === "new");
+});
