@@ -4,7 +4,6 @@ import asyncio
 import hashlib
 import json
 import uuid
-from typing import Annotated
 
 from fastapi import FastAPI, Header, HTTPException
 
@@ -21,7 +20,7 @@ async def charge(cents: int, request: str) -> str:
 
 
 @app.post("/customers/{customer}/payments")
-async def pay(customer: int, cents: int, idempotency_key: Annotated[str, Header()]) -> str:
+async def pay(customer: int, cents: int, idempotency_key: str = Header()) -> str:
     request = hashlib.sha256(f"{customer} {idempotency_key}".encode()).hexdigest()
     try:
         async with client.lock(f"payment-{request}", wait=30):

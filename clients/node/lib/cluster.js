@@ -123,7 +123,7 @@ class Cluster {
   /**
    * Runs requests in one turn of the client's queue.
    * @template T
-   * @param {(seconds: number) => Promise<T>} requests get the rest of the request timeout
+   * @param {(seconds: number, endTurn: () => void) => Promise<T>} requests get the rest of the request timeout
    */
   inTurn(requests) {
     return this.turns.run(this.settings.timeout, requests);

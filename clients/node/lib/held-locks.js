@@ -86,7 +86,7 @@ async function askToHandOver(cluster, name, lock, request, givenToken) {
 }
 
 /**
- * Deletes the key of the oldest holder. Returns false if there is none, or if it has left meanwhile.
+ * Deletes the key of the oldest holder. Returns false if there is none.
  * @param {Cluster} cluster
  * @param {string} lock with its namespace
  */
@@ -97,8 +97,9 @@ async function breakLock(cluster, lock) {
   const { key, create_revision } = oldest;
   // If the lock changes hands meanwhile, the next holder keeps it.
   const compare = [{ key, target: "CREATE", create_revision }];
-  const { succeeded } = await cluster.call("/v3/kv/txn", { compare, success: [{ request_delete_range: { key } }] });
-  return succeeded ?? false;
+  await cluster.call("/v3/kv/txn", { compare, success: [{ request_delete_range: { key } }] });
+  // The comparison also fails if an attempt whose answer was lost has deleted the key.
+  return true;
 }
 
 /**

@@ -11,7 +11,7 @@ const { afterInput, clock } = require("./time.js");
 /**
  * @typedef {import("./cluster.js").Cluster} Cluster
  * @typedef {import("../index.js").Registration} Api
- * @typedef {{condition: object, resolve: (isMet: boolean) => void, reject: (error: unknown) => void}} Check
+ * @typedef {{key: string, expected: string, resolve: (revision: string) => void, reject: (error: unknown) => void}} Check
  * @typedef {{cluster: Cluster, leases: import("./leases.js").Leases, checks: KeyChecks}} Context
  */
 
@@ -31,7 +31,13 @@ function refuseKeptKey({ keptKeys, settings }, key) {
   );
 }
 
-/** Tests the conditions of many keys in one transaction. Leases are renewed together, so their checks coincide. */
+/**
+ * @param {string} key
+ * @param {string} revision
+ */
+const hasRevision = (key, revision) => ({ key, target: "MOD", mod_revision: revision });
+
+/** Checks many keys in one transaction. Leases are renewed together, so their checks coincide. */
 class KeyChecks {
   #cluster;
   /** @type {Check[]} */
@@ -43,12 +49,14 @@ class KeyChecks {
   }
 
   /**
-   * @param {object} condition
-   * @returns {Promise<boolean>}
+   * Returns a key's mod revision; 0 if it is missing.
+   * @param {string} key
+   * @param {string} expected
+   * @returns {Promise<string>}
    */
-  isMet(condition) {
+  revisionOf(key, expected) {
     if (!this.#waiting.length) void this.#sendSoon();
-    return new Promise((resolve, reject) => this.#waiting.push({ condition, resolve, reject }));
+    return new Promise((resolve, reject) => this.#waiting.push({ key, expected, resolve, reject }));
   }
 
   async #sendSoon() {
@@ -58,22 +66,24 @@ class KeyChecks {
   }
 
   /**
-   * Halves a batch that fails or is refused, until it has found the keys that are the cause.
+   * Reads the keys only if one of them has changed. Halves a batch that is refused.
    * @param {Check[]} checks
    */
   async #send(checks) {
-    const isSingle = checks.length === 1;
     try {
-      const compare = checks.map(({ condition }) => condition);
-      const { succeeded = false } = await this.#cluster.call("/v3/kv/txn", { compare });
-      if (succeeded || isSingle) return checks.forEach(({ resolve }) => resolve(succeeded));
+      const compare = checks.map(({ key, expected }) => hasRevision(key, expected));
+      const { succeeded } = await this.#cluster.call("/v3/kv/txn", { compare });
+      if (succeeded) return checks.forEach(({ expected, resolve }) => resolve(expected));
+      const success = checks.map(({ key }) => ({ request_range: { key, keys_only: true } }));
+      const { responses = [] } = await this.#cluster.call("/v3/kv/txn", { success });
+      checks.forEach(({ resolve }, i) => resolve(responses[i]?.response_range?.kvs?.[0]?.mod_revision ?? "0"));
     } catch (error) {
-      const isDivisible = error instanceof Refused && !isSingle && !this.#cluster.members.isClosed;
+      const isDivisible = error instanceof Refused && checks.length > 1 && !this.#cluster.members.isClosed;
       if (!isDivisible) return checks.forEach(({ reject }) => reject(error));
+      const half = checks.length >> 1;
+      void this.#send(checks.slice(0, half));
+      void this.#send(checks.slice(half));
     }
-    const half = checks.length >> 1;
-    void this.#send(checks.slice(0, half));
-    void this.#send(checks.slice(half));
   }
 }
 
@@ -88,8 +98,9 @@ class Registration extends Repeater {
   #ttl;
   /** The newest value, in base64. */
   #value;
-  /** The value that a refused update leaves. */
+  /** The newest value whose update was not refused. */
   #acceptedValue;
+  #updates = 0;
   /** Whether the newest value still has to be written. */
   #isPending = true;
   /** The key's mod revision when it was last seen; 0 if it was missing. */
@@ -131,17 +142,27 @@ class Registration extends Repeater {
   update = async (value, ...surplus) => {
     refuseSurplus("update", surplus);
     checkEntry(this.#name, value);
-    await this.#context.cluster.backlog.admit(async () => {
-      this.#requireOpen();
-      [this.#value, this.#isPending] = [encode(value), true];
-      try {
-        await this.#writeSoon();
-      } catch (error) {
-        if (!(error instanceof Unavailable)) throw error;
-        throw new OutcomeUnknown(`the client keeps trying to write the new value of key ${this.#name}: ${error.message}`);
-      }
-    });
+    await this.#context.cluster.backlog.admit(() => this.#update(encode(value)));
   };
+
+  /** @param {string} value */
+  async #update(value) {
+    this.#requireOpen();
+    const number = ++this.#updates;
+    [this.#value, this.#isPending] = [value, true];
+    try {
+      await this.#writeSoon();
+      this.#acceptedValue = value;
+    } catch (error) {
+      if (!(error instanceof Unavailable)) {
+        // A value that is too large must not keep the key from returning.
+        if (number === this.#updates) this.#value = this.#acceptedValue;
+        throw error;
+      }
+      this.#acceptedValue = value;
+      throw new OutcomeUnknown(`the client keeps trying to write the new value of key ${this.#name}: ${error.message}`);
+    }
+  }
 
   #requireOpen() {
     if (this.isClosed) throw new Refused(`the registration of key ${this.#name} is closed`);
@@ -151,12 +172,13 @@ class Registration extends Repeater {
   async #check() {
     if (this.#isWritten) await this.#lease?.wait();
     if (this.isClosed) return;
-    const mayBeIntact = this.#isWritten && !this.#isPending && this.#lease?.state() !== "lost";
-    if (!mayBeIntact || !(await this.#context.checks.isMet(this.#unchanged))) await this.#writeSoon();
-  }
-
-  get #unchanged() {
-    return { key: this.#key, target: "MOD", mod_revision: this.#revision };
+    const mayBeIntact = this.#revision !== "0" && !this.#isPending && this.#lease?.state() !== "lost";
+    if (this.#isWritten && mayBeIntact) {
+      const revision = await this.#context.checks.revisionOf(this.#key, this.#revision);
+      if (revision === this.#revision) return;
+      if (revision === "0") [this.#revision, this.#isTaken] = [revision, false];
+    }
+    await this.#writeSoon();
   }
 
   /** Writes after the write that is in flight. Callers that wait together share one write. */
@@ -184,15 +206,10 @@ class Registration extends Repeater {
       try {
         isDone = await this.#putIfUnchanged(lease, value, deadline);
       } catch (error) {
-        if (isLeaseMissing(error)) {
-          lease.end("its lease has ended");
-          continue;
-        }
-        // A value that is too large must not keep the key from returning.
-        if (error instanceof Refused && this.#value === value) this.#value = this.#acceptedValue;
-        throw error;
+        if (!isLeaseMissing(error)) throw error;
+        lease.end("its lease has ended");
       }
-      if (isDone) [this.#acceptedValue, this.#isPending] = [value, this.#value !== value];
+      if (isDone) this.#isPending = this.#value !== value;
     }
   }
 
@@ -215,7 +232,7 @@ class Registration extends Repeater {
   async #putIfUnchanged(lease, value, deadline) {
     const [key, id] = [this.#key, `${lease.id}`];
     const request = {
-      compare: [this.#unchanged],
+      compare: [hasRevision(key, this.#revision)],
       success: [{ request_put: { key, value, lease: id } }],
       failure: [{ request_range: { key, keys_only: true } }],
     };

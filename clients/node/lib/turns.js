@@ -100,23 +100,29 @@ class Turns {
   /**
    * @template T
    * @param {number} seconds the timeout
-   * @param {(seconds: number) => Promise<T>} call gets the rest of the timeout, and must not wait for another turn
+   * @param {(seconds: number, endTurn: () => void) => Promise<T>} call gets the rest of the timeout, and a function
+   *   that lets the next call start early. It must not wait for another turn
    */
   async run(seconds, call) {
     this.#unfinished++;
     const turn = this.#slots.take();
     const queuedAt = clock();
     if (turn) await turn;
+    let hasTurn = true;
+    const endTurn = () => {
+      if (hasTurn) this.#slots.free();
+      hasTurn = false;
+    };
     try {
       const left = turn ? Math.max(queuedAt, this.#answeredAt) + seconds - clock() : seconds;
-      const result = await (left > 0 ? call(left) : this.#giveUp());
+      const result = await (left > 0 ? call(left, endTurn) : this.#giveUp());
       this.#answeredAt = clock();
       return result;
     } catch (error) {
       if (error instanceof Refused) this.#answeredAt = clock();
       throw error;
     } finally {
-      this.#slots.free();
+      endTurn();
       if (!--this.#unfinished) this.#finished.notify();
     }
   }

@@ -1,13 +1,14 @@
 // Writes and deletes keys without a lock.
 "use strict";
 const { checkEntry, checkOptions } = require("./arguments.js");
+const { SILENCE_SECONDS } = require("./attempts.js");
 const { encode } = require("./bytes.js");
 const { ttlSeconds } = require("./durations.js");
 const { OutcomeUnknown, Refused, Unavailable } = require("./errors.js");
 const { refuseKeptKey } = require("./kept-keys.js");
 const { newKeyLease, revokeFormerLease, revokeUnused } = require("./key-ttl.js");
 const { isLeaseMissing } = require("./leases.js");
-const { clock, keepProcess, within } = require("./time.js");
+const { clock, keepProcess, timeout, within } = require("./time.js");
 
 /** Sends one put or delete. It sends no copy while the outcome is open, since a copy could undo a later write. */
 class Write {
@@ -15,6 +16,7 @@ class Write {
   #name;
   #revision;
   #deadline = 0;
+  #endTurn = () => {};
   #mayTakeEffect = false;
 
   /**
@@ -58,8 +60,8 @@ class Write {
 
   /** @param {() => Promise<boolean>} write */
   #inTurn(write) {
-    return this.#cluster.inTurn((seconds) => {
-      this.#deadline = clock() + seconds;
+    return this.#cluster.inTurn((seconds, endTurn) => {
+      [this.#deadline, this.#endTurn] = [clock() + seconds, endTurn];
       return write();
     });
   }
@@ -143,6 +145,7 @@ class Write {
       if (refusals || !cluster.hasJustAnswered) await this.#findWorkingMember();
       signal.throwIfAborted();
       const { incarnation, current: member } = members;
+      const cancelTimer = timeout(SILENCE_SECONDS, () => this.#stepAside(member));
       try {
         this.#mayTakeEffect = true;
         return await cluster.send(cluster.calls, { member, signal }, path, body);
@@ -152,9 +155,20 @@ class Write {
         const isRejected = !error.cause && incarnation === members.incarnation;
         const isUnsent = Object(error.cause).syscall === "connect";
         if (!isRejected && !isUnsent) throw error;
+      } finally {
+        cancelTimer();
       }
       this.#mayTakeEffect = false;
     }
+  }
+
+  /**
+   * Lets later calls try the next member, while this write still waits for its answer.
+   * @param {import("./http.js").Member} member
+   */
+  #stepAside(member) {
+    this.#cluster.members.failed(member, `no answer within ${SILENCE_SECONDS.toFixed(1)} s`);
+    this.#endTurn();
   }
 
   /** Sends a read, which may be repeated. Its refusal is an answer too: a user may be allowed only to write. */

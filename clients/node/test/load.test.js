@@ -122,8 +122,8 @@ withSandbox("kept keys share their checks, a deleted one returns, and a close re
   await client.delete("kept/7");
   skipSeconds(ttl / 3);
   await until(async () => (await sandbox.client.get("kept/7")) !== null);
-  // Two more checks, two for each of the 7 halvings, and two for the write.
-  assert.ok(counts.txn <= 2 + 2 + 14 + 2, `${counts.txn}`);
+  // Two more checks, one read of a batch, and the write.
+  assert.equal(counts.txn, 2 + 2 + 1 + 1);
 
   await Promise.all(times(50, () => client.lease(ttl)));
   await client.close();

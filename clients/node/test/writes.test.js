@@ -158,3 +158,44 @@ withSandbox("an update that times out has an unknown outcome, and is written lat
   skipSeconds(20);
   await until(async () => (await client.get("a")) === "new");
 });
+
+withSandbox("a refusal undoes no update whose outcome was unknown", async ({ client }, t) => {
+  const kept = await client.keepKey("a", "old", { ttl: 60 });
+  let fault = "loses answers";
+  intercept(t, async (path, body, send) => {
+    if (!fault || !path.endsWith("/txn")) return send();
+    if (fault === "refuses") return [{ error: "etcdserver: mvcc: database space exceeded", code: 8 }];
+    await send();
+    skipSeconds(11);
+    throw new Error("socket hang up");
+  });
+  await assert.rejects(kept.update("new"), OutcomeUnknown);
+  fault = "refuses";
+  await assert.rejects(kept.update("refused"), Refused);
+  fault = "";
+  await client.delete("a");
+  skipSeconds(20);
+  await until(() => client.get("a"));
+  assert.equal(await client.get("a"), "new");
+});
+
+withSandbox("writes that get no answer let the calls behind them pass", async ({ client }, t) => {
+  let answer;
+  const answered = new Promise((resolve) => (answer = resolve));
+  intercept(t, (path, body, send) => (path.endsWith("/put") ? answered.then(send) : send()));
+  const puts = Array.from({ length: 4 }, (_, i) => client.put(`${i}`, ""));
+  assert.equal(await client.get("0"), null);
+  answer();
+  await Promise.all(puts);
+});
+
+withSandbox("breaking a lock reports the holder, also if the first answer is lost", async ({ client, connect }, t) => {
+  await (await connect()).lock("job");
+  const failures = [new Error("socket hang up")];
+  intercept(t, async (path, body, send) => {
+    const answer = await send();
+    if (path.endsWith("/txn") && failures.length) throw failures.pop();
+    return answer;
+  });
+  assert.deepEqual([await client.breakLock("job"), failures, await client.holder("job")], [true, [], null]);
+});

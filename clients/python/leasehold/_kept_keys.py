@@ -1,7 +1,7 @@
 """Keeps keys and instances written under their leases, and checks many of them in one request."""
 
 import asyncio
-from contextlib import suppress
+import math
 from itertools import islice
 
 from ._attempts import SILENCE_SECONDS
@@ -36,9 +36,13 @@ class Registrar:
         self._name = self._cluster.key(key)
         self._target = {"key": encode(self._name)}
         self._ttl = ttl_seconds(ttl)
-        self._value = self._accepted_value = value
+        self._value = value
         # Counts the updates.
         self._version = 0
+        # The version and value of the newest update that was not refused.
+        self._accepted = (0, value)
+        # The newest version that was ever written, or left to be written once the key is free.
+        self._done_version = -1
         # The version that the key is known to have under the current lease.
         self._written_version: int | None = None
         # The key's mod revision when it was last seen; 0 if it was missing.
@@ -68,30 +72,34 @@ class Registrar:
             nonlocal version
             self._set(value)
             version = self._version
-            await self._write()
+            await self._write(version)
 
+        is_refused = False
         try:
             await self._cluster.in_turn(lambda _: write())
         except Refused:
+            is_refused = True
             if version == self._version:
                 # The key could never return with a value that the cluster refuses.
-                self._set(self._accepted_value)
+                self._set(self._accepted[1])
             raise
         except Unavailable as e:
             if version is None:
                 raise
             raise OutcomeUnknown(f"the client keeps trying to write the new value of key {self._key}: {e}") from None
         finally:
+            if version is not None and not is_refused:
+                self._accepted = max(self._accepted, (version, value))
             if version is not None and self._written_version is None:
                 self.restore()
 
     def _set(self, value: str) -> None:
         self._value, self._version, self._written_version = value, self._version + 1, None
 
-    async def _write(self) -> None:
-        """Write the newest value, unless another client has written the key."""
+    async def _write(self, version: float = math.inf) -> None:
+        """Write the newest value, unless another client has written the key. Stop early once ``version`` is done."""
         async with self._writing:
-            while True:
+            while self._done_version < version:
                 lease = await self._granted_lease()
                 if self._written_version == self._version:
                     return
@@ -119,11 +127,11 @@ class Registrar:
         request = {
             "compare": [self._has_revision(0 if self._is_taken else self._revision)],
             "success": [{"request_put": put}],
-            "failure": [{"request_range": {**self._target, "keys_only": True}}],
+            "failure": [self.read()],
         }
         answer = await self._cluster.call("/v3/kv/txn", request)
         if answer.get("succeeded"):
-            self._revision, self._accepted_value = int(answer["header"]["revision"]), value
+            self._revision = int(answer["header"]["revision"])
             self._may_replace = self._is_taken = False
             is_done = True
         else:
@@ -131,6 +139,8 @@ class Registrar:
             self._revision = int(stored.get("mod_revision", 0))
             is_foreign = bool(stored) and int(stored.get("lease", 0)) != lease.id
             is_done = self._is_taken = is_foreign and not self._may_replace
+        if is_done:
+            self._done_version = version
         self._written_version = version if is_done and version == self._version else None
 
     def _has_revision(self, revision: int) -> Json:
@@ -139,6 +149,17 @@ class Registrar:
     def unchanged(self) -> Json:
         """Return a comparison that fails if the key has changed since it was last seen."""
         return self._has_revision(self._revision)
+
+    def read(self) -> Json:
+        return {"request_range": {**self._target, "keys_only": True}}
+
+    def restore_if_changed(self, response: Json) -> None:
+        """Take the response to ``read``."""
+        stored = response["response_range"].get("kvs")
+        if not stored:
+            self._revision = 0
+        if not stored or int(stored[0]["mod_revision"]) != self._revision:
+            self.restore()
 
     def _on_renewal_or_loss(self) -> None:
         if self._lease and self._lease.loss:
@@ -201,15 +222,18 @@ class KeptKeys:
             await self._check(batch)
 
     async def _check(self, batch: list[Registrar]) -> None:
-        """Find the changed keys by bisection. That also splits a batch that the cluster refuses."""
+        """Read the keys only if one of them has changed. Halve a batch that is refused."""
         if not (batch := [it for it in batch if it.is_open]):
             return
-        with suppress(Refused):
+        try:
             answer = await self.cluster.call("/v3/kv/txn", {"compare": [it.unchanged() for it in batch]})
-            if answer.get("succeeded"):
-                return
-        if len(batch) == 1:
-            batch[0].restore()
-        else:
-            await self._check(batch[: len(batch) // 2])
-            await self._check(batch[len(batch) // 2 :])
+            if not answer.get("succeeded"):
+                answer = await self.cluster.call("/v3/kv/txn", {"success": [it.read() for it in batch]})
+                for registrar, response in zip(batch, answer["responses"], strict=True):
+                    registrar.restore_if_changed(response)
+        except Refused:
+            if len(batch) == 1:
+                batch[0].restore()
+            else:
+                await self._check(batch[: len(batch) // 2])
+                await self._check(batch[len(batch) // 2 :])

@@ -65,5 +65,5 @@ def test_a_late_break_spares_the_next_holder(client, monkeypatch):
         former = core.submit(lambda: _held_locks.find_oldest_rival(core.cluster, "job")).get()
     monkeypatch.setattr(_held_locks, "find_oldest_rival", lambda *_: asyncio.sleep(0, former))
     with client.lock("job") as hold:
-        assert not client.break_lock("job")
+        assert client.break_lock("job")
         assert client.held_locks()[0].holders[0].token == hold.token

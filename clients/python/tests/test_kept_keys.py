@@ -86,6 +86,27 @@ def test_an_update_in_an_outage_is_written_afterwards(client, until):
         until(lambda: client.get("worker") == "busy")
 
 
+def test_a_refused_update_undoes_no_earlier_one(client, until):
+    with client.keep_key("worker", "1", ttl=600) as kept, leasehold.connect() as other:
+        other.put("worker", "theirs")
+        kept.update("2")
+        with pytest.raises(leasehold.Refused):
+            kept.update("x" * 1_600_000)
+        other.delete("worker")
+        until(lambda: not kept._registrar._restoring)
+        renew(kept)
+        assert client.get("worker") == "2"
+
+
+def test_an_update_succeeds_beside_a_later_one_that_is_refused(client):
+    async def main():
+        async with leasehold.aio.connect() as own, own.keep_key("worker", "1", ttl=600) as kept:
+            first, second = await asyncio.gather(kept.update("2"), kept.update("x" * 1_600_000), return_exceptions=True)
+            assert (first, type(second), await own.get("worker")) == (None, leasehold.Refused, "2")
+
+    asyncio.run(main())
+
+
 def test_one_request_checks_128_keys_without_tasks_and_finds_a_deleted_one(client, requests):
     async def count_tasks():
         return len(asyncio.all_tasks())
@@ -100,6 +121,6 @@ def test_one_request_checks_128_keys_without_tasks_and_finds_a_deleted_one(clien
             client.delete("77")
             await asyncio.to_thread(renew, *kept)
             assert client.get("77") == "value"
-            assert len([body for _, body in requests if "success" in body]) == 2
+            assert [call for call, _ in requests].count("txn") == 2 + 2 + 1 + 1
 
     asyncio.run(main())
